@@ -64,7 +64,8 @@ export class RealNetwork implements Network {
   }
 
   protected dial(target: net.TcpNetConnectOpts): net.Socket {
-    return new net.Socket().connect(target);
+    // `net.connect` also passes the options to the constructor. `Socket.connect` alone ignores `noDelay`.
+    return net.connect(target);
   }
 
   /** What is done with a socket that somebody has connected to. */
