@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
-import type { Layout } from './layout.js';
+import type { Layout, Role } from './layout.js';
 import type { BenchServer } from './servers.node.js';
 import type { TlsSetup } from './tls.node.js';
 
@@ -35,9 +35,19 @@ export async function startEnsemble(kind: EnsembleKind, layout: Layout, tls?: Tl
     dataDir: null,
     authority: tls?.authority,
     startUpMs,
+    portOf: (role) => portOf(ensemble, role),
     lastOutput: () => ensemble.logText().split('\n').slice(-10).join('\n'),
     stop,
   };
+}
+
+/** @throws {Error} (as a rejection) when no member has this role */
+async function portOf(ensemble: EnsembleUnderTest, role: Role): Promise<number> {
+  await ensemble.allServe();
+  for (const { id, clientPort } of ensemble.members.values()) {
+    if ((await ensemble.modeOf(id)) === role) return clientPort;
+  }
+  throw new Error(`no member of the ensemble reports "Mode: ${role}"\n${ensemble.logText()}`);
 }
 
 /** What becomes of a leader: its process is killed, and its connections with it; or it says nothing more, and they stay. */

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { measureFailover, startEnsemble } from './ensemble.node.js';
-import type { Layout } from './layout.js';
+import { type Layout, type Role, rolesOf } from './layout.js';
 import { type Load, type LoadResult, loadName } from './load-plan.js';
 import { cpuSecondsOf, rssBytesOf } from './process-stat.node.js';
 import type { FailoverResult, Measured, ServerKind, Settings, StartUpResult } from './results.js';
@@ -55,19 +55,21 @@ export async function interleaveLoads(
     servers.push(server);
     await loadServer(server, workload, FIRST_WARM_UP_LOAD, FIRST_WARM_UP_MS, 100);
   }
-  for (const load of loads) {
+  const roles = settings.isPerRole ? rolesOf(layout) : [undefined];
+  for (const { load, role } of loads.flatMap((load) => roles.map((role) => ({ load, role })))) {
+    const title = `${name} ${loadName(load)}${role ? ` ${role}` : ''}`;
     const rounds: LoadResult[][] = [];
     for (let round = 1; round <= settings.rounds; round++) {
       const results: LoadResult[] = [];
       for (const server of servers) {
-        progress(`${name} ${loadName(load)}: round ${round} of ${settings.rounds}, ${server.kind}`);
+        progress(`${title}: round ${round} of ${settings.rounds}, ${server.kind}`);
         await untilIdle(servers);
         const { warmUpSeconds, measuredSeconds } = settings;
-        results.push(await loadServer(server, workload, load, warmUpSeconds * 1000, measuredSeconds * 1000));
+        results.push(await loadServer(server, workload, load, warmUpSeconds * 1000, measuredSeconds * 1000, role));
       }
       rounds.push(results);
     }
-    measured({ name: `${name} ${loadName(load)}`, rounds });
+    measured({ name: title, rounds });
   }
   for (const server of servers) await server.stop();
 }
@@ -119,18 +121,20 @@ function startServers(kind: ServerKind, layout: Layout, tls?: TlsSetup): Promise
   return startEnsemble(kind, layout, tls);
 }
 
+/** @param role connects all sessions to one member with this role. Default: they are spread over all members */
 export async function loadServer(
   server: BenchServer,
   workload: string,
   load: Load,
   warmUpMs: number,
   measuredMs: number,
+  role?: Role,
 ): Promise<LoadResult> {
   const where = `${workload} ${loadName(load)} on ${server.kind}`;
   const plan = {
     ...load,
     workload,
-    ports: server.members.map(({ port }) => port),
+    ports: role && server.portOf ? [await server.portOf(role)] : server.members.map(({ port }) => port),
     authority: server.authority,
     serverPids: pidsOf(server),
     warmUpMs,

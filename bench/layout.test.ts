@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { layoutName, parseLayouts } from './layout.js';
+import { layoutName, parseLayouts, rolesOf } from './layout.js';
 
 test('a list of ensembles is read, and each is called as it was written', () => {
   const layouts = parseLayouts('1,3, 3+10');
@@ -9,6 +9,15 @@ test('a list of ensembles is read, and each is called as it was written', () => 
     { voters: 3, observers: 10 },
   ]);
   expect(layouts.map(layoutName)).toEqual(['1', '3', '3+10']);
+});
+
+test('a layout offers only the roles that its servers have', () => {
+  expect(parseLayouts('1,3,3+1,1+1').map(rolesOf)).toEqual([
+    [],
+    ['leader', 'follower'],
+    ['leader', 'follower', 'observer'],
+    ['leader', 'observer'],
+  ]);
 });
 
 test.each(['', '0', '10', '3+', '+3', '3+21', '3-1', '3,,5', '3.5'])('"%s" is none', (text) => {

@@ -5,12 +5,22 @@ export interface Layout {
   readonly observers: number;
 }
 
+export type Role = 'leader' | 'follower' | 'observer';
+
 const MOST_VOTERS = 9;
 const MOST_OBSERVERS = 20;
 
 /** `3`, or `3+10`: three that vote and ten that don't. */
 export const layoutName = ({ voters, observers }: Layout): string =>
   observers === 0 ? String(voters) : `${voters}+${observers}`;
+
+/** The roles that a client can connect to in this layout. A standalone server has none. */
+export function rolesOf({ voters, observers }: Layout): Role[] {
+  const learners: Role[] = [];
+  if (voters > 1) learners.push('follower');
+  if (observers > 0) learners.push('observer');
+  return learners.length === 0 ? [] : ['leader', ...learners];
+}
 
 /** @throws {RangeError} when the text is not a list of such names */
 export function parseLayouts(text: string): Layout[] {

@@ -8,7 +8,7 @@ import { join, relative } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { measurableClients, measureClients } from './clients/measure.node.js';
 import { interleaveFailovers, interleaveLoads, interleaveStartUps } from './interleave.node.js';
-import { type Layout, layoutName, parseLayouts } from './layout.js';
+import { type Layout, layoutName, parseLayouts, rolesOf } from './layout.js';
 import { type Load, type LoadResult, parseLoad } from './load-plan.js';
 import { lockClients, measureLock } from './lock/measure.node.js';
 import { currentCommit, describeMachine } from './machine.node.js';
@@ -66,6 +66,7 @@ interface Options {
   readonly only: ServerKind;
   readonly load: readonly Load[];
   readonly members: readonly Layout[];
+  readonly perRole?: true;
   readonly tls?: true;
   readonly waiters: number;
   readonly nodes: number;
@@ -97,6 +98,7 @@ const command = new Command('bench')
       .argParser(readAs(parseLayouts))
       .default(parseLayouts('1'), '1'),
   )
+  .option('--per-role', 'runs each load on the leader, on a follower and on an observer, in turn; needs --members')
   .option('--tls', 'loads come over TLS')
   .option('--waiters <number>', `how many want the same ${LOCK}`, parseNumber(1, 10_000, true), 1000)
   .option('--nodes <number>', `how many the tree has for ${STORAGE}`, parseNumber(1000, 100_000_000, true), 1_000_000)
@@ -124,6 +126,9 @@ async function run(names: string[], options: Options): Promise<void> {
       command.error(`there is no workload "${name}"; --list shows them`);
     }
   }
+  if (options.perRole && options.members.some((layout) => rolesOf(layout).length === 0)) {
+    command.error('--per-role needs an ensemble, because a standalone server has no roles: use --members 3 or 3+1');
+  }
   const servers: ServerKind[] = options.vs ? ['ours', options.vs] : [options.only];
   const needed = chosen.some((name) => name !== MICRO) ? servers : [];
   for (const server of needed) {
@@ -141,6 +146,7 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
     members: first.voters,
     layouts: options.members,
     isTls: options.tls ?? false,
+    isPerRole: options.perRole ?? false,
     rounds: options.rounds ?? 3,
     startUpRounds: options.rounds ?? DEFAULT_STARTUP_ROUNDS,
     warmUpSeconds: options.warmUp,
@@ -223,8 +229,10 @@ function estimateSeconds(
   loads: readonly Load[],
 ): number {
   const runSeconds = settings.warmUpSeconds + settings.measuredSeconds + SECONDS_AROUND_RUN;
-  const layoutSeconds = SECONDS_AROUND_WORKLOAD + loads.length * settings.rounds * runSeconds;
-  const workloadSeconds = (settings.layouts?.length ?? 1) * layoutSeconds;
+  const layoutSeconds = (layout: Layout): number =>
+    SECONDS_AROUND_WORKLOAD +
+    (settings.isPerRole ? rolesOf(layout).length : 1) * loads.length * settings.rounds * runSeconds;
+  const workloadSeconds = (settings.layouts ?? []).reduce((sum, layout) => sum + layoutSeconds(layout), 0);
   const secondsOf = (name: string) => {
     if (name === MICRO) return microBenchmarks.length * SECONDS_OF_MICRO;
     if (name === MEMORY) return servers.length * SECONDS_OF_MEMORY;

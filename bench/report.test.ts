@@ -27,6 +27,22 @@ describe('reportText', () => {
     ]);
   });
 
+  test('widens the first column for the names of per-role loads', () => {
+    const loads = results.loads.map((load) => ({ ...load, name: 'set 1:1 follower' }));
+    const settings = { ...results.settings, members: 3, isPerRole: true };
+    const lines = reportText({ ...results, settings, loads, startUp: null }).split('\n');
+    expect(lines.slice(3, 11)).toEqual([
+      'Each is an ensemble of 3 servers.',
+      'All sessions connect to one member with the named role. Cores are those of all members.',
+      'Medians of 3 rounds of 3 s, each after 1 s of the same load.',
+      '',
+      '                           ops/s  p50 µs  p99 µs p99.9 µs  server    load         ours / apache',
+      '                                                            cores   cores',
+      'set 1:1 follower ours      1.20M    91.5     259      800    1.00   !0.90     12.0 (6.00..13.0)',
+      '                 apache     100k    1425    2621    45000    1.50    0.30',
+    ]);
+  });
+
   test('shows how many times ours does what other clients do', () => {
     const round = (ours: number, kazoo: number) => [
       { client: 'ours', operationsPerSecond: ours, bytesPerWatch: null },

@@ -20,7 +20,7 @@ import { median, ratioSpread, type Spread } from './statistics.js';
 /** A generator that uses more of its core than this may be what limits the figure. */
 const BUSY_GENERATOR_CORES = 0.85;
 
-const loadColumns = [-15, -7, 8, 8, 8, 9, 8, 8, 22];
+const LEAST_NAME_WIDTH = 15;
 const startUpColumns = [-15, -7, 8, 16, 10, 30];
 const memoryColumns = [-15, -7, 10, 10, 10, 10];
 const clientColumns = [-15, -23, 10, 12, 30];
@@ -34,6 +34,8 @@ export function reportText(results: BenchResults): string {
   const lines = [...machineLines(machine)];
   if (loads.length > 0) {
     const { rounds, warmUpSeconds, measuredSeconds } = settings;
+    const nameWidth = Math.max(LEAST_NAME_WIDTH, ...loads.map(({ name }) => name.length + 1));
+    const loadColumns = [-nameWidth, -7, 8, 8, 8, 9, 8, 8, 22];
     lines.push(
       '',
       ...ensembleLines(settings),
@@ -45,7 +47,7 @@ export function reportText(results: BenchResults): string {
       row(['', '', 'ops/s', 'p50 µs', 'p99 µs', 'p99.9 µs', 'server', 'load', ratioTitle(servers)], loadColumns),
     );
     lines.push(row(['', '', '', '', '', '', 'cores', 'cores', ''], loadColumns));
-    for (const load of loads) lines.push(...loadRows(servers, load));
+    for (const load of loads) lines.push(...loadRows(servers, load, loadColumns));
     if (loads.some(hasBusyGenerator))
       lines.push('', '! The load generator was near its own limit: the server may be faster.');
   }
@@ -92,13 +94,15 @@ export function reportText(results: BenchResults): string {
   return `${lines.join('\n')}\n`;
 }
 
-function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }] }: Settings): string[] {
+function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }], isPerRole }: Settings): string[] {
   const [only, ...others] = layouts;
   if (only && others.length === 0 && only.voters === 1 && only.observers === 0) return [];
   const what =
     others.length > 0
       ? 'Ensembles of so many servers as stand behind the name; 3+10: three vote, and ten observe.'
       : `Each is an ensemble of ${only && layoutName(only)} servers.`;
+  if (isPerRole)
+    return [what, 'All sessions connect to one member with the named role. Cores are those of all members.'];
   return [what, 'Sessions are spread over all of them, and cores are those of all.'];
 }
 
@@ -111,7 +115,11 @@ function machineLines(machine: Machine): string[] {
   ];
 }
 
-function loadRows(servers: readonly ServerKind[], { name, rounds }: Measured<LoadResult>): string[] {
+function loadRows(
+  servers: readonly ServerKind[],
+  { name, rounds }: Measured<LoadResult>,
+  columns: readonly number[],
+): string[] {
   const ratio = ratioOf(servers, rounds, (result) => result.opsPerSecond);
   return servers.map((server, i) => {
     const results = rounds.map((round) => round[i] as LoadResult);
@@ -129,7 +137,7 @@ function loadRows(servers: readonly ServerKind[], { name, rounds }: Measured<Loa
         `${generatorCores > BUSY_GENERATOR_CORES ? '!' : ''}${generatorCores.toFixed(2)}`,
         i === 0 ? ratio : '',
       ],
-      loadColumns,
+      columns,
     );
   });
 }

@@ -37,6 +37,8 @@ export interface Settings {
   readonly layouts?: readonly Layout[];
   /** Whether the loads came over TLS. Not in results that are older than this. */
   readonly isTls?: boolean;
+  /** Whether each load ran once per role, with all its sessions on one member. Absent in older results. */
+  readonly isPerRole?: boolean;
   readonly rounds: number;
   readonly startUpRounds: number;
   readonly warmUpSeconds: number;

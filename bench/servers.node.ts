@@ -9,6 +9,7 @@ import { freePort } from '#00-introduction/free-port.node.js';
 import { apacheServerIsInstalled, startApacheServer } from '#testing/apache-server.node.js';
 import { spawnTied } from '#testing/child-process.node.js';
 import { firstSession } from './first-session.node.js';
+import type { Role } from './layout.js';
 import { repository, TYPESCRIPT } from './repository.node.js';
 import type { ServerKind } from './results.js';
 import { scratchFolder } from './scratch.node.js';
@@ -24,6 +25,8 @@ export interface BenchServer {
   readonly authority?: string | undefined;
   /** From the start of the process to the first session that it answered. */
   readonly startUpMs: number;
+  /** The client port of a member that has this role now. Absent for a standalone server. */
+  portOf?(role: Role): Promise<number>;
   /** The end of what it has printed. */
   lastOutput(): string;
   /** Kills it and removes its data. */
