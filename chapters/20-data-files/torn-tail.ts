@@ -10,7 +10,8 @@
  * The rule: a bad entry of the last log may be cut off, with all that follows, when
  *
  *     no whole entry begins at any later byte, or
- *     a sector between its beginning and that entry is all zeros.
+ *     a sector between its beginning and that entry is all zeros, or
+ *     such a sector ends in zeros where the format requires nonzero bytes (torn-sector.ts).
  *
  * A whole entry after a bad one was written later than it: perhaps in the same unsynced batch, perhaps in one that was
  * synced and acknowledged. Zeros tell the two apart. The log is filled ahead with them, so a sector that was not written
@@ -25,6 +26,7 @@ import { Buffer } from 'node:buffer';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { adler32 } from '#20-data-files/adler32.js';
 import { type ByteSource, ByteWindow, DEFAULT_WINDOW_BYTES } from '#20-data-files/byte-source.js';
+import { hasTornSector, SECTOR_BYTES } from '#20-data-files/torn-sector.js';
 import {
   END_OF_ENTRY,
   ENTRY_OVERHEAD_BYTES,
@@ -89,17 +91,19 @@ export function judgeTail(source: ByteSource, fromBytes: number, maxEntryBytes: 
   }
 }
 
-/** What a disk writes whole or not at all. */
-const SECTOR_BYTES = 512;
 /** An entry begins with so many zeros: the upper half of its checksum. */
 const LEADING_ZEROS = 4;
 
 /**
- * Whether a sector of a bad entry was never written.
+ * Whether a sector of an invalid entry was never written, or only partly written.
  * @param startBytes where the entry begins
  * @param nextEntryBytes where the next whole entry begins: what was lost lies before it, whatever length the bad entry says
  */
 export function lacksSector(source: ByteSource, startBytes: number, nextEntryBytes: number): boolean {
+  return hasZeroSector(source, startBytes, nextEntryBytes) || hasTornSector(source, startBytes, nextEntryBytes);
+}
+
+function hasZeroSector(source: ByteSource, startBytes: number, nextEntryBytes: number): boolean {
   const piece = Buffer.alloc(SECTOR_BYTES);
   // Also the sector in which the next entry begins: that one is whole without it, if it has only its first zeros there.
   for (let at = startBytes; at < nextEntryBytes; ) {
@@ -115,7 +119,7 @@ export function lacksSector(source: ByteSource, startBytes: number, nextEntryByt
  * The same of the sector with the header, of which a few bytes may be there. By the rule above that is a first batch
  * that was never synced, whatever has reached the disk behind it.
  */
-export const lacksFirstSector = (source: ByteSource): boolean => lacksSector(source, MAGIC_BYTES, SECTOR_BYTES);
+export const lacksFirstSector = (source: ByteSource): boolean => hasZeroSector(source, MAGIC_BYTES, SECTOR_BYTES);
 const MAGIC_BYTES = 4;
 
 interface Candidate {
