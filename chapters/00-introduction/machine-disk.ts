@@ -92,6 +92,22 @@ export class MachineDisk implements Disk {
     if (fails) throw diskError('EIO', 'sync directory', path);
   }
 
+  openAsync(path: string, mode: 'read' | 'write' | 'create'): Promise<DiskFile> {
+    return this.access.later(0, `${path} is opened`, () => this.open(path, mode));
+  }
+
+  renameAsync(from: string, to: string): Promise<void> {
+    return this.access.later(0, `${from} is renamed`, () => this.rename(from, to));
+  }
+
+  removeAsync(path: string): Promise<void> {
+    return this.access.later(0, `${path} is removed`, () => this.remove(path));
+  }
+
+  syncDirectoryAsync(directory: string): Promise<void> {
+    return this.access.later(0, `${directory} is synced`, () => this.syncDirectory(directory));
+  }
+
   async gzip(bytes: Uint8Array): Promise<Uint8Array> {
     this.access.life.checkAlive();
     // Without the time of day, which would be that of the real world.
@@ -200,20 +216,9 @@ class MachineFile implements DiskFile {
     if (fails) throw diskError('EIO', 'sync', path);
   }
 
-  /** After a crash the promise stays open for ever: there is nobody left to whom it could matter. */
   private later(action: string, delayMs: number, what: string, run: () => void): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (this.access.life.isOver) return;
-      this.check(action);
-      this.access.life.later(delayMs, what, () => {
-        try {
-          run();
-          resolve();
-        } catch (error) {
-          if (!this.access.life.isOver) reject(error);
-        }
-      });
-    });
+    if (!this.isOpen && !this.access.life.isOver) return Promise.reject(diskError('EBADF', action, this.path));
+    return this.access.later(delayMs, what, run);
   }
 
   private check(action: string): void {
@@ -244,6 +249,29 @@ class DiskAccess {
     return name;
   }
 
+  /** Runs an operation off the event loop. After a crash the promise never settles: no program is left to notice. */
+  later<T>(delayMs: number, what: string, run: () => T): Promise<T> {
+    const { life } = this;
+    return new Promise((resolve, reject) => {
+      const complete = (): void => {
+        if (this.stallLeftMs > 0) {
+          life.later(this.stallLeftMs, what, complete);
+          return;
+        }
+        try {
+          resolve(run());
+        } catch (error) {
+          if (!life.isOver) reject(error);
+        }
+      };
+      life.later(delayMs, what, complete);
+    });
+  }
+
+  private get stallLeftMs(): number {
+    return this.disk.faults.stalledUntilMs - this.life.timeline.nowMs;
+  }
+
   failOn(fault: CountedFault, action: string, path: string): void {
     if (this.disk.takeFault(fault)) this.fail('EIO', action, path);
   }
@@ -255,6 +283,8 @@ class DiskAccess {
 
   /** A listener may crash the machine at this very point; then the program must not go on. */
   tell(event: DiskEvent): void {
+    // Only a blocking call changes a stalled disk. The caller's current turn still finishes, but its next one waits.
+    if (this.stallLeftMs > 0) this.life.freeze(this.stallLeftMs);
     if (!this.life.timeline.isWatched) return;
     this.life.timeline.emit(event);
     this.life.checkAlive();

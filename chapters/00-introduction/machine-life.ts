@@ -37,6 +37,13 @@ export class MachineLife implements EventOwner {
     this.timeline.removeAllOf(this);
   }
 
+  /** Blocks the event loop: none of the machine's events run for this long. */
+  freeze(forMs: number): void {
+    const { timeline } = this;
+    this.frozenUntilMs = Math.max(this.frozenUntilMs, timeline.nowMs + forMs);
+    if (timeline.isWatched) timeline.emit({ kind: 'freeze', machine: this.name, forMs });
+  }
+
   later(delayMs: number, what: string, run: () => void): Timer {
     return this.ended ? NO_TIMER : this.timeline.schedule(delayMs, what, this, run);
   }

@@ -1,13 +1,15 @@
 /** A disk of which nothing changes, though whoever uses it believes so: to find out what somebody would do. */
 import type { Buffer } from 'node:buffer';
+import { InstantDisk } from '#00-introduction/instant-disk.js';
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 
-export class ReadOnlyDisk implements Disk {
+export class ReadOnlyDisk extends InstantDisk implements Disk {
   private readonly disk: Disk;
   /** Where a file really is that seems to have been renamed; null for a path that seems to be gone. */
   private readonly moved = new Map<string, string | null>();
 
   constructor(disk: Disk) {
+    super();
     this.disk = disk;
   }
 
@@ -49,7 +51,6 @@ export class ReadOnlyDisk implements Disk {
   }
 
   makeDirectories(): void {}
-  syncDirectory(): void {}
 
   private realPath(path: string): string {
     const real = this.moved.get(path);

@@ -13,6 +13,10 @@ import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 export const absolutePath = (path: string): string => resolve(path).replaceAll(sep, '/');
 
 const OPEN_FLAGS = { read: 'r', write: 'r+', create: 'w+' } as const;
+/** Windows can't open a directory, and keeps names without being asked. */
+const CAN_SYNC_DIRECTORIES = process.platform !== 'win32';
+
+const permissionsLike = (model: fs.Stats | null): number => (model === null ? 0o666 : (model.mode & 0o066) | 0o600);
 
 export class RealDisk implements Disk {
   exists(path: string): boolean {
@@ -33,12 +37,11 @@ export class RealDisk implements Disk {
   }
 
   open(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): DiskFile {
-    const permissions = (): number =>
-      asSecretAs === undefined ? 0o666 : (fs.statSync(asSecretAs).mode & 0o066) | 0o600;
-    return new RealDiskFile(
-      path,
-      attempt('open', path, () => fs.openSync(path, OPEN_FLAGS[mode], permissions())),
-    );
+    const fd = attempt('open', path, () => {
+      const model = asSecretAs === undefined ? null : fs.statSync(asSecretAs);
+      return fs.openSync(path, OPEN_FLAGS[mode], permissionsLike(model));
+    });
+    return new RealDiskFile(path, fd);
   }
 
   readFile(path: string): Buffer {
@@ -54,12 +57,39 @@ export class RealDisk implements Disk {
   }
 
   syncDirectory(directory: string): void {
-    // Windows can't open a directory, and keeps names without being asked.
-    if (process.platform === 'win32') return;
+    if (!CAN_SYNC_DIRECTORIES) return;
     attempt('sync directory', directory, () => {
       const fd = fs.openSync(directory, 'r');
       try {
         fs.fsyncSync(fd);
+      } finally {
+        fs.closeSync(fd);
+      }
+    });
+  }
+
+  async openAsync(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): Promise<DiskFile> {
+    const fd = await attemptAsync('open', path, async () => {
+      const model = asSecretAs === undefined ? null : await promisify(fs.stat)(asSecretAs);
+      return promisify(fs.open)(path, OPEN_FLAGS[mode], permissionsLike(model));
+    });
+    return new RealDiskFile(path, fd);
+  }
+
+  renameAsync(from: string, to: string): Promise<void> {
+    return attemptAsync('rename', from, () => promisify(fs.rename)(from, to), `${from} to ${to}`);
+  }
+
+  removeAsync(path: string): Promise<void> {
+    return attemptAsync('remove', path, () => promisify(fs.unlink)(path));
+  }
+
+  async syncDirectoryAsync(directory: string): Promise<void> {
+    if (!CAN_SYNC_DIRECTORIES) return;
+    await attemptAsync('sync directory', directory, async () => {
+      const fd = await promisify(fs.open)(directory, 'r');
+      try {
+        await promisify(fs.fsync)(fd);
       } finally {
         fs.closeSync(fd);
       }
@@ -161,6 +191,14 @@ class RealDiskFile implements DiskFile {
 function attempt<T>(action: string, path: string, run: () => T, target = path): T {
   try {
     return run();
+  } catch (error) {
+    throw asDiskError(action, path, error, target);
+  }
+}
+
+async function attemptAsync<T>(action: string, path: string, run: () => Promise<T>, target = path): Promise<T> {
+  try {
+    return await run();
   } catch (error) {
     throw asDiskError(action, path, error, target);
   }

@@ -38,6 +38,12 @@ export interface DiskFaults {
 
   /** The time after which `write` reads the memory and writes it. `writeNow` takes none. */
   writeMs: readonly [number, number];
+
+  /**
+   * The simulated time until which the disk completes no change. An asynchronous call waits until then, and a blocking
+   * call blocks the machine's event loop until then.
+   */
+  stalledUntilMs: number;
 }
 
 /** A disk without a fault: the default. */
@@ -50,6 +56,7 @@ export const SOUND_DISK: Readonly<DiskFaults> = {
   failNameChanges: 0,
   syncMs: [0.1, 2],
   writeMs: [0.1, 2],
+  stalledUntilMs: 0,
 };
 
 /** A fault that is counted down. */

@@ -237,6 +237,27 @@ test('a freeze ends at a moment that no rounding can put off', async () => {
   expect(ranAtMs).toBe(0.3);
 });
 
+test.each([
+  ['an asynchronous fsync waits for a stalled disk while timers keep running', 'sync', 10],
+  ['a blocking fsync on a stalled disk blocks the event loop', 'syncNow', 500],
+] as const)('%s', async (_, fsync, timerMs) => {
+  const simulation = new Simulation({ seed: 1 });
+  const machine = simulation.machine('a');
+  const { clock, disk } = machine.world;
+  const file = disk.open('/f', 'create');
+  const atMs: Record<string, number> = {};
+  clock.schedule(10, () => {
+    atMs.timer = simulation.nowMs;
+  });
+  machine.stallDisk(500);
+  void file[fsync]();
+  void file.sync().then(() => {
+    atMs.synced = Math.floor(simulation.nowMs);
+  });
+  await simulation.runFor(1000);
+  expect(atMs).toEqual({ timer: timerMs, synced: 500 });
+});
+
 test('a freeze ends with the life of the machine', async () => {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('a');

@@ -81,9 +81,13 @@ export class SimulatedMachine {
 
   /** Stops its processor for a while, like a long pause of a garbage collector: then everything comes at once. */
   freeze(forMs: number): void {
-    const { timeline } = this.network;
-    this.life.frozenUntilMs = Math.max(this.life.frozenUntilMs, timeline.nowMs + forMs);
-    if (timeline.isWatched) timeline.emit({ kind: 'freeze', machine: this.name, forMs });
+    this.life.freeze(forMs);
+  }
+
+  /** Makes the disk hang for a while. A program that waits for it on the event loop freezes too. */
+  stallDisk(forMs: number): void {
+    const { faults } = this.disk;
+    faults.stalledUntilMs = Math.max(faults.stalledUntilMs, this.network.timeline.nowMs + forMs);
   }
 
   /** @param byMs may be negative */

@@ -7,6 +7,7 @@ export type DiskCall = keyof Disk | Exclude<keyof DiskFile, 'path'>;
 /** The calls that change something, or make it durable. */
 export const CHANGING_CALLS: ReadonlySet<DiskCall> = new Set<DiskCall>([
   ...(['makeDirectories', 'open', 'rename', 'remove', 'syncDirectory'] as const),
+  ...(['openAsync', 'renameAsync', 'removeAsync', 'syncDirectoryAsync'] as const),
   ...(['writeNow', 'write', 'sync', 'syncNow', 'truncate'] as const),
 ]);
 
@@ -24,6 +25,7 @@ function watched<T extends object>(target: T, before: (call: DiskCall) => void):
       return (...args: unknown[]) => {
         before(name as DiskCall);
         const result: unknown = member.apply(target, args);
+        if (name === 'openAsync') return (result as Promise<DiskFile>).then((file) => watched(file, before));
         return isFile(result) ? watched(result, before) : result;
       };
     },

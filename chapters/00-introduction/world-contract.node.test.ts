@@ -249,6 +249,29 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     ]);
   });
 
+  test('opens, renames and removes files without blocking, and fails as the blocking calls do', async () => {
+    const { world, folder, settle } = makePlace();
+    const { disk } = world;
+    const file = await settle(disk.openAsync(`${folder}/f`, 'create'));
+    await settle(file.write(Buffer.from('x'), 0));
+    file.close();
+    await settle(disk.renameAsync(`${folder}/f`, `${folder}/g`));
+    await settle(disk.syncDirectoryAsync(folder));
+    expect([disk.list(folder), disk.readFile(`${folder}/g`).toString()]).toEqual([['g'], 'x']);
+    await settle(disk.removeAsync(`${folder}/g`));
+    expect(disk.list(folder)).toEqual([]);
+
+    const missing = `${folder}/x`;
+    for (const [action, run] of [
+      [`open ${missing}`, () => disk.openAsync(missing, 'read')],
+      [`rename ${missing} to ${folder}/y`, () => disk.renameAsync(missing, `${folder}/y`)],
+      [`remove ${missing}`, () => disk.removeAsync(missing)],
+      [`sync directory ${missing}`, () => disk.syncDirectoryAsync(missing)],
+    ] as const) {
+      await expect(settle<unknown>(run())).rejects.toThrow(`cannot ${action}: no such file or directory (ENOENT)`);
+    }
+  });
+
   test('a file that is closed while it writes finishes that, and then refuses', async () => {
     const { world, folder, settle } = makePlace();
     const file = world.disk.open(`${folder}/f`, 'create');

@@ -133,8 +133,8 @@ export class NetworkError extends Error {
  * A file system as far as a database needs one. Paths are absolute, with `/`.
  *
  * Nothing is durable before it is synced: bytes need `DiskFile.sync`, and a new, renamed or removed *name* needs
- * `syncDirectory` on its folder. Calls that are part of start-up or rare are synchronous; the two that a busy server
- * waits for (`sync`, and `write` of a snapshot or of zeroes ahead of the log) are not.
+ * `syncDirectory` on its folder. A call that returns no promise blocks the event loop for as long as the disk takes, so
+ * it suits start-up and tools. An ensemble member that serves clients changes the disk only through the other calls.
  *
  * Every call may fail with a `DiskError`.
  */
@@ -155,6 +155,13 @@ export interface Disk {
   remove(path: string): void;
   /** Makes the names in a folder survive a power cut. A new folder's own name is in the folder above. */
   syncDirectory(directory: string): void;
+
+  // The same operations, without blocking the event loop.
+  openAsync(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): Promise<DiskFile>;
+  renameAsync(from: string, to: string): Promise<void>;
+  removeAsync(path: string): Promise<void>;
+  syncDirectoryAsync(directory: string): Promise<void>;
+
   /**
    * Packs bytes as a whole gzip file, beside other work, as writing is; several of them, one behind the other, are one too.
    * The memory must not change until the promise settles.

@@ -3,7 +3,9 @@
  * directly, and `settle` lets everything happen that comes of them. A few microseconds for each, where the simulation
  * takes a few hundred.
  */
+
 import { Buffer } from 'node:buffer';
+import { InstantDisk } from '#00-introduction/instant-disk.js';
 import { SeededRandom } from '#00-introduction/seeded-random.js';
 import type {
   Address,
@@ -198,7 +200,7 @@ export class DirectConnection implements Connection {
 }
 
 /** Keeps names and sizes, and what is read again; nothing is ever lost. */
-class MemoryDisk implements Disk {
+class MemoryDisk extends InstantDisk implements Disk {
   private readonly files = new Map<string, { bytes: Buffer; sizeBytes: number }>();
   private readonly directories = new Set(['/', '']);
 
@@ -236,8 +238,6 @@ class MemoryDisk implements Disk {
   remove(path: string): void {
     this.files.delete(path);
   }
-
-  syncDirectory(): void {}
 
   async gzip(): Promise<never> {
     throw new Error('nobody packs anything here');
