@@ -28,6 +28,7 @@ import { peerSettings } from '#08-cluster-startup/peer-config.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { clientNetworks, quorumNetwork } from '#08-cluster-startup/secure-networks.node.js';
 import { startAdminServer } from '#26-monitoring/admin-server.node.js';
+import { monitorMemory } from '#26-monitoring/memory-monitor.node.js';
 import { startMetricsServer } from '#26-monitoring/metrics-server.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { fourLetterWords } from '#26-monitoring/words.js';
@@ -106,6 +107,7 @@ async function runServer(
       configuration.kind === 'standalone'
         ? new StandaloneServer(world, configuration.server, options)
         : new QuorumPeer({ ...world, network: quorumNetwork(world, configuration) }, configuration, options);
+    monitorMemory(world, { isServing: () => server.server !== null, exit: () => process.exit(ExitCode.unexpected) });
     const { address, unlock } = await startOnDataDir(server, world, configuration.server);
     process.on('exit', unlock);
     await startAdminServer(world, configuration, server);

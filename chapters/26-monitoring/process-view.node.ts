@@ -7,13 +7,14 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { arch, freemem, homedir, hostname, platform, release, tmpdir, totalmem, userInfo } from 'node:os';
 
+import { memoryMetrics } from '#26-monitoring/memory-monitor.node.js';
 import type { ProcessView } from '#26-monitoring/words.js';
 
 const MEBIBYTE = 0x10_0000;
 
 export const processView: ProcessView = {
   environment,
-  metrics: openFiles,
+  metrics: () => new Map([...openFiles(), ...memoryMetrics()]),
   writtenMs: (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs,
 };
 

@@ -1,0 +1,50 @@
+/** Measures the memory of the process for `MemoryAlarm` and for the metrics. */
+import type { World } from '#00-introduction/world.js';
+import { onMemoryGrowth } from '#01-data-model/memory-growth.js';
+import { LiveHeap, oldGenerationUsedBytes } from '#26-monitoring/live-heap.node.js';
+import { MemoryAlarm } from '#26-monitoring/memory-alarm.js';
+import { memoryLimits } from '#26-monitoring/memory-limits.node.js';
+
+const CHECK_INTERVAL_MS = 1000;
+
+export interface MonitoredProcess {
+  /** A server that serves clients is never stopped: its operator may still be able to delete znodes. */
+  isServing(): boolean;
+  /** Ends the process. The reason has been logged. */
+  exit(): void;
+}
+
+/** Monitors the process until it ends. Call this before the server loads its data. */
+export function monitorMemory({ clock, log }: Pick<World, 'clock' | 'log'>, monitored: MonitoredProcess): void {
+  const limits = memoryLimits();
+  const alarm = new MemoryAlarm(clock, log, limits);
+  const liveHeap = new LiveHeap(limits.heapBytes);
+  const check = (isGrowing: boolean): void => {
+    if (limits.containerBytes !== null) alarm.checkResidentSize(process.memoryUsage.rss());
+    const liveBytes = liveHeap.poll();
+    if (liveBytes === null) return;
+    const reason = isGrowing && !monitored.isServing() ? alarm.reasonToStopLoading(liveBytes) : null;
+    if (reason === null) {
+      alarm.checkHeap(liveBytes);
+      return;
+    }
+    log.error(reason);
+    monitored.exit();
+  };
+  onMemoryGrowth(() => check(true));
+  setInterval(check, CHECK_INTERVAL_MS, false).unref();
+}
+
+/** For `mntr` and Prometheus. */
+export function memoryMetrics(): ReadonlyMap<string, number> {
+  const { heapBytes, containerBytes } = memoryLimits();
+  const { arrayBuffers, rss } = process.memoryUsage();
+  const metrics = new Map([
+    ['heap_used_bytes', oldGenerationUsedBytes()],
+    ['heap_limit_bytes', heapBytes],
+    ['buffer_memory_bytes', arrayBuffers],
+    ['resident_memory_bytes', rss],
+  ]);
+  if (containerBytes !== null) metrics.set('container_memory_limit_bytes', containerBytes);
+  return metrics;
+}
