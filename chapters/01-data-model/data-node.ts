@@ -2,8 +2,8 @@
  * One node of the tree: its data, who may touch it, and the numbers that tell its history. The field names are those
  * of the record StatPersisted, so a node can be written to a snapshot as it is.
  *
- * The numbers lie in memory that it shares with others, in the order of that record, and short data behind them. What
- * everybody uses is made of them when somebody asks.
+ * The node's record lies in a slab that it shares with other nodes: the stat fields in the order of StatPersisted, followed
+ * by the data if that is at most 4 KiB. The getters decode the fields on demand.
  *
  * Invariant: data that were given out never change. Other data get another place.
  *
@@ -11,7 +11,8 @@
  */
 import type { Buffer } from 'node:buffer';
 import { updateCrc32 } from '#01-data-model/crc32.js';
-import { copyBytes, NodeMemory } from '#01-data-model/node-memory.js';
+import { noteMemoryGrowth } from '#01-data-model/memory-growth.js';
+import { copyBytes, MAX_SLAB_DATA_BYTES, NodeMemory, unshared } from '#01-data-model/node-memory.js';
 import { lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
@@ -21,6 +22,10 @@ interface ChildList {
   first: DataNode;
   last: DataNode;
   count: number;
+  /** The total length of the children's paths. */
+  pathCharacters: number;
+  /** See `encodedChildren`. */
+  encoded: Buffer | null;
 }
 
 /** Where the numbers stand, in bytes. */
@@ -35,18 +40,19 @@ const EPHEMERAL_OWNER = 44;
 const PZXID = 52;
 const NUMBERS_BYTES = 60;
 
-/** Longer data are a Buffer of their own. */
+/** Up to this length, data is copied and checksummed in place, which is faster than making a view of it. */
 export const SHORT_DATA_BYTES = 256;
 
 const TWO_POW_32 = 0x1_0000_0000;
 
 /**
- * The nodes whose short data were asked for lately, each in a place that follows from where its numbers lie, and what they gave.
- * Most clients read the same few nodes again and again. A power of two.
+ * A cache of the views that `data` returned recently, since most clients read the same few nodes again and again. The key is
+ * the record's slab and offset: a reference to the node would keep a discarded tree alive. The size is a power of two.
  */
-const ASKED_LATELY = 256;
-const askedLately: (DataNode | null)[] = Array.from({ length: ASKED_LATELY }, () => null);
-const givenLately: (Buffer | null)[] = Array.from({ length: ASKED_LATELY }, () => null);
+const CACHED_VIEWS = 256;
+const cachedSlabs: (NodeMemory | null)[] = Array.from({ length: CACHED_VIEWS }, () => null);
+const cachedOffsets = new Int32Array(CACHED_VIEWS);
+const cachedViews: (Buffer | null)[] = Array.from({ length: CACHED_VIEWS }, () => null);
 
 export class DataNode implements StatPersisted {
   /** Which list of the ACL cache protects this node. */
@@ -59,7 +65,7 @@ export class DataNode implements StatPersisted {
   private memory: NodeMemory;
   /** Where in the memory its numbers begin. */
   private at: number;
-  /** Short data: only their length, since they stand behind the numbers. */
+  /** The data, or only its length if the data is in the slab. */
   private held: Buffer | number | null;
 
   /** Most nodes are leaves, and have none. */
@@ -69,14 +75,15 @@ export class DataNode implements StatPersisted {
 
   /**
    * @param stat its numbers; null: they are put in afterwards
-   * @param shortDataBytes for how many bytes of data there is to be room behind the numbers
+   * @param slabDataBytes for how many bytes of data there is to be room behind the numbers
    */
-  constructor(data: Buffer | null, aclId: number, stat: StatPersisted | null, shortDataBytes = shortBytesOf(data)) {
+  constructor(data: Buffer | null, aclId: number, stat: StatPersisted | null, slabDataBytes = slabBytesOf(data)) {
     this.aclId = aclId;
-    this.held = shortDataBytes === NOT_SHORT ? data : shortDataBytes;
-    this.memory = NodeMemory.withRoom(NUMBERS_BYTES + SHORT_DATA_BYTES);
-    this.at = this.memory.take(NUMBERS_BYTES + Math.max(shortDataBytes, 0));
-    if (data !== null && shortDataBytes !== NOT_SHORT) this.memory.bytes.set(data, this.at + NUMBERS_BYTES);
+    this.held = slabDataBytes === NOT_IN_SLAB ? outsideSlab(data) : slabDataBytes;
+    const recordBytes = NUMBERS_BYTES + Math.max(slabDataBytes, 0);
+    this.memory = NodeMemory.withRoom(recordBytes);
+    this.at = this.memory.take(recordBytes);
+    if (data !== null && slabDataBytes !== NOT_IN_SLAB) this.memory.bytes.set(data, this.at + NUMBERS_BYTES);
     if (stat === null) return;
     this.czxid = stat.czxid;
     this.mzxid = stat.mzxid;
@@ -104,31 +111,56 @@ export class DataNode implements StatPersisted {
   }
 
   get data(): Buffer | null {
-    const { held } = this;
+    const { held, memory, at } = this;
     if (typeof held !== 'number') return held;
-    const place = placeOf(this.at);
-    if (askedLately[place] === this) return givenLately[place] as Buffer;
-    const start = this.at + NUMBERS_BYTES;
-    const data = this.memory.bytes.subarray(start, start + held);
-    askedLately[place] = this;
-    givenLately[place] = data;
+    const place = placeOf(at);
+    if (cachedSlabs[place] === memory && cachedOffsets[place] === at) return cachedViews[place] as Buffer;
+    const data = memory.bytes.subarray(at + NUMBERS_BYTES, at + NUMBERS_BYTES + held);
+    cachedSlabs[place] = memory;
+    cachedOffsets[place] = at;
+    cachedViews[place] = data;
     return data;
   }
 
   set data(data: Buffer | null) {
-    const place = placeOf(this.at);
-    if (askedLately[place] === this) askedLately[place] = null;
-    const dataBytes = shortBytesOf(data);
-    if (data === null || dataBytes === NOT_SHORT) {
-      this.held = data;
+    const dataBytes = slabBytesOf(data);
+    if (data === null || dataBytes === NOT_IN_SLAB) {
+      this.memory.release(this.recordBytes - NUMBERS_BYTES);
+      this.held = outsideSlab(data);
       return;
     }
-    const { memory, at } = this;
-    this.memory = NodeMemory.withRoom(NUMBERS_BYTES + SHORT_DATA_BYTES);
-    this.at = this.memory.take(NUMBERS_BYTES + dataBytes);
+    this.moveRecord(NUMBERS_BYTES + dataBytes, NUMBERS_BYTES);
     this.memory.bytes.set(data, this.at + NUMBERS_BYTES);
     this.held = dataBytes;
-    copyBytes(memory.view, at, this.memory.view, this.at, NUMBERS_BYTES);
+  }
+
+  get dataLength(): number {
+    const { held } = this;
+    return typeof held === 'number' ? held : (held?.length ?? 0);
+  }
+
+  /** How many bytes of its slab the node occupies. */
+  get recordBytes(): number {
+    return typeof this.held === 'number' ? NUMBERS_BYTES + this.held : NUMBERS_BYTES;
+  }
+
+  /** Marks the record as garbage, because the node has left its tree. The node stays readable. */
+  release(): void {
+    this.memory.release(this.recordBytes);
+  }
+
+  /** Moves the record to the current slab if its own slab is mostly garbage. */
+  leaveSparseSlab(): void {
+    if (this.memory.isSparse) this.moveRecord(this.recordBytes, this.recordBytes);
+  }
+
+  /** Allocates a new record, and copies the first `keptBytes` of the old one into it. */
+  private moveRecord(recordBytes: number, keptBytes: number): void {
+    const { memory, at } = this;
+    this.release();
+    this.memory = NodeMemory.withRoom(recordBytes);
+    this.at = this.memory.take(recordBytes);
+    copyBytes(memory.view, at, this.memory.view, this.at, keptBytes);
   }
 
   /**
@@ -136,7 +168,7 @@ export class DataNode implements StatPersisted {
    * @returns null when they are not short: whoever has many sums to make of long data remembers them
    */
   sumShortData(crc: number): number | null {
-    if (typeof this.held !== 'number') return null;
+    if (typeof this.held !== 'number' || this.held > SHORT_DATA_BYTES) return null;
     const start = this.at + NUMBERS_BYTES;
     return updateCrc32(crc, this.memory.bytes, start, start + this.held);
   }
@@ -236,17 +268,34 @@ export class DataNode implements StatPersisted {
     return this.childList === null ? 0 : this.childList.count;
   }
 
+  /** The total length of the children's names. */
+  get childNameCharacters(): number {
+    const list = this.childList;
+    if (list === null) return 0;
+    return list.pathCharacters - list.count * (this.path === '/' ? 1 : this.path.length + 1);
+  }
+
+  /** The children's names as `encode` serializes them. The result is cached until a child is added or removed. */
+  encodedChildren(encode: (names: string[]) => Buffer): Buffer {
+    const list = this.childList;
+    if (list === null) return encode([]);
+    list.encoded ??= unshared(encode(this.children));
+    return list.encoded;
+  }
+
   /** @param child is in no list */
   addChild(child: DataNode): void {
     const list = this.childList;
     if (list === null) {
-      this.childList = { first: child, last: child, count: 1 };
+      this.childList = { first: child, last: child, count: 1, pathCharacters: child.path.length, encoded: null };
       return;
     }
     child.previousSibling = list.last;
     list.last.nextSibling = child;
     list.last = child;
     list.count++;
+    list.pathCharacters += child.path.length;
+    list.encoded = null;
   }
 
   /** @param child is in the list of this node */
@@ -260,6 +309,8 @@ export class DataNode implements StatPersisted {
     if (next !== null) next.previousSibling = previous;
     else if (previous !== null) list.last = previous;
     list.count--;
+    list.pathCharacters -= child.path.length;
+    list.encoded = null;
     child.previousSibling = null;
     child.nextSibling = null;
   }
@@ -283,12 +334,18 @@ export class DataNode implements StatPersisted {
 }
 
 /** The numbers take more than 32 bytes, so neighbours have places of their own. */
-const placeOf = (at: number): number => (at >>> 5) & (ASKED_LATELY - 1);
+const placeOf = (at: number): number => (at >>> 5) & (CACHED_VIEWS - 1);
 
-const NOT_SHORT = -1;
+const NOT_IN_SLAB = -1;
 
-const shortBytesOf = (data: Buffer | null): number =>
-  data !== null && data.length <= SHORT_DATA_BYTES ? data.length : NOT_SHORT;
+const slabBytesOf = (data: Buffer | null): number =>
+  data !== null && data.length <= MAX_SLAB_DATA_BYTES ? data.length : NOT_IN_SLAB;
+
+function outsideSlab(data: Buffer | null): Buffer | null {
+  if (data === null) return null;
+  noteMemoryGrowth(data.length);
+  return unshared(data);
+}
 
 /** The numbers of a node that the transaction `zxid` creates. */
 export function newStat(zxid: Zxid, timeMs: number, ephemeralOwner: SessionId): StatPersisted {

@@ -16,6 +16,7 @@
  * Invariants: at least half of the slots are free; between the slot that a hash names and the one where it stands, none
  * is; at most half of each list, and a few places more, are gaps.
  */
+import { noteMemoryGrowth } from '#01-data-model/memory-growth.js';
 import { pathHash } from '#01-data-model/node-path.js';
 
 /** A map of changes under way is filled and emptied all the time: it should not grow and shrink with them. */
@@ -27,6 +28,8 @@ const MOVED_AT_ONCE = 64;
 const LARGE_SLOTS = 0x1_0000;
 /** No key has this number. */
 const FREE = 0;
+/** Roughly what an entry and its value take on the heap, without the path. */
+const ENTRY_BYTES = 128;
 
 /** Somebody goes through all entries, and has time: entries may come and go meanwhile. */
 export interface Walk {
@@ -75,6 +78,7 @@ export class PathMap<V extends object> {
       this.paths.push(path);
       this.valuesByNumber.push(value);
       this.count++;
+      noteMemoryGrowth(ENTRY_BYTES + path.length);
       if (4 * this.count > this.slots.length) this.resize(2 * this.slots.length);
     } else {
       this.valuesByNumber[number] = value;

@@ -7,6 +7,7 @@
  *
  * @apache server.quorum.CommitProcessor
  */
+import { Fifo } from '#00-introduction/fifo.js';
 import { invariant } from '#00-introduction/invariant.js';
 
 /** All that matters here about a request. */
@@ -15,16 +16,15 @@ interface Ordered {
 }
 
 export class RequestOrder<R extends Ordered> {
-  private queue: R[] = [];
-  private head = 0;
+  private readonly queue = new Fifo<R>();
 
   /** Nothing is under way: a read may be answered at once. */
   get isIdle(): boolean {
-    return this.head === this.queue.length;
+    return this.queue.length === 0;
   }
 
   get length(): number {
-    return this.queue.length - this.head;
+    return this.queue.length;
   }
 
   /** A request that has to wait, or a write whose fate is not known yet. */
@@ -37,24 +37,11 @@ export class RequestOrder<R extends Ordered> {
    * @param answer called for each read that waited for just this write
    */
   completed(write: R, answer: (read: R) => void): void {
-    invariant('writes-complete-in-order', this.queue[this.head] === write);
-    this.drop();
-    while (this.head < this.queue.length) {
-      const next = this.queue[this.head] as R;
-      if (next.awaitsCommit) return;
-      this.drop();
+    invariant('writes-complete-in-order', this.queue.peek() === write);
+    this.queue.shift();
+    for (let next = this.queue.peek(); next !== undefined && !next.awaitsCommit; next = this.queue.peek()) {
+      this.queue.shift();
       answer(next);
-    }
-  }
-
-  private drop(): void {
-    this.head++;
-    if (this.head === this.queue.length) {
-      this.queue.length = 0;
-      this.head = 0;
-    } else if (this.head >= 1024) {
-      this.queue = this.queue.slice(this.head);
-      this.head = 0;
     }
   }
 }

@@ -10,6 +10,7 @@
  *
  * @apache server.RequestThrottler
  */
+import { Fifo } from '#00-introduction/fifo.js';
 import type { Clock, Timer } from '#00-introduction/world.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -44,8 +45,7 @@ export interface ThrottlerSurroundings {
 export class RequestThrottler {
   private readonly surroundings: ThrottlerSurroundings;
   private readonly settings: ThrottleSettings;
-  private queue: Request[] = [];
-  private head = 0;
+  private queue = new Fifo<Request>();
   private timer: Timer | null = null;
   /** One of their requests was dropped. */
   private readonly invalid = new WeakSet<Requester>();
@@ -57,7 +57,7 @@ export class RequestThrottler {
 
   /** How many requests wait. */
   get waiting(): number {
-    return this.queue.length - this.head;
+    return this.queue.length;
   }
 
   submit(request: Request): void {
@@ -72,7 +72,7 @@ export class RequestThrottler {
 
   /** There may be room again. */
   wake(): void {
-    while (this.waiting > 0 && this.letInOrDrop(this.queue[this.head] as Request)) this.shift();
+    while (this.waiting > 0 && this.letInOrDrop(this.queue.peek() as Request)) this.queue.shift();
     if (this.waiting > 0) this.lookAgainLater();
   }
 
@@ -80,8 +80,7 @@ export class RequestThrottler {
   stop(): void {
     this.timer?.cancel();
     this.timer = null;
-    this.queue.length = 0;
-    this.head = 0;
+    this.queue = new Fifo();
   }
 
   private get hasRoom(): boolean {
@@ -130,13 +129,6 @@ export class RequestThrottler {
       this.timer = null;
       this.wake();
     });
-  }
-
-  private shift(): void {
-    this.head++;
-    if (this.head < 1024 && this.head < this.queue.length) return;
-    this.queue = this.queue.slice(this.head);
-    this.head = 0;
   }
 }
 

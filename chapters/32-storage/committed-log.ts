@@ -2,9 +2,14 @@
  * The last transactions that were committed, in the form in which they lie in the log: what a server that was away for a
  * moment lacks is in here, and it need not be sent everything.
  *
+ * Invariant: the log retains the zxids and the bytes that it counts, and nothing else. What `add` is given may refer to a
+ * decoded request, or be a view of a larger buffer.
+ *
  * @apache server.ZKDatabase#committedLog
  */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
+import { Fifo } from '#00-introduction/fifo.js';
+import { unshared } from '#01-data-model/node-memory.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 
 export interface LoggedTxn {
@@ -16,51 +21,61 @@ export interface LoggedTxn {
 /** So many are kept at least, unless they are very long. */
 export const MIN_COMMIT_LOG_COUNT = 500;
 const MAX_BYTES = 0x400_0000;
+/** Short transactions are copied into shared chunks. They are dropped in the same order, so the chunks stay full. */
+const CHUNK_BYTES = 0x1_0000;
+const MAX_CHUNKED_BYTES = 0x1000;
 
 export class CommittedLog {
-  private txns: LoggedTxn[] = [];
-  private head = 0;
+  private txns = new Fifo<LoggedTxn>();
   private sizeBytes = 0;
   private readonly maxCount: number;
+  private chunk = Buffer.alloc(0);
+  private chunkUsedBytes = 0;
 
   constructor(maxCount = MIN_COMMIT_LOG_COUNT) {
     this.maxCount = maxCount;
   }
 
-  add(txn: LoggedTxn): void {
-    this.txns.push(txn);
-    this.sizeBytes += txn.bytes.length;
+  add({ zxid, bytes }: LoggedTxn): void {
+    this.txns.push({ zxid, bytes: bytes.length > MAX_CHUNKED_BYTES ? unshared(bytes) : this.copyToChunk(bytes) });
+    this.sizeBytes += bytes.length;
     while (this.length > this.maxCount || (this.sizeBytes > MAX_BYTES && this.length > 1)) this.drop();
   }
 
   clear(): void {
-    this.txns = [];
-    this.head = 0;
+    this.txns = new Fifo();
     this.sizeBytes = 0;
   }
 
   get length(): number {
-    return this.txns.length - this.head;
+    return this.txns.length;
   }
 
   get first(): LoggedTxn | undefined {
-    return this.txns[this.head];
+    return this.txns.peek();
   }
 
   get last(): LoggedTxn | undefined {
-    return this.length === 0 ? undefined : this.txns.at(-1);
+    return this.txns.last();
   }
 
   /** From the oldest one on. */
   all(): LoggedTxn[] {
-    return this.txns.slice(this.head);
+    return this.txns.toArray();
   }
 
   private drop(): void {
-    this.sizeBytes -= (this.txns[this.head] as LoggedTxn).bytes.length;
-    this.head++;
-    if (this.head < this.maxCount) return;
-    this.txns = this.txns.slice(this.head);
-    this.head = 0;
+    this.sizeBytes -= (this.txns.shift() as LoggedTxn).bytes.length;
+  }
+
+  private copyToChunk(bytes: Buffer): Buffer {
+    if (this.chunkUsedBytes + bytes.length > this.chunk.length) {
+      this.chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+      this.chunkUsedBytes = 0;
+    }
+    const start = this.chunkUsedBytes;
+    this.chunk.set(bytes, start);
+    this.chunkUsedBytes += bytes.length;
+    return this.chunk.subarray(start, this.chunkUsedBytes);
   }
 }
