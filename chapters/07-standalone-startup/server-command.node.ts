@@ -25,8 +25,9 @@ import { untilToldToStop } from '#07-standalone-startup/told-to-stop.node.js';
 import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
 import { type Configuration, readConfiguration } from '#08-cluster-startup/configuration.js';
 import { peerSettings } from '#08-cluster-startup/peer-config.js';
-import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
-import { clientNetworks, quorumNetwork } from '#08-cluster-startup/secure-networks.node.js';
+import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
+import { clientNetworks } from '#08-cluster-startup/secure-networks.node.js';
+import { securedPeer } from '#08-cluster-startup/secured-peer.node.js';
 import { startAdminServer } from '#26-monitoring/admin-server.node.js';
 import { monitorMemory } from '#26-monitoring/memory-monitor.node.js';
 import { startMetricsServer } from '#26-monitoring/metrics-server.node.js';
@@ -106,7 +107,7 @@ async function runServer(
     server =
       configuration.kind === 'standalone'
         ? new StandaloneServer(world, configuration.server, options)
-        : new QuorumPeer({ ...world, network: quorumNetwork(world, configuration) }, configuration, options);
+        : securedPeer(world, configuration, options);
     monitorMemory(world, { isServing: () => server.server !== null, exit: () => process.exit(ExitCode.unexpected) });
     const { address, unlock } = await startOnDataDir(server, world, configuration.server);
     process.on('exit', unlock);
