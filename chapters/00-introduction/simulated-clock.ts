@@ -1,6 +1,7 @@
 /** The clock of a simulated machine. All machines have the same monotonic time; each has its own idea of the date. */
 import type { MachineLife } from '#00-introduction/machine-life.js';
 import type { SeededRandom } from '#00-introduction/seeded-random.js';
+import { TIMER } from '#00-introduction/timeline.js';
 import type { Clock, Timer } from '#00-introduction/world.js';
 
 /** A turn of the event loop takes up to this long, so that several things can arrive in the same one. */
@@ -33,7 +34,7 @@ export class SimulatedClock implements Clock {
   }
 
   schedule(delayMs: number, run: () => void): Timer {
-    return this.life.later(delayMs, 'timer', run);
+    return this.life.later(delayMs, TIMER, run);
   }
 
   atEndOfTurn(run: () => void): void {

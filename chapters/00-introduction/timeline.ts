@@ -10,6 +10,9 @@ import type { Timer } from '#00-introduction/world.js';
 /** How many of the last events are kept for an error message. */
 const REMEMBERED_EVENTS = 20;
 
+/** The description of an event that a program scheduled on its clock. */
+export const TIMER = 'timer';
+
 /** Time is counted in whole microseconds inside, so that adding up delays never leaves a rounding error. */
 export class Timeline {
   private nowMicros = 0;
@@ -59,7 +62,8 @@ export class Timeline {
       return;
     }
     const frozenUntilMicros = Math.round(owner.frozenUntilMs * 1000);
-    if (frozenUntilMicros > this.nowMicros) this.queue.add(event, frozenUntilMicros);
+    // Like Node's event loop, a machine that resumes runs its overdue timers before it reads its sockets.
+    if (frozenUntilMicros > this.nowMicros) this.queue.add(event, frozenUntilMicros + (event.what === TIMER ? 0 : 1));
     else owner.run(event.run);
   }
 

@@ -25,6 +25,8 @@ export class SessionTracker {
   private readonly expired: (session: Session) => void;
   private readonly sessions = new Map<SessionId, Session>();
   private readonly queue: ExpiryQueue<Session>;
+  private readonly tickTimeMs: number;
+  private readonly horizonMs: (nowMs: number) => number;
   private lastId: SessionId;
   private timer: Timer | null = null;
 
@@ -32,9 +34,18 @@ export class SessionTracker {
    * @param tickTimeMs the width of a bucket
    * @param firstId the number of the first session made here
    * @param expired called for each session that was silent for too long; it is marked closing before
+   * @param horizonMs the time up to which the activity of all clients is known; later deadlines wait. Default: now
    */
-  constructor(clock: Clock, tickTimeMs: number, firstId: SessionId, expired: (session: Session) => void) {
+  constructor(
+    clock: Clock,
+    tickTimeMs: number,
+    firstId: SessionId,
+    expired: (session: Session) => void,
+    horizonMs = (nowMs: number): number => nowMs,
+  ) {
     this.clock = clock;
+    this.tickTimeMs = tickTimeMs;
+    this.horizonMs = horizonMs;
     this.lastId = firstId;
     this.expired = expired;
     this.queue = new ExpiryQueue(tickTimeMs, clock.monotonicMs());
@@ -120,13 +131,15 @@ export class SessionTracker {
     return this.queue.entries();
   }
 
-  private waitForNextBucket(): void {
-    const waitMs = this.queue.waitMs(this.clock.monotonicMs());
+  private waitForNextBucket(minWaitMs = 0): void {
+    const waitMs = Math.max(minWaitMs, this.queue.waitMs(this.clock.monotonicMs()));
     // First comes what has arrived: when the whole server stood still, its clients' pings wait to be read.
     const expireAfterReading = (nowMs: number): void => {
       if (!this.isRunning) return;
-      this.expireDue(nowMs);
-      if (this.isRunning) this.waitForNextBucket();
+      const horizonMs = Math.min(nowMs, this.horizonMs(nowMs));
+      this.expireDue(horizonMs);
+      // A bucket that was held back is already due, and would otherwise be polled in a busy loop.
+      if (this.isRunning) this.waitForNextBucket(horizonMs < nowMs ? this.tickTimeMs / 2 : 0);
     };
     this.timer = this.clock.schedule(waitMs, () => {
       const nowMs = this.clock.monotonicMs();

@@ -49,6 +49,8 @@ export interface DecidingParts {
   readonly report?: () => RoleReport;
   /** Calls back when nothing was ever acknowledged that this server does not know. Default: that is always so. */
   readonly whenInStep?: (tell: () => void) => void;
+  /** The time up to which the activity of all clients is known. Default: now, since they all connect to this server. */
+  readonly expiryHorizonMs?: (nowMs: number) => number;
   /** Decides who is to be in the ensemble. Default: nobody may change that. */
   readonly reconfigure?: DecidingState['reconfigure'];
   /** Makes what is between the first processor and the last one. */
@@ -74,7 +76,8 @@ export class DecidingChain implements RequestChain {
     this.mode = mode;
     this.isOneOfSeveral = parts.whenInStep !== undefined;
     const firstId = firstSessionIdAfter(database, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
-    this.sessions = new SessionTracker(clock, settings.tickTimeMs, firstId, (session) => this.expire(session));
+    const expire = (session: Session): void => this.expire(session);
+    this.sessions = new SessionTracker(clock, settings.tickTimeMs, firstId, expire, parts.expiryHorizonMs);
     for (const [id, timeoutMs] of database.sessionTimeoutsMs) this.sessions.track(id, timeoutMs);
     const changes = new OutstandingChanges(tree);
     const state: DecidingState = {

@@ -24,8 +24,8 @@ export interface DurableLog<R> {
   append(request: R): void;
   /** Writes and syncs all that was appended. Rejects when the disk failed: nothing may be acknowledged any more. */
   commit(): Promise<void>;
-  /** The same, and stops the server meanwhile: quicker by the way to another thread and back. */
-  commitNow(): void;
+  /** The same, but blocks the event loop, which saves the hop to another thread. Ensemble members leave it out. */
+  commitNow?(): void;
 }
 
 export interface SyncSurroundings<R> {
@@ -162,7 +162,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     const batch = this.takeWaiting();
     const startMs = clock.monotonicMs();
     try {
-      this.log.commitNow();
+      this.log.commitNow?.();
     } catch (error) {
       this.fail(error);
       return;
@@ -178,6 +178,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   }
 
   private mayStopForSync(): boolean {
+    if (this.log.commitNow === undefined) return false;
     const reads = this.surroundings.readsAnswered();
     if (reads !== this.readsSeen) this.batchesBesideWork = Math.max(this.batchesBesideWork, BATCHES_AFTER_READS);
     this.readsSeen = reads;

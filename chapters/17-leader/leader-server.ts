@@ -9,7 +9,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { Summary } from '#00-introduction/summary.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { DecidingChain, type DecidingParts } from '#12-request-processors/deciding-chain.js';
@@ -56,6 +56,8 @@ export interface LeaderServerParts {
   readonly member: EnsembleMember;
   readonly epoch: bigint;
   readonly audience: Audience;
+  /** The time up to which the learners have reported the activity of their clients. */
+  readonly expiryHorizonMs: (nowMs: number) => number;
   /** Called when the epoch has no number left for another transaction: the next leader begins with new ones. */
   readonly resign: (why: string) => void;
   /** Called when nothing can be acknowledged any more. */
@@ -67,9 +69,12 @@ export class LeaderServer {
   readonly proposals: Proposals<Proposal>;
   /** Set when the server is made. */
   chain!: DecidingChain;
+  lastProposedZxid = NO_ZXID;
+  /** The size of the proposals that are not committed yet. */
+  outstandingBytes = 0;
   private readonly parts: LeaderServerParts;
   private readonly change: ConfigurationChange;
-  private readonly log: MemberLog<Proposal>;
+  private readonly log: MemberLog;
   private final!: RequestProcessor;
   private readonly startedMs: number;
   private readonly ackTimes: AckTimes;
@@ -86,13 +91,13 @@ export class LeaderServer {
     this.proposals = new Proposals(member, epoch, {
       toFollowers: (packet) => audience.toFollowers(this.change.announce(packet)),
       toObservers: (packet) => audience.toObservers(this.change.announce(packet)),
-      log: (proposal) => this.log.add(proposal),
+      // Without the request, which a slow disk would keep in memory long after its commit.
+      log: ({ zxid, bytes }) => this.log.add({ zxid, bytes }),
       apply: (proposal) => this.apply(proposal),
     });
     this.server = memberServer(member, (owner) => this.makeChain(owner), failed);
-    this.log = new MemberLog<Proposal>(member, member.server, {
-      durable: (proposal) => this.acknowledged(member.id, proposal.zxid),
-      readsAnswered: () => this.server.stats.reads,
+    this.log = new MemberLog(member, member.server, {
+      durable: ({ zxid }) => this.acknowledged(member.id, zxid),
       batchDone: () => this.server.batchDone(),
       failed,
     });
@@ -111,6 +116,11 @@ export class LeaderServer {
     this.proposals.forget(id);
   }
 
+  /** Why this server's disk can't keep up with the ensemble; null while it does. */
+  get logStall(): string | null {
+    return this.log.stall(this.outstandingBytes);
+  }
+
   stop(): void {
     this.parts.member.serveNobody();
     this.server.stop();
@@ -118,7 +128,7 @@ export class LeaderServer {
   }
 
   private makeChain(owner: ChainOwner): DecidingChain {
-    const { member, epoch } = this.parts;
+    const { member, epoch, expiryHorizonMs } = this.parts;
     const { world, server: settings, database, id: serverId, limits } = member;
     // A snapshot that was restored has taken the first number.
     const lastZxid = member.restore ? database.lastLoggedZxid : epochZxid(epoch);
@@ -130,6 +140,7 @@ export class LeaderServer {
     this.chain = new DecidingChain({
       ...{ mode: 'leader', serverId, settings, database, owner, next },
       ...{ clock: world.clock, log: world.log, lastZxid, report: () => this.report() },
+      expiryHorizonMs,
       whenInStep: (tell) => this.proposals.whenInStep(tell),
       ...(limits.reconfigEnabled && { reconfigure }),
     });
@@ -173,16 +184,19 @@ export class LeaderServer {
     if (txn === null) throw new Error('a leader proposes transactions only');
     const bytes = encodeTransaction(txn);
     this.ackTimes.proposed(txn.header.zxid);
+    this.outstandingBytes += bytes.length;
     if (!this.proposals.propose({ zxid: txn.header.zxid, bytes, request })) {
       this.parts.resign(`epoch ${this.parts.epoch} has no numbers left for transactions`);
       return;
     }
+    this.lastProposedZxid = txn.header.zxid;
     this.lastProposalBytes = bytes.length;
     this.proposalBytes.add(bytes.length);
   }
 
   private apply(proposal: Proposal): void {
     this.commits++;
+    this.outstandingBytes -= proposal.bytes.length;
     this.ackTimes.committed(proposal.zxid);
     this.parts.member.database.committed.add(proposal);
     this.change.committed(proposal.zxid);

@@ -18,10 +18,18 @@ import type { LearnerHandler, MasterOfLearners } from '#17-leader/learner-handle
 import { type Asking, LearnerRequests } from '#17-leader/learner-requests.js';
 import { Learners } from '#17-leader/learners.js';
 import { listenForLearners } from '#17-leader/listen-for-learners.js';
+import { PING_ROUNDS_PER_TICK, PingRounds } from '#17-leader/ping-rounds.js';
 import { isWhereItWas } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember, Role } from '#29-zab/ensemble-member.js';
 import { NewEpoch } from '#29-zab/new-epoch.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
+
+/** What exists only while the leader serves clients. */
+interface Leading {
+  readonly server: LeaderServer;
+  readonly requests: LearnerRequests;
+  readonly pingRounds: PingRounds;
+}
 
 export class Leader implements Role, MasterOfLearners {
   readonly member: EnsembleMember;
@@ -33,7 +41,7 @@ export class Leader implements Role, MasterOfLearners {
   private readonly learners: Learners;
   /** By which it listens for them. */
   private readonly firstConfiguration: QuorumVerifier;
-  private leading: { readonly server: LeaderServer; readonly requests: LearnerRequests } | null = null;
+  private leading: Leading | null = null;
   private isOver = false;
   private timer: Timer | null = null;
   private hasRestored!: () => void;
@@ -46,7 +54,10 @@ export class Leader implements Role, MasterOfLearners {
     this.firstConfiguration = member.membership.inForce;
     this.newEpoch = new NewEpoch(member);
     this.learners = new Learners(this, {
-      left: (id) => this.leading?.server.left(id),
+      left: (id) => {
+        this.leading?.server.left(id);
+        this.leading?.pingRounds.forget(id);
+      },
       failed: (error) => this.endWith(error),
     });
     this.serving = new Promise((resolve) => {
@@ -106,10 +117,7 @@ export class Leader implements Role, MasterOfLearners {
   private async lead(joined: Promise<bigint>): Promise<void> {
     const { member, newEpoch } = this;
     const { clock, log } = member.world;
-    const { initLimitTicks } = member.limits;
-    this.timer = clock.schedule(initLimitTicks * member.server.tickTimeMs, () =>
-      this.resign(`no quorum has followed within ${initLimitTicks} ticks`),
-    );
+    this.enforceInitLimit(clock.monotonicMs());
     const own = { epoch: member.epochs.current, zxid: member.database.lastLoggedZxid };
     const epoch = await joined;
     numberFirstConfiguration(member, epoch);
@@ -122,21 +130,36 @@ export class Leader implements Role, MasterOfLearners {
     await newEpoch.follow(member.id);
     if (this.isOver) return;
     member.restore?.commit();
-    this.timer.cancel();
+    this.timer?.cancel();
     // What an earlier leader had proposed: a quorum of it knows now, and one of the configuration before it.
     const { proposed } = member.membership;
     if (member.limits.reconfigEnabled && proposed !== null) member.membership.activate(proposed);
+    const pingRounds = new PingRounds(member.server.tickTimeMs, clock.monotonicMs());
     const server = new LeaderServer({
-      ...{ member, epoch, audience: this.learners },
+      member,
+      epoch,
+      audience: this.learners,
+      expiryHorizonMs: (nowMs) => pingRounds.expiryHorizonMs(nowMs, this.learners.syncedIds),
       resign: (why) => this.resign(why),
       failed: (error) => this.endWith(error),
     });
-    this.leading = { server, requests: new LearnerRequests(server, member) };
+    this.leading = { server, requests: new LearnerRequests(server, member), pingRounds };
     member.established(epoch);
     server.server.start();
     log.info(`serving clients as the leader, in epoch ${epoch}`);
     this.serves();
     this.watchOver();
+  }
+
+  /** Steps down when no quorum has formed within `initLimit`. The time starts over while a follower is receiving data. */
+  private enforceInitLimit(sinceMs: number): void {
+    const { world, limits, server } = this.member;
+    const leftMs = sinceMs + limits.initLimitTicks * server.tickTimeMs - world.clock.monotonicMs();
+    this.timer = world.clock.schedule(Math.max(0, leftMs), () => {
+      const { lastFollowerTransferMs } = this.learners;
+      if (lastFollowerTransferMs > sinceMs) this.enforceInitLimit(lastFollowerTransferMs);
+      else this.resign(`no quorum has followed within ${limits.initLimitTicks} ticks`);
+    });
   }
 
   private get pending(): readonly Proposal[] {
@@ -147,8 +170,10 @@ export class Leader implements Role, MasterOfLearners {
   private watchOver(): void {
     const { id, world, server, verifier, membership } = this.member;
     if (this.isOver || this.leading === null) return;
-    const ping = encodePacket(PacketType.ping, this.leading.server.proposals.pingZxid);
-    const inStep = new Set([id, ...this.learners.ping(ping)]);
+    this.learners.dropLagging(this.leading.server.lastProposedZxid);
+    this.leading.pingRounds.begin(world.clock.monotonicMs());
+    this.learners.ping(encodePacket(PacketType.ping, this.leading.server.proposals.pingZxid));
+    const inStep = new Set([id, ...this.learners.syncedIds]);
     const { inForce } = membership;
     if (inForce instanceof QuorumOracleMaj) {
       inForce.followersChanged(inStep.size - 1);
@@ -163,7 +188,7 @@ export class Leader implements Role, MasterOfLearners {
     ) {
       this.resign('it has another address now');
     } else if (verifier.containsQuorum(inStep)) {
-      this.timer = world.clock.schedule(server.tickTimeMs / 2, () => this.watchOver());
+      this.timer = world.clock.schedule(server.tickTimeMs / PING_ROUNDS_PER_TICK, () => this.watchOver());
     } else this.resign(`only the servers ${[...inStep].join(', ')} are left, which are no quorum`);
   }
 
@@ -180,9 +205,18 @@ export class Leader implements Role, MasterOfLearners {
 
   take(learner: Asking, packet: QuorumPacket): void {
     this.leading?.requests.take(learner, packet);
+    if (packet.type === PacketType.ping) this.leading?.pingRounds.replied(learner.id);
   }
 
   batchDone(): void {
-    this.leading?.server.server.batchDone();
+    if (this.leading === null) return;
+    this.leading.server.server.batchDone();
+    // Stepping down helps only if the followers can go on without this server's disk.
+    const stall = this.leading.server.logStall;
+    if (stall !== null && this.member.verifier.containsQuorum(this.learners.followers)) this.resign(stall);
+  }
+
+  get outstandingBytes(): number {
+    return this.leading?.server.outstandingBytes ?? 0;
   }
 }

@@ -8,14 +8,18 @@
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { bringUpToDate } from '#16-leader-follower-sync/synchronization.js';
 import type { Asking } from '#17-leader/learner-requests.js';
+import { SyncLimitCheck } from '#17-leader/sync-limit-check.js';
 import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { epochOf } from '#29-zab/epochs.js';
+import { MAX_LAG_BYTES } from '#29-zab/member-log.js';
 import type { NewEpoch } from '#29-zab/new-epoch.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, epochZxid, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
+import { approximateSnapshotBytes } from '#32-storage/snapshot-task.js';
 
 /**
  * Whom learners come to: the leader, or a follower that looks after observers.
@@ -38,6 +42,8 @@ export interface MasterOfLearners {
   /** What a learner sends that takes part. */
   take(learner: Asking, packet: QuorumPacket): void;
   batchDone(): void;
+  /** The size of the proposals that are not committed yet. A follower may be that far behind without lagging. */
+  readonly outstandingBytes?: number;
 }
 
 /** What stands before a client's request when it is passed on. */
@@ -61,6 +67,8 @@ export class LearnerHandler {
   lastInformedZxid: QuorumPacket['zxid'] | null = null;
   private readonly leader: MasterOfLearners;
   private knownId: ServerId | null = null;
+  /** Null for an observer, and until a follower has confirmed UPTODATE. */
+  private syncLimitCheck: SyncLimitCheck | null = null;
 
   constructor(channel: QuorumChannel, leader: MasterOfLearners) {
     this.channel = channel;
@@ -85,10 +93,11 @@ export class LearnerHandler {
     await this.synchronize(epoch, lastZxid);
     this.isInStep = true;
     // Nobody waits for an observer. One that is too slow comes back, and gets what it lacks in one go.
-    if (!this.isFollower) channel.limitGrowth(limits.observerSizeLimitBytes);
+    channel.limitGrowth(() => (this.isFollower ? this.maxBacklogBytes : limits.observerSizeLimitBytes));
     await newEpoch.follow(id);
     await leader.serving;
     channel.send(encodePacket(PacketType.upToDate));
+    channel.markTransfer();
     // It passes on what its clients ask for, and with each ping the sessions that were heard of.
     channel.believe(Math.max(server.juteMaxBufferBytes + REQUEST_HEAD_BYTES, LEAST_ELEMENT_BYTES));
     channel.limitSilence(limits.syncLimitTicks * server.tickTimeMs);
@@ -97,11 +106,26 @@ export class LearnerHandler {
       (packet) => {
         this.packetsReceived++;
         if (packet.type === PacketType.request) this.requestsReceived++;
+        if (packet.type === PacketType.ack && this.isFollower) {
+          this.syncLimitCheck ??= new SyncLimitCheck(limits.syncLimitTicks);
+          this.syncLimitCheck.acknowledged(packet.zxid);
+        }
         leader.take(asking, packet);
       },
       () => leader.batchDone(),
     );
     throw new ChannelError('has said all');
+  }
+
+  /** To be called once per ping round. */
+  enforceSyncLimit(lastProposed: Zxid): void {
+    const overdue = this.syncLimitCheck?.overdue(lastProposed) ?? null;
+    if (overdue === null) return;
+    this.channel.close(`has not acknowledged proposal 0x${hex(overdue)} within syncLimit; check its disk`);
+  }
+
+  private get maxBacklogBytes(): number {
+    return MAX_LAG_BYTES + (this.leader.outstandingBytes ?? 0);
   }
 
   resetStats(): void {
@@ -140,6 +164,9 @@ export class LearnerHandler {
     this.getsTree = channel.isStreaming;
     if (this.getsTree) member.metrics.treesSent++;
     else member.metrics.historiesSent++;
+    // A larger snapshot takes longer to transfer, so more writes queue up behind it.
+    const allowanceBytes = this.getsTree ? approximateSnapshotBytes(member.database.tree) / 2 : 0;
+    channel.limitGrowth(() => this.maxBacklogBytes + allowanceBytes);
     // Nobody waits for the tree if the learner is sent away now.
     sent.catch(() => {});
     // In the same turn, so that nothing is left out between the past and the present.
@@ -149,6 +176,7 @@ export class LearnerHandler {
     // Apache's learners compare digests, and a tree that is ahead of its transactions has another one.
     await sent;
     channel.send(encodePacket(PacketType.newLeader, epochZxid(epoch), Buffer.from(member.membership.newest.toText())));
+    channel.markTransfer();
     for (;;) {
       const { type, zxid } = await channel.next();
       if (type !== PacketType.ack) throw new ChannelError(`has answered to a new leader with a packet of type ${type}`);

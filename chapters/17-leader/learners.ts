@@ -4,6 +4,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { Audience, AudienceCounts } from '#17-leader/leader-server.js';
 import { LearnerHandler, type MasterOfLearners } from '#17-leader/learner-handler.js';
@@ -88,15 +89,24 @@ export class Learners implements Audience {
 
   // ------------------------------------------------------------------------------- what they are told
 
-  /** @returns who was sent it: those who have made the history of this server their own */
-  ping(packet: Uint8Array): ServerId[] {
-    const ids: ServerId[] = [];
-    for (const { isInStep, id, channel } of this.all) {
-      if (!isInStep || id === null) continue;
-      ids.push(id);
-      channel.send(packet);
-    }
-    return ids;
+  /** Sends a PING to the learners that are synchronized. */
+  ping(packet: Uint8Array): void {
+    for (const { isInStep, channel } of this.all) if (isInStep) channel.send(packet);
+  }
+
+  /** Disconnects the followers that have left a proposal unacknowledged for `syncLimit`. */
+  dropLagging(lastProposed: Zxid): void {
+    for (const learner of this.all) learner.enforceSyncLimit(lastProposed);
+  }
+
+  get syncedIds(): ServerId[] {
+    return [...this.all].flatMap(({ isInStep, id }) => (isInStep && id !== null ? [id] : []));
+  }
+
+  /** When the synchronization of any follower last made progress, in monotonic milliseconds. */
+  get lastFollowerTransferMs(): number {
+    const followers = [...this.all].filter(({ isFollower }) => isFollower);
+    return Math.max(...followers.map(({ channel }) => channel.lastTransferMs));
   }
 
   /**

@@ -14,7 +14,7 @@ import type { Vote } from '#14-leader-election/vote.js';
 import { type Joined, Joining, type LearnerMaster } from '#18-follower/joining.js';
 import { LearnerChain } from '#18-follower/learner-chain.js';
 import type { EnsembleMember, Role } from '#29-zab/ensemble-member.js';
-import { MemberLog } from '#29-zab/member-log.js';
+import { LogStalledError, MemberLog } from '#29-zab/member-log.js';
 import { memberServer } from '#29-zab/member-server.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
@@ -81,6 +81,10 @@ export class Learner implements Role {
       proposed = joined.proposed;
       await new LearnerServer(this.member, this.kind, joined).run();
     } catch (error) {
+      if (error instanceof LogStalledError) {
+        world.log.warn(`no longer ${this.vote.state}: ${error.message}`);
+        return;
+      }
       if (!(error instanceof ChannelError) && !(error instanceof OutOfOrderError)) throw error;
       const master = this.joining.master ?? this.vote.leader;
       if (!this.isStopped) world.log.warn(`no longer ${this.vote.state}: server ${master} ${error.message}`);
@@ -119,13 +123,12 @@ class LearnerServer {
     const settings = { ...member.server, ...kind.batches?.(member) };
     this.log = new MemberLog(member, settings, {
       durable: (txn) => this.part.durable(txn),
-      readsAnswered: () => this.server.stats.reads,
       failed,
     });
     this.part = kind.begin({ member, joined, chain, log: this.log });
   }
 
-  /** @throws {ChannelError | OutOfOrderError | DiskError} (as a rejection) why it is over */
+  /** @throws {ChannelError | OutOfOrderError | LogStalledError | DiskError} (as a rejection) why it is over */
   async run(): Promise<void> {
     const { member, server, log, part } = this;
     const { channel, epoch, proposed } = this.joined;
@@ -143,6 +146,8 @@ class LearnerServer {
         () => {
           this.measureDelay();
           server.batchDone();
+          const stall = log.stall(proposed.pendingBytes);
+          if (stall !== null) throw new LogStalledError(stall);
         },
       );
     } finally {

@@ -97,7 +97,7 @@ describe('a channel ends', () => {
     channel.attach(stuck);
     channel.send(proposal(1));
     await simulation.runUntilIdle();
-    await expect(channel.next()).rejects.toThrow('has left 536870913 bytes unread');
+    await expect(channel.next()).rejects.toThrow('has left 536870943 bytes unread');
   });
 
   test('when one who is not known yet sends something long', async () => {

@@ -11,8 +11,9 @@
 import { Buffer } from 'node:buffer';
 import { addressText } from '#00-introduction/network-error.js';
 import type { Address, Clock, Connection, ConnectionHandler, Network, Timer } from '#00-introduction/world.js';
-import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
+import { CHUNK_BYTES, SendQueue } from '#29-zab/send-queue.js';
 
 /** The connection has ended, or nothing more may come over it. The message says why, of the other side: "has hung up". */
 export class ChannelError extends Error {
@@ -32,8 +33,7 @@ interface Reader<T = unknown> {
 const FIRST_HELD_BYTES = 0x1_0000;
 /** So much is kept of what nobody reads at the moment. */
 const MAX_UNREAD_BYTES = 0x40_0000;
-const FLUSH_ABOVE_BYTES = 0x4_0000;
-/** When more than this waits to be sent, the other side is taken for dead. */
+/** The default of `limitGrowth`. */
 const MAX_UNSENT_BYTES = 0x2000_0000;
 /** No string or buffer is longer in the first packets. */
 const FIRST_ELEMENT_BYTES = 0x1000;
@@ -41,6 +41,8 @@ const FIRST_ELEMENT_BYTES = 0x1000;
 export class QuorumChannel implements ConnectionHandler {
   /** In monotonic milliseconds. */
   lastHeardMs: number;
+  /** When the peer last accepted part of a stream or of what `markTransfer` covers, in monotonic milliseconds. */
+  lastTransferMs = Number.NEGATIVE_INFINITY;
   packetsSent = 0;
   private readonly clock: Clock;
   private connection: Connection | null = null;
@@ -54,11 +56,12 @@ export class QuorumChannel implements ConnectionHandler {
   private start = 0;
   private end = 0;
   private input = new BinaryInputArchive(this.memory, 0, 0, FIRST_ELEMENT_BYTES);
-  private output = new BinaryOutputArchive(0x1000);
-  private behindStream: BinaryOutputArchive | null = null;
+  private readonly output = new SendQueue();
+  private behindStream: SendQueue | null = null;
+  private transferBytesLeft = 0;
   private isFlushScheduled = false;
   /** From `limitGrowth`: how much may be added to what waited when least did. */
-  private growthBytes = Number.POSITIVE_INFINITY;
+  private maxGrowthBytes = (): number => MAX_UNSENT_BYTES;
   private leastUnsentBytes = 0;
   private whenDrained: (() => void)[] = [];
   private isOpen: () => void = () => {};
@@ -102,7 +105,7 @@ export class QuorumChannel implements ConnectionHandler {
   }
 
   get unsentBytes(): number {
-    return this.output.position + (this.connection?.unsentBytes ?? 0);
+    return this.output.sizeBytes + (this.connection?.unsentBytes ?? 0);
   }
 
   get isClosed(): boolean {
@@ -116,12 +119,12 @@ export class QuorumChannel implements ConnectionHandler {
     if (this.failure) return;
     this.packetsSent++;
     if (this.behindStream) {
-      this.behindStream.writeRaw(packet);
-      this.limitUnsent(this.behindStream.position);
+      this.behindStream.push(packet);
+      this.limitUnsent();
       return;
     }
-    this.output.writeRaw(packet);
-    if (this.output.position > FLUSH_ABOVE_BYTES) this.flush();
+    this.output.push(packet);
+    if (this.output.sizeBytes > CHUNK_BYTES) this.flush();
     else this.flushAtEndOfTurn();
   }
 
@@ -136,22 +139,33 @@ export class QuorumChannel implements ConnectionHandler {
    * @throws {ChannelError} (as a rejection)
    */
   async sendStream(write: (send: (piece: Uint8Array) => Promise<void>) => Promise<void>): Promise<void> {
-    const behind = new BinaryOutputArchive(0x1000);
+    const behind = new SendQueue();
     this.flush();
     this.behindStream = behind;
-    await write((piece) => {
-      this.output.writeRaw(piece);
-      return this.untilSent();
+    await write(async (piece) => {
+      this.output.push(piece);
+      await this.untilSent();
+      // A fast receiver never makes the socket wait, and the stream would occupy the event loop until its end.
+      await new Promise<void>((resolve) => this.clock.atEndOfTurn(resolve));
     });
     this.behindStream = null;
-    this.send(behind.bytes());
+    this.output.takeAll(behind);
+    this.flushAtEndOfTurn();
+  }
+
+  /**
+   * Declares that the peer will not answer before it has read everything sent so far. Until then, as during a stream,
+   * each chunk that it accepts resets the timeout of `limitSilence`.
+   */
+  markTransfer(): void {
+    this.transferBytesLeft = this.output.sizeBytes;
   }
 
   /** Settles when all has left that was sent. @throws {ChannelError} (as a rejection) */
   async untilSent(): Promise<void> {
     this.flush();
     if (this.failure) throw this.failure;
-    if ((this.connection?.unsentBytes ?? 0) === 0) return;
+    if (this.connection === null || this.unsentBytes === 0) return;
     await new Promise<void>((resolve) => this.whenDrained.push(resolve));
     if (this.failure) throw this.failure;
   }
@@ -167,26 +181,30 @@ export class QuorumChannel implements ConnectionHandler {
 
   private flush(): void {
     const { connection, output } = this;
-    if (connection === null || this.failure || output.position === 0) return;
-    if (connection.write(output.bytes())) output.reset();
-    else this.output = new BinaryOutputArchive(0x1000);
-    this.limitUnsent(connection.unsentBytes);
+    const queuedBytes = output.sizeBytes;
+    if (connection === null || this.failure || queuedBytes === 0) return;
+    output.writeTo(connection);
+    const writtenBytes = queuedBytes - output.sizeBytes;
+    if (writtenBytes > 0 && (this.isStreaming || this.transferBytesLeft > 0)) {
+      this.transferBytesLeft -= writtenBytes;
+      this.lastTransferMs = this.clock.monotonicMs();
+    }
+    this.limitUnsent();
   }
 
   /**
-   * From now on the other side is given up when it takes less than it is sent, and so much more waits for it. What waits by
-   * now may be long, and does not count: only that it does not get longer.
+   * Closes the connection when the backlog grows by more than the limit, measured from its lowest point since this call.
+   * A backlog that is already long is tolerated as long as it does not keep growing.
    */
-  limitGrowth(bytes: number): void {
-    this.growthBytes = bytes;
-    this.leastUnsentBytes = this.connection?.unsentBytes ?? 0;
+  limitGrowth(maxGrowthBytes: () => number): void {
+    this.maxGrowthBytes = maxGrowthBytes;
+    this.leastUnsentBytes = this.unsentBytes;
   }
 
-  private limitUnsent(unsentBytes: number): void {
+  private limitUnsent(): void {
+    const unsentBytes = this.unsentBytes + (this.behindStream?.sizeBytes ?? 0);
     this.leastUnsentBytes = Math.min(this.leastUnsentBytes, unsentBytes);
-    if (unsentBytes > Math.min(MAX_UNSENT_BYTES, this.leastUnsentBytes + this.growthBytes)) {
-      this.close(`has left ${unsentBytes} bytes unread`);
-    }
+    if (unsentBytes > this.leastUnsentBytes + this.maxGrowthBytes()) this.close(`has left ${unsentBytes} bytes unread`);
   }
 
   // ------------------------------------------------------------------------------------------- reading
@@ -237,15 +255,24 @@ export class QuorumChannel implements ConnectionHandler {
   limitSilence(limitMs: number): void {
     if (this.failure) return;
     this.silence?.cancel();
-    const look = (): void => {
-      // Nothing can be heard where nobody listens.
-      if (this.isPaused) this.lastHeardMs = this.clock.monotonicMs();
-      const leftMs = this.lastHeardMs + limitMs - this.clock.monotonicMs();
-      if (leftMs > 0) this.silence = this.clock.schedule(leftMs, look);
+    const leftMs = (): number => Math.max(this.lastHeardMs, this.lastTransferMs) + limitMs - this.clock.monotonicMs();
+    const wait = (): void => {
+      const timer = this.clock.schedule(leftMs(), () => {
+        // Nothing can be heard where nobody listens.
+        if (this.isPaused) this.lastHeardMs = this.clock.monotonicMs();
+        if (leftMs() > 0) wait();
+        // If it was this server that stalled, the peer's packets are waiting in the socket: read them first.
+        else this.clock.atEndOfTurn(() => timeOut(timer));
+      });
+      this.silence = timer;
+    };
+    const timeOut = (timer: Timer): void => {
+      if (this.failure || this.silence !== timer) return;
+      if (leftMs() > 0) wait();
       else this.close(`has not been heard for ${limitMs} ms`);
     };
     this.lastHeardMs = this.clock.monotonicMs();
-    this.silence = this.clock.schedule(limitMs, look);
+    wait();
   }
 
   private startReading(reader: Reader): void {
@@ -373,6 +400,8 @@ export class QuorumChannel implements ConnectionHandler {
   }
 
   drained(): void {
+    this.flush();
+    if (this.unsentBytes > 0) return;
     for (const resolve of this.whenDrained.splice(0)) resolve();
   }
 }

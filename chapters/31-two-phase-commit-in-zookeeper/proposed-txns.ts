@@ -14,6 +14,8 @@ export class OutOfOrderError extends Error {
 }
 
 export class ProposedTxns {
+  /** The size of the transactions in `pending`. */
+  pendingBytes = 0;
   private readonly uncommitted = new Fifo<LoggedTxn>();
   private lastProposed: Zxid;
   private lastCommitted: Zxid;
@@ -41,6 +43,7 @@ export class ProposedTxns {
     }
     this.lastProposed = txn.zxid;
     this.uncommitted.push(txn);
+    this.pendingBytes += txn.bytes.length;
     return true;
   }
 
@@ -56,6 +59,7 @@ export class ProposedTxns {
       throw new OutOfOrderError(`has committed 0x${hex(zxid)}, but ${expected}`);
     }
     this.lastCommitted = zxid;
+    this.pendingBytes -= first.bytes.length;
     return first;
   }
 }

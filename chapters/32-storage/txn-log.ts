@@ -11,17 +11,17 @@
  * @apache server.persistence.FileTxnLog
  */
 import { Buffer } from 'node:buffer';
+import { invariant } from '#00-introduction/invariant.js';
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
-import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { formatLogName, sortLogNames } from '#20-data-files/file-names.js';
-import { encodeEntry, encodeSerializedEntry, txnLogHeader } from '#20-data-files/txn-log-format.js';
+import { FILE_HEADER_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { PendingEntries } from '#32-storage/pending-entries.js';
 
 /** What is written ahead at a time: not so much that the sync beside it would be waiting for it. */
 const ZEROES = Buffer.alloc(0x2_0000);
-const KEPT_MEMORY_BYTES = 0x40_0000;
 
 export interface TxnLogSettings {
   readonly forceSync: boolean;
@@ -29,16 +29,21 @@ export interface TxnLogSettings {
   readonly preAllocSizeBytes: number;
   /** A new file is begun when this one has grown longer. Default, and 0 or less: only after `roll`. */
   readonly txnLogSizeLimitBytes?: number;
+  /**
+   * Whether `commit` also opens and writes its file off the event loop, as an ensemble member must: on a hung disk those
+   * calls block too. Default: only the fsync is, which saves a hop to the thread pool.
+   */
+  readonly isNonBlocking?: boolean;
 }
 
 export class TxnLog {
   private readonly disk: Disk;
   private readonly directory: string;
   private readonly settings: TxnLogSettings;
-  private readonly pending = new BinaryOutputArchive(0x1_0000);
+  private readonly pending = new PendingEntries();
   private file: DiskFile | null = null;
-  /** Of the transactions that the next commit writes. */
-  private firstPending: Zxid | null = null;
+  /** The last non-blocking commit, while it is in flight. */
+  private inFlight: Promise<unknown> | null = null;
   private endBytes = 0;
   private filledBytes = 0;
   /** In files that were left because they were too long. */
@@ -55,23 +60,21 @@ export class TxnLog {
 
   /** Bytes of transactions since `roll` was called last. */
   get sizeBytes(): number {
-    return (this.rollRequested ? 0 : this.earlierBytes + this.endBytes) + this.pending.position;
+    return (this.rollRequested ? 0 : this.earlierBytes + this.endBytes) + this.pending.sizeBytes;
   }
 
   append(transaction: Transaction): void {
-    this.firstPending ??= transaction.header.zxid;
-    encodeEntry(this.pending, transaction);
+    this.pending.add(transaction);
   }
 
   /** The same for one that is in serialized form already. */
-  appendSerialized({ zxid, bytes }: LoggedTxn): void {
-    this.firstPending ??= zxid;
-    encodeSerializedEntry(this.pending, bytes);
+  appendSerialized(txn: LoggedTxn): void {
+    this.pending.addSerialized(txn);
   }
 
   /** Bytes that were appended since the last commit. */
   get pendingBytes(): number {
-    return this.pending.position;
+    return this.pending.sizeBytes;
   }
 
   /** The next commit begins a new file: not before, since the end of this one may be on its way to the disk. */
@@ -85,19 +88,33 @@ export class TxnLog {
    */
   async commit(): Promise<void> {
     try {
-      const file = this.writePending();
-      if (file === null) return;
-      const zeroes = this.zeroesAhead();
-      const synced = this.settings.forceSync ? file.sync() : Promise.resolve();
-      if (zeroes === null) await synced;
-      else await Promise.all([synced, file.write(zeroes.bytes, zeroes.at).catch(unlessFull)]);
+      await (this.settings.isNonBlocking ? this.commitInTurn() : this.sync(this.writePending()));
     } catch (error) {
       throw this.failedBy(error);
     }
   }
 
+  /** Each commit writes where the previous one ended, so they run one at a time. */
+  private async commitInTurn(): Promise<void> {
+    while (this.inFlight) await this.inFlight;
+    try {
+      this.inFlight = this.writePendingAsync().then((file) => this.sync(file));
+      await this.inFlight;
+    } finally {
+      this.inFlight = null;
+    }
+  }
+
+  private sync(file: DiskFile | null): Promise<unknown> | undefined {
+    if (file === null) return undefined;
+    const zeroes = this.zeroesAhead();
+    const synced = this.settings.forceSync ? file.sync() : undefined;
+    return zeroes === null ? synced : Promise.all([synced, file.write(zeroes.bytes, zeroes.at).catch(unlessFull)]);
+  }
+
   /** The same, and the whole server waits for the disk: less work, when it is quick and nothing else is to be done. */
   commitNow(): void {
+    invariant('one-log-commit-at-a-time', this.inFlight === null);
     try {
       const file = this.writePending();
       if (file === null) return;
@@ -123,24 +140,40 @@ export class TxnLog {
   /** @returns the file to sync; null when nothing was ever written */
   private writePending(): DiskFile | null {
     if (this.failure) throw this.failure;
-    if (this.firstPending === null) return this.file;
-    const file = this.fileFor(this.firstPending);
-    const bytes = this.pending.bytes();
-    file.writeNow(bytes, this.endBytes);
-    this.endBytes += bytes.length;
-    this.firstPending = null;
-    if (this.pending.capacityBytes > KEPT_MEMORY_BYTES) this.pending.replaceMemory(0x1_0000);
-    else this.pending.reset();
+    const { firstZxid } = this.pending;
+    if (firstZxid === null) return this.file;
+    this.rollIfDue();
+    const file = this.file ?? this.openFile(firstZxid);
+    while (this.pending.firstZxid !== null) {
+      const bytes = this.pending.take();
+      file.writeNow(bytes, this.endBytes);
+      this.endBytes += bytes.length;
+    }
     return file;
   }
 
-  private fileFor(firstZxid: Zxid): DiskFile {
+  /** The same without blocking. What is appended meanwhile may have to wait for the next commit. */
+  private async writePendingAsync(): Promise<DiskFile | null> {
+    if (this.failure) throw this.failure;
+    const { firstZxid, sizeBytes } = this.pending;
+    if (firstZxid === null) return this.file;
+    this.rollIfDue();
+    const file = this.file ?? (await this.openFileAsync(firstZxid));
+    const targetBytes = this.endBytes + sizeBytes;
+    while (this.endBytes < targetBytes) {
+      const bytes = this.pending.take();
+      this.endBytes += bytes.length;
+      await file.write(bytes, this.endBytes - bytes.length);
+    }
+    return file;
+  }
+
+  private rollIfDue(): void {
     if (this.rollRequested || this.isTooLong()) {
       this.earlierBytes = this.rollRequested ? 0 : this.earlierBytes + this.endBytes;
       this.closeFile();
     }
     this.rollRequested = false;
-    return this.file ?? this.openFile(firstZxid);
   }
 
   private isTooLong(): boolean {
@@ -149,14 +182,26 @@ export class TxnLog {
   }
 
   private openFile(firstZxid: Zxid): DiskFile {
-    const file = this.disk.open(`${this.directory}/${formatLogName(firstZxid)}`, 'create');
-    this.file = file;
-    const start = txnLogHeader();
+    const file = this.startFile(this.disk.open(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
     // At once: a log without it, as a crash may leave one, keeps Apache's servers before 3.9.3 from starting.
-    file.writeNow(start, 0);
+    file.writeNow(txnLogHeader(), 0);
     this.disk.syncDirectory(this.directory);
-    this.endBytes = start.length;
-    this.filledBytes = start.length;
+    return file;
+  }
+
+  private async openFileAsync(firstZxid: Zxid): Promise<DiskFile> {
+    const file = this.startFile(await this.disk.openAsync(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
+    await file.write(txnLogHeader(), 0);
+    await this.disk.syncDirectoryAsync(this.directory);
+    return file;
+  }
+
+  private startFile(file: DiskFile): DiskFile {
+    this.file = file;
+    this.endBytes = FILE_HEADER_BYTES;
+    this.filledBytes = FILE_HEADER_BYTES;
+    // The log was closed while the file was being opened.
+    if (this.failure) this.closeFile();
     return file;
   }
 

@@ -70,6 +70,9 @@ export class EnsembleFaults {
       case 'wiped disk':
         this.wipe(zoo.member(fault.server));
         return;
+      case 'stalled disk':
+        zoo.member(fault.server).machine.stallDisk(fault.forMs);
+        return;
       case 'failing sync':
       case 'full disk':
       case 'slow disk':

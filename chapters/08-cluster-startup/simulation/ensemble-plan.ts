@@ -32,6 +32,8 @@ export type EnsembleFault = PlannedFault | DataFault;
 export type DataFault = { readonly atMs: number; readonly forMs: number } /** Of all servers at once. */ & (
   | { readonly kind: 'power cut' }
   | { readonly kind: 'failing sync' | 'full disk' | 'slow disk'; readonly server: number }
+  /** The disk completes nothing. A server that waits for it on its event loop freezes. */
+  | { readonly kind: 'stalled disk'; readonly server: number }
   /**
    * A server begins anew with an empty disk. Nobody does that to an ensemble that is not whole: a quorum that has forgotten
    * something is no quorum. So it waits until all are in step.
@@ -66,6 +68,8 @@ const LASTS_MS = 20_000;
 /** An ensemble has a leader by then. */
 const SOON_MS = 1000;
 const LONGEST_FAULT_MS = 7000;
+/** Longer than `syncLimit`, so that some stalls make their server leave the ensemble. */
+const LONGEST_STALL_MS = 14_000;
 const MOST_FAULTS = 10;
 const MOST_STEPS = 40;
 
@@ -91,6 +95,7 @@ export function makeEnsemblePlan(seed: number, options: EnsemblePlanOptions = {}
     const fault = isOfElections(kind) ? drawFault(random, ids, [kind]) : drawDataFault(random, ids, kind);
     return { ...fault, atMs: fault.atMs % LASTS_MS, forMs: fault.forMs % LONGEST_FAULT_MS };
   });
+  if (options.faults === undefined) drawn.push(...drawStalls(new SeededRandom(seed).fork('stalls'), ids));
   return {
     ...{ seed, participants, observers, clients: options.clients ?? 1 + random.integer(3) },
     network: pick(['calm', 'ordinary', 'ordinary', 'rough']),
@@ -112,6 +117,12 @@ function drawDataFault(random: SeededRandom, ids: readonly number[], kind: DataF
   if (kind === 'power cut' || kind === 'lost connections') return { ...when, kind };
   if (kind === 'interrupted start') return { ...when, kind, server, afterSteps: random.integer(MOST_STEPS) };
   return { ...when, kind, server };
+}
+
+/** One plan in three has a stalled disk. Its own random stream keeps the seed's other faults independent of it. */
+function drawStalls(random: SeededRandom, ids: readonly number[]): DataFault[] {
+  if (random.integer(3) > 0) return [];
+  return [{ ...drawDataFault(random, ids, 'stalled disk'), forMs: random.integer(LONGEST_STALL_MS) }];
 }
 
 /** Plans that have a little less in them, those that leave out most first. */

@@ -1,0 +1,64 @@
+/**
+ * Keeps a leader that has stalled from expiring healthy sessions.
+ *
+ * Learners report their active sessions only in reply to a PING. A leader that was paused (by garbage collection, SIGSTOP
+ * or a suspended VM) sent no pings, so when it resumes, those sessions look silent although their clients never were. Until
+ * every learner has reported again, the leader may only expire sessions that were already overdue at the last report.
+ */
+import type { ServerId } from '#14-leader-election/server-id.js';
+
+export const PING_ROUNDS_PER_TICK = 2;
+
+/** A gap between two rounds that is this many times the normal one counts as a stall. */
+const STALL_FACTOR = 1.5;
+
+export class PingRounds {
+  private readonly maxGapMs: number;
+  private latestMs: number;
+  private previousMs: number;
+  /** When the last stall ended; null once every learner has reported since. */
+  private stallEndMs: number | null = null;
+  /** For each learner, the time up to which the leader knows the activity of its sessions. */
+  private readonly reportedUpToMs = new Map<ServerId, number>();
+
+  /** All times are monotonic milliseconds. */
+  constructor(tickTimeMs: number, nowMs: number) {
+    this.maxGapMs = (STALL_FACTOR * tickTimeMs) / PING_ROUNDS_PER_TICK;
+    this.latestMs = nowMs;
+    this.previousMs = nowMs;
+  }
+
+  /** The leader pings its learners. */
+  begin(nowMs: number): void {
+    if (this.isOverdue(nowMs)) this.stallEndMs = nowMs;
+    this.previousMs = this.latestMs;
+    this.latestMs = nowMs;
+  }
+
+  /** A reply may have waited in the socket since before the latest round, so it only vouches for the previous one. */
+  replied(id: ServerId): void {
+    this.reportedUpToMs.set(id, this.previousMs);
+  }
+
+  forget(id: ServerId): void {
+    this.reportedUpToMs.delete(id);
+  }
+
+  /**
+   * The latest deadline that a session can be known to have missed. It keeps advancing even if stalls never stop, so a
+   * dead client's session always expires eventually.
+   * @param learners those that are synchronized
+   */
+  expiryHorizonMs(nowMs: number, learners: readonly ServerId[]): number {
+    const stallEndMs = this.isOverdue(nowMs) ? nowMs : this.stallEndMs;
+    if (stallEndMs === null) return nowMs;
+    const reportedMs = Math.min(this.previousMs, ...learners.map((id) => this.reportedUpToMs.get(id) ?? 0));
+    if (reportedMs < stallEndMs) return reportedMs;
+    this.stallEndMs = null;
+    return nowMs;
+  }
+
+  private isOverdue(nowMs: number): boolean {
+    return nowMs - this.latestMs > this.maxGapMs;
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * The bytes that a quorum connection has not handed to its socket yet, kept in chunks.
+ *
+ * The socket gets one chunk at a time. A backlog therefore takes no more memory than its length, however small its
+ * packets are, and each chunk that the socket accepts shows that the peer is still reading.
+ *
+ * @apache server.quorum.LearnerHandler#queuedPackets
+ */
+import type { Buffer } from 'node:buffer';
+import { Fifo } from '#00-introduction/fifo.js';
+import type { Connection } from '#00-introduction/world.js';
+import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+
+export const CHUNK_BYTES = 0x4_0000;
+const INITIAL_TAIL_BYTES = 0x1000;
+
+export class SendQueue {
+  private readonly chunks = new Fifo<Buffer>();
+  private chunksBytes = 0;
+  /** The chunk that is being filled. It is reused for as long as the socket takes everything at once. */
+  private tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
+
+  get sizeBytes(): number {
+    return this.chunksBytes + this.tail.position;
+  }
+
+  /** @param bytes copied at once */
+  push(bytes: Uint8Array): void {
+    if (this.tail.position + bytes.length > CHUNK_BYTES) this.sealTail();
+    this.tail.writeRaw(bytes);
+  }
+
+  /** Moves the contents of another queue to the end of this one, without copying them. */
+  takeAll(other: SendQueue): void {
+    this.sealTail();
+    other.sealTail();
+    for (let chunk = other.shiftChunk(); chunk; chunk = other.shiftChunk()) this.pushChunk(chunk);
+  }
+
+  /** Writes until the queue is empty or the connection has to wait for its peer. */
+  writeTo(connection: Connection): void {
+    if (connection.unsentBytes > 0) return;
+    for (let chunk = this.shiftChunk(); chunk; chunk = this.shiftChunk()) {
+      if (!connection.write(chunk)) return;
+    }
+    if (this.tail.position === 0) return;
+    if (connection.write(this.tail.bytes())) this.tail.reset();
+    else this.tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
+  }
+
+  private sealTail(): void {
+    if (this.tail.position === 0) return;
+    this.pushChunk(this.tail.bytes());
+    this.tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
+  }
+
+  private pushChunk(chunk: Buffer): void {
+    this.chunks.push(chunk);
+    this.chunksBytes += chunk.length;
+  }
+
+  private shiftChunk(): Buffer | undefined {
+    const chunk = this.chunks.shift();
+    this.chunksBytes -= chunk?.length ?? 0;
+    return chunk;
+  }
+}
