@@ -12,6 +12,7 @@ import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { AckQuorum } from '#17-leader/ack-quorum.js';
 import { lastUsedEpoch, numberFirstConfiguration } from '#17-leader/configuration-change.js';
 import { LeaderServer, type Proposal } from '#17-leader/leader-server.js';
 import type { LearnerHandler, MasterOfLearners } from '#17-leader/learner-handler.js';
@@ -39,6 +40,7 @@ export class Leader implements Role, MasterOfLearners {
   readonly restored: Promise<void> | null;
   private readonly over: Promise<void>;
   private readonly learners: Learners;
+  private readonly ackQuorum: AckQuorum;
   /** By which it listens for them. */
   private readonly firstConfiguration: QuorumVerifier;
   private leading: Leading | null = null;
@@ -53,6 +55,7 @@ export class Leader implements Role, MasterOfLearners {
     this.member = member;
     this.firstConfiguration = member.membership.inForce;
     this.newEpoch = new NewEpoch(member);
+    this.ackQuorum = new AckQuorum(member);
     this.learners = new Learners(this, {
       left: (id) => {
         this.leading?.server.left(id);
@@ -180,6 +183,7 @@ export class Leader implements Role, MasterOfLearners {
       // What waits for a follower that is gone needs no word of it, if the oracle says so.
       this.leading.server.proposals.acknowledged(id, NO_ZXID);
     }
+    const blocked = this.ackQuorum.check(inStep, this.learners.followers);
     // Nobody else can take over, and nobody's leaving would end its time.
     if (
       inForce.votingMembers.size === 1 &&
@@ -187,6 +191,8 @@ export class Leader implements Role, MasterOfLearners {
       !isWhereItWas(id, this.firstConfiguration, inForce)
     ) {
       this.resign('it has another address now');
+    } else if (blocked !== null) {
+      this.resign(blocked);
     } else if (verifier.containsQuorum(inStep)) {
       this.timer = world.clock.schedule(server.tickTimeMs / PING_ROUNDS_PER_TICK, () => this.watchOver());
     } else this.resign(`only the servers ${[...inStep].join(', ')} are left, which are no quorum`);
