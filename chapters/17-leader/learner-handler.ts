@@ -6,6 +6,7 @@
  * @apache server.quorum.LearnerHandler
  */
 import { Buffer } from 'node:buffer';
+import type { Connection } from '#00-introduction/world.js';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
@@ -52,6 +53,7 @@ const REQUEST_HEAD_BYTES = 64;
 const LEAST_ELEMENT_BYTES = 0x100_0000;
 
 export class LearnerHandler {
+  readonly connection: Connection;
   readonly channel: QuorumChannel;
   /** Whether it logs what is proposed, and says so; others are told of what is committed. */
   isFollower = false;
@@ -70,7 +72,8 @@ export class LearnerHandler {
   /** Null for an observer, and until a follower has confirmed UPTODATE. */
   private syncLimitCheck: SyncLimitCheck | null = null;
 
-  constructor(channel: QuorumChannel, leader: MasterOfLearners) {
+  constructor(connection: Connection, channel: QuorumChannel, leader: MasterOfLearners) {
+    this.connection = connection;
     this.channel = channel;
     this.leader = leader;
     this.establishedMs = leader.member.world.clock.wallMs();

@@ -6,6 +6,7 @@ import type { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { acceptClaim } from '#15-fast-leader-election/peer-identity.js';
 import type { Audience, AudienceCounts } from '#17-leader/leader-server.js';
 import { LearnerHandler, type MasterOfLearners } from '#17-leader/learner-handler.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
@@ -42,7 +43,7 @@ export class Learners implements Audience {
       channel.close();
       return;
     }
-    const learner = new LearnerHandler(channel, this.master);
+    const learner = new LearnerHandler(connection, channel, this.master);
     this.all.add(learner);
     learner.run().catch((error) => this.gone(learner, error));
     // A server says at once who it is; who has said nothing for the longest time is none.
@@ -55,6 +56,9 @@ export class Learners implements Audience {
     if (id === null) {
       this.lastGivenId = serverId(this.lastGivenId - 1n);
       return this.lastGivenId;
+    }
+    if (!acceptClaim(learner.connection, id)) {
+      throw new ChannelError(`claims to be server ${id}, which its certificate does not name`);
     }
     const { allMembers } = this.master.member.verifier;
     const strangers = [...this.all].filter((other) => other.id !== null && !allMembers.has(other.id));

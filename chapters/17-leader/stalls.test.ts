@@ -29,7 +29,7 @@ describe('a leader whose disk stalls for less than syncLimit', () => {
   test('keeps committing, and expires no session', async () => {
     const { zoo, leader, follower, clientOf } = await servingEnsemble();
     const client = await clientOf(follower);
-    await zoo.settle(client.create('/lock', '', { mode: CreateMode.EPHEMERAL }));
+    await zoo.settle(client.create('/lock', '', { mode: CreateMode.ephemeral }));
     leader.machine.stallDisk(7000);
     const stallEndMs = zoo.simulation.nowMs + 7000;
     for (let i = 0; i < 20; i++) await zoo.settle(client.setData('/lock', `${i}`));
@@ -88,8 +88,8 @@ describe('a leader that was paused', () => {
   test('still expires the session of a dead client, even if the pauses never stop', async () => {
     const { zoo, leader, follower, clientOf } = await servingEnsemble();
     const [alive, dead] = [await clientOf(follower, 'alive'), await clientOf(follower, 'dead')];
-    await zoo.settle(alive.create('/alive', '', { mode: CreateMode.EPHEMERAL }));
-    await zoo.settle(dead.create('/dead', '', { mode: CreateMode.EPHEMERAL }));
+    await zoo.settle(alive.create('/alive', '', { mode: CreateMode.ephemeral }));
+    await zoo.settle(dead.create('/dead', '', { mode: CreateMode.ephemeral }));
     zoo.simulation.machine('dead').crash();
     for (let i = 0; i < 6; i++) {
       leader.machine.freeze(3000);
@@ -111,7 +111,7 @@ describe('a member whose disk hangs', () => {
       ) as SimulatedMember;
       const client = await clientOf(healthy);
       stalled.machine.stallDisk(30_000);
-      await zoo.settle(client.create('/before', '', { mode: CreateMode.EPHEMERAL }));
+      await zoo.settle(client.create('/before', '', { mode: CreateMode.ephemeral }));
       await zoo.simulation.runFor(SYNC_LIMIT_MS - 500);
       expect(logOf(stalled)).not.toContain('no longer');
       await zoo.simulation.runFor(3000);
