@@ -105,6 +105,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           # The tree is in memory: see "Memory" in chapter 25. Of the limit, Node.js would take a part only.
+          # The rest is for buffers outside the heap, among them up to 128 MiB for a follower or a disk that stalls.
           env:
             - { name: NODE_OPTIONS, value: --max-old-space-size=700 }
           resources:

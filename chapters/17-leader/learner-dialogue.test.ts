@@ -286,6 +286,20 @@ describe('a learner asks in the name of its clients', () => {
     proves('QP-05', 'ZB-27');
   });
 
+  test('and is dropped after syncLimit if it answers pings but acknowledges no proposal', async () => {
+    for (let i = 0; i < 3; i++) learner.say(PacketType.ping, (await learner.hear(PacketType.ping)).zxid);
+    learner.create('/a');
+    const { zxid: proposed } = await learner.hear(PacketType.proposal);
+    const proposedMs = zoo.simulation.nowMs;
+    await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
+    expect(zoo.simulation.nowMs - proposedMs).toBeGreaterThanOrEqual(10_000);
+    expect(zoo.simulation.nowMs - proposedMs).toBeLessThan(12_500);
+    expect(complaints()).toEqual([
+      expect.stringContaining(`has not acknowledged proposal 0x${proposed.toString(16)} within syncLimit`),
+    ]);
+    proves('ZB-12');
+  });
+
   test('nothing that no learner asks', async () => {
     learner.say(PacketType.proposal);
     await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);

@@ -85,6 +85,14 @@ describe('a channel ends', () => {
     await expect(leader.next()).rejects.toThrow(ChannelError);
   });
 
+  test('not when this side was paused and the packets are waiting in its socket', async () => {
+    learner.limitSilence(3000);
+    simulation.machine('learner').freeze(5000);
+    simulation.schedule(1000, () => leader.send(proposal(1)));
+    await simulation.runFor(6000);
+    expect(learner.isClosed).toBe(false);
+  });
+
   test('when the other side leaves too much unread', async () => {
     const { clock } = simulation.machine('leader').world;
     const stuck = {

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
 import { Simulation } from '#00-introduction/simulation.js';
 import type { Disk } from '#00-introduction/world.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
 import { createNode, someTransactions } from '#20-data-files/sample-log.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
@@ -378,9 +378,55 @@ test('whatever is appended, committed and rolled, all that was committed is ther
   );
 });
 
+describe('a non-blocking log', () => {
+  beforeEach(() => begin({ isNonBlocking: true }));
+
+  function append(zxid: number, dataBytes?: number): void {
+    const txn = transaction(zxid, dataBytes);
+    log.appendSerialized({ zxid: txn.header.zxid, bytes: encodeTransaction(txn) });
+  }
+
+  test('makes a backlog of several slices durable in one commit', async () => {
+    for (let zxid = 1; zxid <= 5; zxid++) append(zxid, 600_000);
+    await commit();
+    expect(log.pendingBytes).toBe(0);
+    machine.crash('lost');
+    expect(files(machine.restart().disk)).toEqual({ 'log.1': [1, 2, 3, 4, 5] });
+  });
+
+  test('runs overlapping commits in order, and rolls only between them', async () => {
+    append(1);
+    const first = log.commit();
+    log.roll();
+    append(2);
+    await simulation.settle(Promise.all([first, log.commit(), log.commit()]));
+    expect(Object.values(files()).flat()).toEqual([1, 2]);
+    log.roll();
+    append(3);
+    await commit();
+    expect(files()['log.3']).toEqual([3]);
+  });
+
+  test('fails every later commit after a failed write', async () => {
+    append(1);
+    machine.disk.faults.failWrites = 1;
+    await expect(commit()).rejects.toThrow('EIO');
+    append(2);
+    await expect(commit()).rejects.toThrow('EIO');
+  });
+
+  test('writes nothing into a file that was still being opened when the log was closed', async () => {
+    append(1);
+    const committed = log.commit();
+    log.close();
+    await expect(simulation.settle(committed)).rejects.toThrow('the transaction log is closed');
+    expect(sizeOf('log.1')).toBe(0);
+  });
+});
+
 test('after a power cut at any moment, all that was acknowledged is there, and nothing out of order', async () => {
-  for (let seed = 0; seed < 150; seed++) {
-    begin({ preAllocSizeBytes: 1024 }, seed);
+  for (let seed = 0; seed < 300; seed++) {
+    begin({ preAllocSizeBytes: 1024, isNonBlocking: seed >= 150 }, seed);
     let acknowledged = 0;
     let appended = 0;
     simulation.schedule(simulation.random.integer(30), () => machine.crash());
