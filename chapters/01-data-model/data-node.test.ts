@@ -101,3 +101,15 @@ test('a node whose data change all day shows the last of them', () => {
     expect(node.data?.toString()).toBe(`batch ${i}`);
   }
 });
+
+test('the encoded list of children is shared until a child is added or removed', () => {
+  const parent = nodeAt('/payout');
+  const encoded = (): Buffer => parent.encodedChildren((names) => Buffer.from(names.join()));
+  const first = nodeAt('/payout/a');
+  parent.addChild(first);
+  expect(encoded()).toBe(encoded());
+  parent.addChild(nodeAt('/payout/bcd'));
+  expect([encoded().toString(), parent.childNameCharacters]).toEqual(['a,bcd', 4]);
+  parent.removeChild(first);
+  expect([encoded().toString(), parent.childNameCharacters]).toEqual(['bcd', 3]);
+});

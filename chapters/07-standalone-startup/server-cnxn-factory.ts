@@ -14,6 +14,7 @@ import type {
   World,
 } from '#00-introduction/world.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
+import { BacklogLimit } from '#07-standalone-startup/backlog-limit.js';
 import { OutputPool } from '#07-standalone-startup/output-pool.js';
 import { type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import { NO_PORT, type ServerConfig } from '#07-standalone-startup/server-config.js';
@@ -45,6 +46,7 @@ export class ServerCnxnFactory {
   private readonly sessionless = new Map<ServerCnxn, Timer>();
   private readonly pausedCnxns = new Set<ServerCnxn>();
   private readonly outputs = new OutputPool();
+  private readonly backlogs = new BacklogLimit();
   private unflushed: ServerCnxn[] = [];
   private listener: Listener | null = null;
   private secureListener: Listener | null = null;
@@ -231,7 +233,7 @@ export class ServerCnxnFactory {
       connection.destroy();
       return;
     }
-    const cnxn = new ServerCnxn(this.server, connection, this.outputs);
+    const cnxn = new ServerCnxn(this.server, connection, this.outputs, this.backlogs);
     connection.setHandler(cnxn);
     const { host } = connection.remote;
     const fromHost = this.countByHost.get(host) ?? 0;

@@ -2,7 +2,10 @@
  * One connection of a client: bytes in, frames out of them; replies and events in, bytes out. All replies that come up
  * in one turn leave with one write, which is most of what makes pipelining fast.
  *
- * Invariant: nothing is read between the ConnectRequest and the moment its session is durable.
+ * Invariants:
+ *
+ * - Nothing is read between the ConnectRequest and the moment its session is durable.
+ * - No request is read while the unsent replies, plus the estimated replies to waiting reads, exceed `PAUSE_ABOVE_BYTES`.
  *
  * @apache server.NIOServerCnxn
  */
@@ -30,11 +33,15 @@ import { readConnectRequest, writeConnectResponse } from '#06-network-protocol/h
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
+import type { Backlogged, BacklogLimit } from '#07-standalone-startup/backlog-limit.js';
 import type { MonitoredConnection } from '#07-standalone-startup/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/output-pool.js';
+import { ReplyBudget } from '#07-standalone-startup/reply-budget.js';
+import { SendQueue } from '#07-standalone-startup/send-queue.js';
 import { connectResponse } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { Latencies } from '#12-request-processors/latencies.js';
+import type { ReplyArchive } from '#12-request-processors/reply-archive.js';
 import type { Request, Requester } from '#12-request-processors/request.js';
 import { RequestOrder } from '#12-request-processors/request-order.js';
 import type { ServerStats } from '#12-request-processors/server-stats.js';
@@ -94,16 +101,17 @@ export interface CnxnServer {
 
 /** From here on it does not wait for the end of the turn: few bytes of requests may ask for many of replies. */
 const FLUSH_ABOVE_BYTES = 0x4_0000;
-/** A client that does not read its replies is not read from either, and is cut off when even events pile up. */
-const PAUSE_ABOVE_UNSENT_BYTES = 0x40_0000;
-const MAX_UNSENT_BYTES = 0x1000_0000;
+/** Back-pressure: the server stops reading requests from a client when it owes that client this much. */
+const PAUSE_ABOVE_BYTES = 0x10_0000;
 /** So much is taken from a client that reads slowly. */
 const MAX_HELD_BYTES = 0x1_0000;
 const WORD_LETTERS = 4;
 const LENGTH_BYTES = 4;
+/** The frame's length and the ReplyHeader. */
+const REPLY_HEAD_BYTES = 20;
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
-export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection {
+export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection, Backlogged {
   /** That of its session, once it has one. */
   order = new RequestOrder<Request>();
   /** Null until the handshake is done. */
@@ -119,6 +127,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   throttledCount = 0;
   readonly establishedMs: number;
   readonly latencies = new Latencies();
+  readonly budget = new ReplyBudget();
   lastOpcode: number | null = null;
   lastXid: number | null = null;
   lastZxid: Zxid | null = null;
@@ -128,22 +137,31 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private readonly parser: FrameParser;
   private readonly input: BinaryInputArchive;
   private readonly outputs: OutputPool;
-  /** What was written in this turn; null when nothing was. */
-  private output: BinaryOutputArchive | null = null;
-  private replyStart = 0;
-  private replyBodyStart = 0;
+  private readonly backlogs: BacklogLimit;
+  private readonly queue: SendQueue;
+  /** What was written since the last flush; null when nothing was. */
+  private output: ReplyArchive | null = null;
+  /** The `position` and the `lengthBytes` of the output when the current frame was begun. */
+  private frameStart = 0;
+  private lengthBeforeFrameBytes = 0;
+  /** The connection ends once the queue is empty. */
+  private endsWhenSent = false;
   private isFirstFrame = true;
   /** Until it has its session, or it is clear who its client is, nothing else is read. */
   private isBeingKnown = false;
   private knowsReadOnly = false;
   /** Nothing is read any more. */
   private isClosing = false;
+  /** Nothing is sent any more, though `closed` may be still to come. */
+  private isDestroyed = false;
   isClosed = false;
   private isPaused = false;
 
-  constructor(server: CnxnServer, connection: Connection, outputs: OutputPool) {
+  constructor(server: CnxnServer, connection: Connection, outputs: OutputPool, backlogs: BacklogLimit) {
     this.server = server;
     this.outputs = outputs;
+    this.backlogs = backlogs;
+    this.queue = new SendQueue(connection);
     this.connection = connection;
     this.establishedMs = server.clock.wallMs();
     // A certificate has been checked before anything else was read.
@@ -173,7 +191,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   get hasUnsentBytes(): boolean {
-    return this.connection.unsentBytes > 0;
+    return this.unsentBytes > 0;
+  }
+
+  private get unsentBytes(): number {
+    return this.connection.unsentBytes + this.queue.lengthBytes;
   }
 
   // ------------------------------------------------------------------------------------ bytes come in
@@ -186,6 +208,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     try {
       while (this.canReadFrame() && this.parser.next()) this.readFrame();
       this.parser.holdRest();
+      // An idle connection must not keep its last request in memory.
+      this.input.reset(NO_BYTES, 0, 0);
       this.pauseIfNeeded();
     } catch (error) {
       this.refuse(error);
@@ -194,12 +218,17 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   drained(): void {
+    // The pings of a paused client may be stuck behind its other requests, but reading replies also shows that it is alive.
+    if (this.isPaused && this.session && !this.isClosing) this.server.touch(this.session);
+    this.sendQueued();
+    this.flush();
     this.resumeIfReady();
   }
 
   closed(): void {
     this.isClosed = true;
     this.isClosing = true;
+    this.discardQueued();
     this.server.closed(this);
   }
 
@@ -220,6 +249,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       else if (type === OpCode.sasl) this.logIn(xid);
       else if (!this.server.access.isLetIn(this.identities)) this.turnAway(xid);
       else this.server.submit(this, this.session, xid, type, this.input, end - start);
+      if (this.budget.reservedBytes > 0 && this.isFull) this.pauseIfNeeded();
     }
   }
 
@@ -271,7 +301,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   addIdentities(proved: Identities): void {
     const isNew = ({ scheme, id }: Id): boolean =>
       !this.identities.some((known) => known.scheme === scheme && known.id === id);
-    this.identities = [...this.identities, ...proved.filter(isNew)];
+    this.identities = [...this.identities, ...proved.filter(isNew).map(detached)];
   }
 
   private connect(): void {
@@ -329,29 +359,27 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   // ------------------------------------------------------------------------------------- bytes go out
 
   beginReply(xid: number): BinaryOutputArchive {
-    const output = this.openOutput();
-    this.replyStart = output.position;
-    output.writeInt(0);
+    const output = this.beginFrame();
     output.writeInt(xid);
     output.writeLong(NO_ZXID);
     output.writeInt(0);
-    this.replyBodyStart = output.position;
     return output;
   }
 
   endReply(zxid: Zxid, error: ErrorCode): void {
-    const { replyStart } = this;
+    const { frameStart, lengthBeforeFrameBytes } = this;
     const output = this.openOutput();
     if (error !== ErrorCode.OK) {
-      output.position = this.replyBodyStart;
-      output.patchInt(replyStart + 16, error);
+      output.truncate(frameStart + REPLY_HEAD_BYTES, lengthBeforeFrameBytes + REPLY_HEAD_BYTES);
+      output.patchInt(frameStart + 16, error);
     }
-    output.patchLong(replyStart + 8, zxid);
-    this.server.stats.responseWritten(output.position - replyStart - LENGTH_BYTES);
-    this.endFrame(output, replyStart);
+    output.patchLong(frameStart + 8, zxid);
+    this.server.stats.responseWritten(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES);
+    this.endFrame(output);
   }
 
-  answered({ operation, xid, receivedMs }: Request, lastZxid: Zxid): void {
+  answered({ operation, xid, receivedMs, reservation }: Request, lastZxid: Zxid): void {
+    if (reservation) this.budget.release(reservation);
     this.lastOpcode = operation.opcode;
     // Pings and the like have a number of their own; what matters is the last one that the client has counted.
     if (xid >= 0) this.lastXid = xid;
@@ -394,15 +422,37 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   flush(): void {
     const { output } = this;
     if (output === null) return;
-    this.output = null;
     this.latencies.repliesLeft(this.server.clock);
+    const isBlocked = this.hasUnsentBytes;
+    // Until the socket drains, output collects in one archive. An archive for each small event would waste most of its memory.
+    if (isBlocked && output.lengthBytes <= FLUSH_ABOVE_BYTES && !this.isClosing) return;
+    this.output = null;
+    if (this.isClosed || this.isDestroyed) this.outputs.giveBack(output);
+    else if (isBlocked || output.lengthBytes > output.position) this.enqueue(output);
     // What is not taken is the connection's until it is sent.
-    if (this.isClosed || this.connection.write(output.bytes())) this.outputs.giveBack(output);
-    if (this.isClosed) return;
-    const { unsentBytes } = this.connection;
-    if (unsentBytes <= MAX_UNSENT_BYTES) return;
-    this.server.log.warn(`closing the connection of ${addressText(this.remote)}: it left ${unsentBytes} bytes unread`);
-    this.close();
+    else if (this.connection.write(output.bytes())) this.outputs.giveBack(output);
+  }
+
+  private enqueue(output: ReplyArchive): void {
+    const excessBytes = this.unsentBytes > PAUSE_ABOVE_BYTES ? output.position : 0;
+    // A copy has the exact size, and frees the archive.
+    for (const piece of output.pieces(Buffer.from(output.bytes()))) this.queue.push(piece);
+    this.outputs.giveBack(output);
+    if (excessBytes > 0) this.backlogs.add(this, excessBytes);
+    this.sendQueued();
+  }
+
+  private sendQueued(): void {
+    this.queue.send();
+    this.backlogs.shrink(this, this.queue.lengthBytes);
+    if (!this.endsWhenSent || this.queue.lengthBytes > 0) return;
+    this.endsWhenSent = false;
+    this.connection.end();
+  }
+
+  private discardQueued(): void {
+    this.queue.clear();
+    this.backlogs.shrink(this, 0);
   }
 
   closeAfterReplies(): void {
@@ -410,33 +460,50 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.isClosing = true;
     this.flush();
     if (this.isClosed) return;
-    this.connection.end();
+    this.endsWhenSent = true;
+    this.sendQueued();
     this.server.ended(this);
   }
 
   /** At once, without an answer. */
   close(): void {
     this.isClosing = true;
+    this.isDestroyed = true;
+    this.discardQueued();
     if (!this.isClosed) this.connection.destroy();
   }
 
-  private writeConnectResponse(session: Session | null): void {
-    const output = this.openOutput();
-    const start = output.position;
-    output.writeInt(0);
-    writeConnectResponse(output, connectResponse(session, this.server.isReadOnly), this.knowsReadOnly);
-    this.endFrame(output, start);
+  closeForBacklog(excessBytes: number): void {
+    this.server.log.warn(
+      `closing the connection of ${addressText(this.remote)}: it left ${excessBytes} bytes unread, the most of any client, ` +
+        'and the server has no room for more. The client has to read its watch events faster, or watch fewer nodes',
+    );
+    this.close();
   }
 
-  private openOutput(): BinaryOutputArchive {
+  private writeConnectResponse(session: Session | null): void {
+    const output = this.beginFrame();
+    writeConnectResponse(output, connectResponse(session, this.server.isReadOnly), this.knowsReadOnly);
+    this.endFrame(output);
+  }
+
+  private openOutput(): ReplyArchive {
     this.output ??= this.outputs.take();
     return this.output;
   }
 
-  private endFrame(output: BinaryOutputArchive, start: number): void {
-    output.patchInt(start, output.position - start - 4);
+  private beginFrame(): ReplyArchive {
+    const output = this.openOutput();
+    this.frameStart = output.position;
+    this.lengthBeforeFrameBytes = output.lengthBytes;
+    output.writeInt(0);
+    return output;
+  }
+
+  private endFrame(output: ReplyArchive): void {
+    output.patchInt(this.frameStart, output.lengthBytes - this.lengthBeforeFrameBytes - LENGTH_BYTES);
     this.countSent();
-    if (output.position <= FLUSH_ABOVE_BYTES) {
+    if (output.lengthBytes <= FLUSH_ABOVE_BYTES) {
       this.server.needsFlush(this);
       return;
     }
@@ -468,12 +535,15 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       this.server.paused(this);
     }
     // A client that reads slowly is listened to for a while, though nothing is done: it is alive as long as it pings.
-    const readsSlowly = this.connection.unsentBytes > PAUSE_ABOVE_UNSENT_BYTES;
-    if (!readsSlowly || this.parser.heldBytesCount > MAX_HELD_BYTES) this.connection.pause();
+    if (!this.isFull || this.parser.heldBytesCount > MAX_HELD_BYTES) this.connection.pause();
+  }
+
+  private get isFull(): boolean {
+    return this.unsentBytes + this.budget.reservedBytes > PAUSE_ABOVE_BYTES;
   }
 
   private mustPause(): boolean {
-    if (this.isBeingKnown || this.connection.unsentBytes > PAUSE_ABOVE_UNSENT_BYTES) return true;
+    if (this.isBeingKnown || this.isFull) return true;
     return this.outstanding > 0 && this.server.isOverloaded;
   }
 }
@@ -486,3 +556,6 @@ class TooManyLargeRequestsError extends Error {
 
 const isClientsFault = (error: unknown): error is Error =>
   error instanceof FrameLengthError || error instanceof ArchiveError || error instanceof TooManyLargeRequestsError;
+
+/** An id may be a slice of the credentials that it was parsed from, and would keep them in memory. Joining makes a copy. */
+const detached = ({ scheme, id }: Id): Id => ({ scheme, id: id && [id.slice(0, 1), id.slice(1)].join('') });

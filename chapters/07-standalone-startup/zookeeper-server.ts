@@ -32,9 +32,9 @@ import { decideHandshake, type ElsewhereReason } from '#09-session-creation/sess
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { AuditLog } from '#12-request-processors/audit-log.js';
 import type { Operation } from '#12-request-processors/operation.js';
-import { decodeRequest } from '#12-request-processors/operation-table.js';
+import { type DecodedRequest, decodeRequest } from '#12-request-processors/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
-import type { Request, SentRequest } from '#12-request-processors/request.js';
+import type { Request, Reservation, SentRequest } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import { RequestsInProcess } from '#12-request-processors/requests-in-process.js';
@@ -170,7 +170,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   private createSession(cnxn: ServerCnxn, timeoutMs: number): void {
     const session = this.chain.newSession(timeoutMs);
     this.cnxns.bind(session, cnxn);
-    this.throttler.submit(this.newRequest(session, createSession, null, cnxn, 0, 0, null));
+    this.throttler.submit(this.newRequest(session, createSession, null, cnxn, 0, 0, null, null));
   }
 
   private resumeSession(cnxn: ServerCnxn, session: Session, timeoutMs: number): void {
@@ -241,7 +241,15 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     const sent = isPassedOn ? { opcode, body: cnxn.copyBody(bodyStart) } : null;
     const largeBytes = this.isLarge(frameBytes) ? frameBytes : 0;
     this.inProcess.largeBytes += largeBytes;
-    this.throttler.submit(this.newRequest(session, operation, record, cnxn, xid, largeBytes, sent));
+    const reservation = this.reserve(cnxn, session, decoded, frameBytes);
+    this.throttler.submit(this.newRequest(session, operation, record, cnxn, xid, largeBytes, sent, reservation));
+  }
+
+  /** A read with nothing ahead of it needs no reservation: its reply is counted before the next request is read. */
+  private reserve(cnxn: ServerCnxn, session: Session, decoded: DecodedRequest, frameBytes: number): Reservation | null {
+    if (decoded.operation.kind === 'write') return cnxn.budget.reserveForWrite(decoded, frameBytes);
+    if (cnxn.outstanding === 0) return null;
+    return cnxn.budget.reserveForRead(decoded, frameBytes, this.tree, session.id, cnxn.identities);
   }
 
   private letIn(request: Request): void {
@@ -261,6 +269,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     xid: number,
     largeBytes: number,
     sent: SentRequest | null,
+    reservation: Reservation | null,
   ): Request {
     return {
       requester,
@@ -273,6 +282,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       sent,
       receivedMs: requester.receivedMs,
       largeBytes,
+      reservation,
       awaitsCommit: operation.kind === 'write' || (this.chain.isOneOfSeveral && operation.awaitsLeader === true),
       txn: null,
     };

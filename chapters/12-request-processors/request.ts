@@ -55,6 +55,8 @@ export interface Request {
   readonly receivedMs: number;
   /** The length of its frame, if that makes it a large one; 0 otherwise. */
   readonly largeBytes: number;
+  /** Its share of the connection's reply budget, released when it is answered. */
+  readonly reservation?: Reservation | null;
 
   /** Its answer has to wait for something else than the requests before it: a write for its transaction. */
   readonly awaitsCommit: boolean;
@@ -68,6 +70,13 @@ export function requestOfServer(
 ): Request {
   const ofNobody = { requester: null, identities: NO_IDENTITIES, sent: null } as const;
   return { ...about, ...ofNobody, xid: 0, largeBytes: 0, awaitsCommit: true, txn: null };
+}
+
+export interface Reservation {
+  /** For a read that has to wait: the estimated length of its reply. */
+  readonly replyBytes: number;
+  /** For a write: how much it can lengthen the reply to a later read. */
+  readonly listGrowthBytes: number;
 }
 
 export interface SentRequest {

@@ -2,17 +2,14 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test, vi } from 'vitest';
 import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import type { Connection, ConnectionHandler } from '#00-introduction/world.js';
-import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { ConnectRequest, ReplyHeader, RequestHeader } from '#05-jute/records/proto.js';
 import { Perms } from '#06-network-protocol/acls.js';
 import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ServerConfig } from '#07-standalone-startup/server-config.js';
 import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
-import { type OperationName, operations, type RequestOf } from '#testing/operations.js';
+import { BareClient } from '#testing/bare-client.js';
+import type { RequestOf } from '#testing/operations.js';
 import { proves } from '#testing/proves.js';
 import { createRequest, setDataRequest } from '#testing/requests.js';
 
@@ -20,90 +17,6 @@ async function startedServer(config: Partial<ServerConfig> = {}): Promise<Simula
   const zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK, config });
   await zoo.settle(zoo.start());
   return zoo;
-}
-
-/** A client that reads only when the test wants it to. */
-class BareClient implements ConnectionHandler {
-  isClosed = false;
-  private readonly zoo: SimulatedServer;
-  private readonly connection: Connection;
-  /** Of the replies that have come whole. */
-  readonly replies: ReplyHeader[] = [];
-  private hasSession = false;
-  private rest: Buffer = Buffer.alloc(0);
-  private xid = 0;
-
-  constructor(zoo: SimulatedServer, name: string) {
-    this.zoo = zoo;
-    this.connection = zoo.simulation.machine(name).world.network.connect({ host: 'server', port: 2181 }, this);
-  }
-
-  data(chunk: Buffer): void {
-    this.rest = Buffer.concat([this.rest, chunk]);
-    while (this.rest.length >= 4) {
-      const end = 4 + this.rest.readInt32BE(0);
-      if (end > this.rest.length) return;
-      if (this.hasSession) this.replies.push(ReplyHeader.read(new BinaryInputArchive(this.rest, 4, end)));
-      this.hasSession = true;
-      this.rest = this.rest.subarray(end);
-    }
-  }
-
-  closed(): void {
-    this.isClosed = true;
-  }
-
-  async openSession(): Promise<this> {
-    const archive = new BinaryOutputArchive();
-    const passwd = Buffer.alloc(16);
-    ConnectRequest.write(archive, {
-      protocolVersion: 0,
-      lastZxidSeen: NO_ZXID,
-      timeOut: 40_000,
-      sessionId: NO_SESSION,
-      passwd,
-      readOnly: false,
-    });
-    this.write(archive.bytes());
-    await this.zoo.simulation.runUntil(() => this.isClosed || this.hasSession);
-    return this;
-  }
-
-  /** Several requests in one piece. */
-  send<N extends OperationName>(name: N, ...requests: RequestOf<N>[]): void {
-    const { code, request: record } = operations[name];
-    const frames: Buffer[] = requests.map((request) => {
-      const archive = new BinaryOutputArchive();
-      archive.writeInt(0);
-      RequestHeader.write(archive, { xid: ++this.xid, type: code });
-      record?.write(archive, request as never);
-      archive.patchInt(0, archive.position - 4);
-      return Buffer.from(archive.bytes());
-    });
-    this.connection.write(Buffer.concat(frames));
-  }
-
-  sendBytes(bytes: Buffer): void {
-    this.connection.write(bytes);
-  }
-
-  pause(): void {
-    this.connection.pause();
-  }
-
-  resume(): void {
-    this.connection.resume();
-  }
-
-  close(): void {
-    this.connection.destroy();
-  }
-
-  private write(frame: Buffer): void {
-    const length = Buffer.alloc(4);
-    length.writeInt32BE(frame.length);
-    this.connection.write(Buffer.concat([length, frame]));
-  }
 }
 
 /** One after the other. */
@@ -128,7 +41,7 @@ async function withLargeNode(
 }
 
 describe('a client that asks for far more than it reads', () => {
-  test('is not read from any more when some MiB wait for it; others are; later it gets everything', async () => {
+  test('is not read from any more when a MiB waits for it; others are; later it gets everything', async () => {
     const { zoo, alice } = await withLargeNode(500);
     const greedy = await new BareClient(zoo, 'greedy').openSession();
     greedy.pause();
@@ -137,9 +50,9 @@ describe('a client that asks for far more than it reads', () => {
     const before = zoo.server?.stats.reads ?? 0;
     await zoo.simulation.runFor(200);
     const answered = (zoo.server?.stats.reads ?? 0) - before;
-    // Four MiB, and what fits into the window of the network.
-    expect(answered).toBeGreaterThan(4);
-    expect(answered).toBeLessThan(15);
+    // One MiB, and what fits into the window of the network.
+    expect(answered).toBeGreaterThan(2);
+    expect(answered).toBeLessThan(8);
     expect(await zoo.settle(alice.create('/other'))).toBe('/other');
     greedy.resume();
     await zoo.simulation.runUntil(() => greedy.replies.length === asked);
@@ -158,21 +71,6 @@ describe('a client that asks for far more than it reads', () => {
     slow.resume();
     await zoo.simulation.runUntil(() => slow.replies.length === 24);
     expect(slow.isClosed).toBe(false);
-  });
-
-  test('behind a write gets its replies in pieces, and is cut off when it leaves too much unread', async () => {
-    const { zoo, alice } = await withLargeNode(1000);
-    const greedy = await new BareClient(zoo, 'greedy').openSession();
-    greedy.pause();
-    let longestBytes = 0;
-    zoo.simulation.onEvent((event) => {
-      if (event.kind === 'send' && event.from === 'server') longestBytes = Math.max(longestBytes, event.bytes.length);
-    });
-    greedy.send('setData', setDataRequest('/', 'x'));
-    greedy.send('getData', ...numbers(400).map(() => ({ path: '/large', watch: false })));
-    await zoo.simulation.runUntil(() => zoo.server?.connections.length === 1);
-    expect(longestBytes).toBeLessThan(1300 * KIB);
-    expect(await zoo.settle(alice.create('/other'))).toBe('/other');
   });
 
   test('in one request is refused', async () => {
@@ -437,7 +335,7 @@ describe('a connection', () => {
     const { zoo } = await withLargeNode(1000, { sessionlessConnectionTimeoutMs: 3000 });
     const mute = await new BareClient(zoo, 'mute').openSession();
     mute.pause();
-    mute.send('getData', ...numbers(3).map(() => ({ path: '/large', watch: false })));
+    mute.send('getData', { path: '/large', watch: false });
     mute.send('closeSession', null);
     await zoo.simulation.runFor(2900);
     expect(zoo.server?.connections).toHaveLength(2);

@@ -2,9 +2,13 @@
  * The operations that only look. Each is a few lines: find the node, check who asks, set the watch, write the answer.
  */
 
+import type { Buffer } from 'node:buffer';
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { Identities } from '#03-acl/access-control.js';
+import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { Stat } from '#05-jute/records/data.js';
 import {
+  ErrorResponse,
   ExistsRequest,
   ExistsResponse,
   GetACLRequest,
@@ -12,7 +16,6 @@ import {
   GetAllChildrenNumberRequest,
   GetAllChildrenNumberResponse,
   GetChildren2Request,
-  GetChildren2Response,
   GetChildrenRequest,
   GetChildrenResponse,
   GetDataRequest,
@@ -25,11 +28,14 @@ import {
 } from '#05-jute/records/proto.js';
 import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
-import { type MultiResult, type MultiStep, readMultiRequest, writeMultiResponse } from '#06-network-protocol/multi.js';
+import { writeSteps } from '#06-network-protocol/framing.js';
+import { type MultiStep, readMultiRequest } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import type { Client, ReadOperation } from '#12-request-processors/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
+import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/reply-archive.js';
+import { childListBytes } from '#12-request-processors/reply-size.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
 
 /** A node that is not there can be watched too: the watch tells of its creation. */
@@ -68,7 +74,7 @@ export const getChildren: ReadOperation<GetChildrenRequest> = {
     const path = requirePath(request.path);
     const node = readable(state, path, identities);
     if (request.watch) state.watches.children.add(path, watcher);
-    GetChildrenResponse.write(reply, { children: node.children });
+    writeChildren(reply, node);
   },
 };
 
@@ -80,7 +86,8 @@ export const getChildren2: ReadOperation<GetChildren2Request> = {
     const path = requirePath(request.path);
     const node = readable(state, path, identities);
     if (request.watch) state.watches.children.add(path, watcher);
-    GetChildren2Response.write(reply, { children: node.children, stat: state.tree.stat(node) });
+    writeChildren(reply, node);
+    Stat.write(reply, state.tree.stat(node));
   },
 };
 
@@ -133,14 +140,15 @@ export const multiRead: ReadOperation<MultiStep[]> = {
     if (!steps.every(isReadStep)) throw KeeperException.of(ErrorCode.MarshallingError);
     for (const { record } of steps) requirePath(record.path);
     let sizeBytes = 0;
-    const results: MultiResult[] = [];
+    const results: StepResult[] = [];
     for (const step of steps) {
       const result = readStep(state, step, client);
       sizeBytes += sizeBytesOf(result);
       if (sizeBytes > MAX_MULTI_READ_BYTES) throw KeeperException.of(ErrorCode.MarshallingError);
       results.push(result);
     }
-    writeMultiResponse(reply, results);
+    const errorOf = (result: StepResult): number => (result.type === OpCode.error ? result.error : ErrorCode.OK);
+    writeSteps(reply, results, errorOf, (result) => writeStepResult(state, reply, result));
   },
 };
 
@@ -175,34 +183,40 @@ export const ping: ReadOperation<null> = {
   answer() {},
 };
 
-function sizeBytesOf(result: MultiResult): number {
-  switch (result.type) {
-    case OpCode.getData:
-      return result.data?.length ?? 0;
-    case OpCode.getChildren:
-      return result.children.reduce((sum, name) => sum + name.length, 0);
-    default:
-      return 0;
-  }
+/** A long list is encoded once, and all replies share it until the node's children change. */
+function writeChildren(reply: BinaryOutputArchive, node: DataNode): void {
+  if (childListBytes(node) > MAX_COPIED_BYTES && reply instanceof ReplyArchive) {
+    reply.writeImmutable(node.encodedChildren(encodeChildren));
+  } else GetChildrenResponse.write(reply, { children: node.children });
+}
+
+function encodeChildren(children: string[]): Buffer {
+  const archive = new BinaryOutputArchive();
+  GetChildrenResponse.write(archive, { children });
+  return archive.bytes();
+}
+
+type StepResult =
+  | { readonly type: typeof OpCode.getData | typeof OpCode.getChildren; readonly node: DataNode }
+  | { readonly type: typeof OpCode.error; readonly error: ErrorCode };
+
+function sizeBytesOf(result: StepResult): number {
+  if (result.type === OpCode.error) return 0;
+  return result.type === OpCode.getData ? result.node.dataLength : result.node.childNameCharacters;
+}
+
+function writeStepResult({ tree }: ServerState, reply: BinaryOutputArchive, result: StepResult): void {
+  if (result.type === OpCode.error) ErrorResponse.write(reply, { err: result.error });
+  else if (result.type === OpCode.getChildren) writeChildren(reply, result.node);
+  else GetDataResponse.write(reply, { data: result.node.data, stat: tree.stat(result.node) });
 }
 
 const isReadStep = ({ type }: MultiStep): boolean => type === OpCode.getData || type === OpCode.getChildren;
 
-function readStep(state: ServerState, step: MultiStep, client: Client): MultiResult {
+function readStep(state: ServerState, step: MultiStep, client: Client): StepResult {
   try {
-    const path = requirePath(step.record.path);
-    switch (step.type) {
-      case OpCode.getData: {
-        const node = readable(state, path, client.identities);
-        return { type: step.type, data: node.data, stat: state.tree.stat(node) };
-      }
-      case OpCode.getChildren: {
-        const node = readable(state, path, client.identities);
-        return { type: step.type, children: node.children };
-      }
-      default:
-        throw KeeperException.of(ErrorCode.MarshallingError);
-    }
+    const node = readable(state, requirePath(step.record.path), client.identities);
+    return { type: step.type === OpCode.getData ? OpCode.getData : OpCode.getChildren, node };
   } catch (error) {
     if (!(error instanceof KeeperException)) throw error;
     return { type: OpCode.error, error: error.code };

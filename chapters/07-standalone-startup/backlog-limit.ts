@@ -1,0 +1,37 @@
+/**
+ * Bounds the output that back-pressure cannot prevent. Other clients' writes cause watch events, so a connection keeps
+ * receiving them after the server has stopped reading from it. All connections share one limit for this excess, because a
+ * limit per connection would grow with their number. At the limit, the connection with the most excess is closed.
+ */
+
+export const MAX_EXCESS_BYTES = 0x800_0000;
+
+export interface Backlogged {
+  /** Discards the backlog and closes the connection. */
+  closeForBacklog(excessBytes: number): void;
+}
+
+export class BacklogLimit {
+  private readonly excessBytes = new Map<Backlogged, number>();
+  private totalBytes = 0;
+
+  /** These bytes were queued for a connection that was already full. This may close any connection, including that one. */
+  add(cnxn: Backlogged, bytes: number): void {
+    this.excessBytes.set(cnxn, (this.excessBytes.get(cnxn) ?? 0) + bytes);
+    this.totalBytes += bytes;
+    while (this.totalBytes > MAX_EXCESS_BYTES) {
+      const [largest, largestBytes] = [...this.excessBytes].reduce((a, b) => (b[1] > a[1] ? b : a));
+      this.shrink(largest, 0);
+      largest.closeForBacklog(largestBytes);
+    }
+  }
+
+  /** The connection has only this much left in its queue. */
+  shrink(cnxn: Backlogged, queuedBytes: number): void {
+    const bytes = this.excessBytes.get(cnxn);
+    if (bytes === undefined || bytes <= queuedBytes) return;
+    this.totalBytes -= bytes - queuedBytes;
+    if (queuedBytes === 0) this.excessBytes.delete(cnxn);
+    else this.excessBytes.set(cnxn, queuedBytes);
+  }
+}
