@@ -42,6 +42,7 @@ export function applyTxn(tree: DataTree, header: TxnHeader, body: TxnBody): TxnR
 }
 
 function applyOne(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult {
+  if (tree.observers.size > 0) announceChanges(tree, header, body);
   try {
     return applyStep(tree, header, body);
   } catch (error) {
@@ -50,6 +51,33 @@ function applyOne(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult {
     return { type: body.type, error: error.code, path: '', stat: null, steps: NO_STEPS };
   } finally {
     if (tree.digest !== null) markChanged(tree, body);
+  }
+}
+
+/** Announces every existing node that a step will modify or delete. */
+function announceChanges(tree: DataTree, header: TxnHeader, body: TxnBody): void {
+  const announceWithParent = (path: string): void => {
+    tree.announceChange(path);
+    tree.announceChange(parentPath(path));
+  };
+  switch (body.type) {
+    case OpCode.create:
+    case OpCode.create2:
+    case OpCode.createContainer:
+    case OpCode.createTTL:
+    case OpCode.delete:
+    case OpCode.deleteContainer:
+      announceWithParent(body.record.path ?? '');
+      return;
+    case OpCode.setData:
+    case OpCode.reconfig:
+    case OpCode.setACL:
+      tree.announceChange(body.record.path ?? '');
+      return;
+    case OpCode.closeSession:
+      for (const path of body.record?.paths2Delete ?? []) announceWithParent(path ?? '');
+      for (const path of tree.ephemerals(header.clientId)) announceWithParent(path);
+      return;
   }
 }
 

@@ -33,6 +33,13 @@ export interface NodeWalk {
   end(): void;
 }
 
+/** Is called before a node changes, so that a snapshot in progress can copy its state. */
+export interface NodeObserver {
+  /** A transaction is about to modify or delete the node, or to create or delete one of its children. */
+  beforeChange(node: DataNode): void;
+  beforeAclChange(node: DataNode, newAclId: number): void;
+}
+
 export interface NodeStoreOptions {
   /** Whether nodes may have a time to live (`extendedTypesEnabled`). */
   readonly extendedTypes: boolean;
@@ -45,6 +52,8 @@ export class NodeStore {
   readonly quotas = new Quotas(this);
   /** Null when digests are switched off. Whoever changes a node that is in the tree tells it: `applyTxn`. */
   readonly digest: TreeDigest | null;
+
+  readonly observers: Set<NodeObserver> = new Set();
 
   /** Whether nodes may have a time to live. */
   readonly hasExtendedTypes: boolean;
@@ -150,6 +159,12 @@ export class NodeStore {
     return count;
   }
 
+  /** Notifies the observers that the node at this path, if there is one, is about to change. */
+  announceChange(path: string): void {
+    const node = this.nodes.get(path);
+    if (node !== undefined) for (const observer of this.observers) observer.beforeChange(node);
+  }
+
   /** A node has other data or other numbers than it had: its digest is another one. */
   markChanged(path: string): void {
     const node = this.nodes.get(path);
@@ -166,6 +181,7 @@ export class NodeStore {
   setUsage(path: string, data: Buffer): void {
     const node = this.nodes.get(path);
     if (node === undefined) return;
+    if (this.observers.size > 0) this.announceChange(path);
     this.dataSizeBytes += data.length - dataBytes(node.data);
     node.data = data;
   }
@@ -178,7 +194,10 @@ export class NodeStore {
    */
   restoreNode(path: string, node: DataNode): void {
     if (this.nodes.has(path)) throw KeeperException.of(ErrorCode.NodeExists);
-    this.acls.useId(node.aclId);
+    // Apache's fuzzy snapshots can refer to an ACL that is missing from their table, and such a node denies all access.
+    // Adding that ACL to the table keeps it so in the snapshots that are written from this tree.
+    if (this.acls.has(node.aclId)) this.acls.useId(node.aclId);
+    else node.aclId = this.acls.use(this.acls.list(node.aclId));
     if (path === '/') this.putRoot(node);
     else this.put(path, node, this.require(parentPath(path)));
   }
@@ -223,6 +242,7 @@ export class NodeStore {
 
   protected replaceAcl(node: DataNode, acl: ACL[] | null): void {
     const aclId = this.acls.use(acl);
+    for (const observer of this.observers) observer.beforeAclChange(node, aclId);
     this.acls.release(node.aclId);
     node.aclId = aclId;
   }

@@ -4,7 +4,7 @@
  *     curl -H 'Authorization: digest root:secret' localhost:8080/commands/snapshot -o payout.snapshot
  *     curl -H 'Authorization: digest root:secret' localhost:8080/commands/restore --data-binary @payout.snapshot
  *
- * A snapshot that is taken while others write is fuzzy, and here no log comes with it: see chapter 32.
+ * No log comes with this snapshot, so it is not fuzzy: it holds exactly the state at `last_zxid` (chapter 32).
  *
  * @apache server.admin.Commands.SnapshotCommand, server.admin.Commands.RestoreCommand
  */

@@ -25,10 +25,16 @@ import { Autopurge, type AutopurgeSettings } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
 import { type DataDirectories, finishReplacement, REPLACEMENT, removeAfter } from '#32-storage/cut-back.js';
 import { historyFrom } from '#32-storage/history.js';
+import { lockNodesWithLostAcl } from '#32-storage/lost-acls.js';
 import { type Recovered, recover } from '#32-storage/recovery.js';
 import { RecoveryError } from '#32-storage/recovery-error.js';
 import { SnapshotPace } from '#32-storage/snapshot-pace.js';
-import { approximateSnapshotBytes, removeUnfinishedSnapshots, takeSnapshot } from '#32-storage/snapshot-task.js';
+import {
+  approximateSnapshotBytes,
+  removeUnfinishedSnapshots,
+  type SnapshotSettings,
+  takeSnapshot,
+} from '#32-storage/snapshot-task.js';
 import { StartProgress } from '#32-storage/start-progress.js';
 import { maxStoredBytes, type RecoverySettings, StoredFiles } from '#32-storage/stored-files.js';
 import { applyTo, noteSession, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
@@ -97,6 +103,7 @@ export async function openDatabase(
   const progress = new StartProgress(world.clock, log);
   const recovered = recover(disk, log, { ...recovery, progress });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
+  if (!recovered.isWhole) lockNodesWithLostAcl(recovered.tree, log);
   const database = new Database(world, settings, recovery, recovered);
   database.startTimes.add(world.clock.monotonicMs() - startMs);
   // Logs without any snapshot would mean that one is missing.
@@ -354,10 +361,10 @@ export class Database {
     return this.writeSnapshot(this.data);
   }
 
-  /** The same for somebody who asks for it: one after the other, and none that is due meanwhile. */
+  /** Takes a point-in-time snapshot, which is a backup without any log. It waits for a snapshot in progress. */
   async takeSnapshotInTurn(): Promise<string> {
     while (this.snapshot) await this.snapshot;
-    const taken = this.takeSnapshotSlowly();
+    const taken = this.takeSnapshotSlowly({ isPointInTime: true });
     this.snapshot = taken
       .catch(() => {})
       .finally(() => {
@@ -367,14 +374,14 @@ export class Database {
   }
 
   /** Clients come first. */
-  private takeSnapshotSlowly(): Promise<string> {
+  private takeSnapshotSlowly(how: Pick<SnapshotSettings, 'isPointInTime'> = {}): Promise<string> {
     this.pace = new SnapshotPace(this.clock);
-    return this.writeSnapshot(this.data, { pace: this.pace });
+    return this.writeSnapshot(this.data, { ...how, pace: this.pace });
   }
 
   private async writeSnapshot(
     { tree, sessionTimeoutsMs }: TreeAndSessions,
-    how: { readonly pace?: SnapshotPace; readonly prefix?: string } = {},
+    how: Pick<SnapshotSettings, 'pace' | 'isPointInTime'> & { readonly prefix?: string } = {},
   ): Promise<string> {
     const { clock, disk, recovery, settings } = this;
     const startMs = clock.monotonicMs();
@@ -440,7 +447,8 @@ export class Database {
   async cutBackTo(last: Zxid): Promise<boolean> {
     await this.atRest();
     const earlier = this.readUpTo(last);
-    if (earlier?.tree.lastProcessedZxid !== last) return false;
+    // A fuzzy snapshot that was finished after `last` may hold effects of the transactions that have to go.
+    if (earlier?.tree.lastProcessedZxid !== last || !earlier.isWhole) return false;
     this.txnLog.close();
     removeAfter(this.disk, this.recovery, last, maxStoredBytes(this.recovery));
     this.takeOver(earlier);
@@ -484,6 +492,7 @@ export class Database {
         `${file.name} was taken while others wrote, and without the log after it: it has a state that never was`,
       );
     }
+    lockNodesWithLostAcl(tree, this.log);
     let last = this.lastLogged;
     const nodes = tree.walk();
     for (let node = nodes.next(); node !== undefined; node = nodes.next()) {

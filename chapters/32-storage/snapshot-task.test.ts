@@ -139,15 +139,16 @@ describe('while a snapshot is taken', () => {
     expect(found()).toEqual({ '/a': '/a', '/b': '/b' });
   });
 
-  test('no node names a list that is not in the file: the log gives it the new one', async () => {
+  test('a node that is given an ACL missing from the table keeps its earlier ACL and data', async () => {
     const owner: ACL[] = [{ perms: 1, id: { scheme: 'ip', id: '192.0.2.1' } }];
     const last: ACL[] = [{ perms: 2, id: { scheme: 'ip', id: '192.0.2.1' } }];
-    tree.setAcl('/b/c', owner, 1);
+    for (const path of ['/b', '/b/c']) tree.setAcl(path, owner, 1);
     next(tree);
     await takeWhile(tree, {
       1: () => {
-        tree.setAcl('/b', last, 1);
+        tree.setAcl('/b', last, 2);
         next(tree);
+        tree.setData('/b', Buffer.from('secret'), 1, zxid(next(tree)), 0);
       },
     });
     const lists = new Map<bigint, readonly ACL[]>();
@@ -160,7 +161,8 @@ describe('while a snapshot is taken', () => {
     });
     file.close();
     expect(lists.get(named['/b/c'] ?? 0n)).toEqual(owner);
-    expect(named['/b']).toBe(-1n);
+    expect(lists.get(named['/b'] ?? 0n)).toEqual(owner);
+    expect(found()['/b']).toBe('/b');
     expect(Object.values(named).filter((id) => id !== -1n && !lists.has(id))).toEqual([]);
   });
 

@@ -1,27 +1,25 @@
 /**
  * Takes a snapshot while the server goes on: a slice of the tree at a time, with the writes of others in between. What
  * comes out is fuzzy: it may hold effects of transactions after the one that it is named after. Replaying those on
- * top does no harm, and makes it exact.
+ * top does no harm, and makes it exact. A backup has no log, so it is a point-in-time snapshot instead: see tree-view.ts.
  *
  * The file appears under its name only when it is whole and synced.
  */
 import { type Disk, DiskError } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import type { NodeWalk } from '#01-data-model/node-store.js';
 import { DIGEST_VERSION } from '#01-data-model/tree-digest.js';
-import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
-import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import { NO_ZXID, type SessionId } from '#06-network-protocol/ids.js';
 import { formatSnapshotName, type SnapshotCompression } from '#20-data-files/file-names.js';
 import { packerFor } from '#20-data-files/packed-snapshot.js';
 import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
 import { type SnapshotEnd, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import type { SnapshotPace } from '#32-storage/snapshot-pace.js';
+import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
 const SLICE_BYTES = 0x4_0000;
 /** All at once at the end would keep the disk busy for so long that every write of a client has to wait for it. */
 const SYNC_BYTES = 0x10_0000;
-const OPEN = BigInt(OPEN_UNSAFE_ACL_ID);
 /** What a node takes beside its path and its data: their lengths, the number of its list, and its stat. */
 const NODE_OVERHEAD_BYTES = 76;
 /** Before the name of a file that is not whole. A start removes it. */
@@ -34,6 +32,8 @@ export interface SnapshotSettings {
   readonly compression?: SnapshotCompression;
   /** Default: as quickly as the disk takes it. */
   readonly pace?: SnapshotPace;
+  /** Whether the file holds exactly the state at the zxid in its name. Default: it is fuzzy. */
+  readonly isPointInTime?: boolean;
 }
 
 /** How long a snapshot of the tree would be; exact but for the lists and sessions, and for paths that are not ASCII. */
@@ -85,7 +85,9 @@ async function writeSnapshot(
   try {
     const writer = new SnapshotWriter();
     const pack = packerFor(settings.compression ?? 'none', disk);
-    await writeTree(tree, sessionTimeoutsMs, writer, async () => {
+    const exactEnd = settings.isPointInTime ? endOf(tree, settings) : null;
+    const view = settings.isPointInTime ? new PointInTimeView(tree) : new FuzzyView(tree);
+    await writeView(view, sessionTimeoutsMs, writer, async () => {
       const drained = writer.drain();
       const workedMs = settings.pace?.workedMs ?? 0;
       const slice = await pack(drained);
@@ -97,7 +99,7 @@ async function writeSnapshot(
       }
       await settings.pace?.restAfter(workedMs);
     });
-    writer.finish(endOf(tree, settings));
+    writer.finish(exactEnd ?? endOf(tree, settings));
     await file.write(await pack(writer.drain()), atBytes);
     await file.sync();
   } finally {
@@ -117,43 +119,38 @@ export interface TreeWriter {
  * Writes sessions, lists and nodes, a slice at a time; others change the tree in between.
  * @param sliceDone takes what is pending. The last slice is left to the caller
  */
-export async function writeTree(
+export function writeTree(
   tree: DataTree,
   sessionTimeoutsMs: ReadonlyMap<SessionId, number>,
   writer: TreeWriter,
   sliceDone: () => Promise<void>,
 ): Promise<void> {
-  const nodes = tree.walk();
+  return writeView(new FuzzyView(tree), sessionTimeoutsMs, writer, sliceDone);
+}
+
+async function writeView(
+  view: TreeView,
+  sessionTimeoutsMs: ReadonlyMap<SessionId, number>,
+  writer: TreeWriter,
+  sliceDone: () => Promise<void>,
+): Promise<void> {
   try {
-    const acls = [...tree.acls.entries()].map(({ id, acl }) => ({ id, acl, aclId: BigInt(id) }));
-    const aclIds = new Map(acls.map(({ id, aclId }) => [id, aclId]));
-    writer.writeHeader(sessionTimeoutsMs, new Map(acls.map(({ aclId, acl }) => [aclId, acl])));
-    const startZxid = tree.lastProcessedZxid;
-    while (writeSlice(writer, nodes, startZxid, aclIds)) await sliceDone();
+    writer.writeHeader(sessionTimeoutsMs, view.acls);
+    while (writeSlice(writer, view)) await sliceDone();
   } finally {
-    nodes.end();
+    view.close();
   }
 }
 
 /**
  * A function that does not wait for anything: only such a one is compiled once, and then fast for all slices.
- * @param startZxid nodes that are newer are left out: the log has them
- * @param aclIds the lists that the snapshot has, by their numbers in the tree
  * @returns false when there are no more nodes
  */
-function writeSlice(
-  writer: TreeWriter,
-  nodes: NodeWalk,
-  startZxid: Zxid,
-  aclIds: ReadonlyMap<number, bigint>,
-): boolean {
+function writeSlice(writer: TreeWriter, view: TreeView): boolean {
   while (writer.pendingBytes < SLICE_BYTES) {
-    const node = nodes.next();
+    const node = view.next();
     if (node === undefined) return false;
-    if (node.czxid > startZxid) continue;
-    // A list that came meanwhile is not in the table, and Apache's servers don't start on a node whose list is
-    // missing. The log gives the node its list again.
-    writer.writeNode(node.path, node.data, aclIds.get(node.aclId) ?? OPEN, node);
+    writer.writeNode(node.path, node.data, view.aclIdOf(node), node);
   }
   return true;
 }
