@@ -12,6 +12,7 @@ import { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
 import { type NodeKind, nodeKind } from '#01-data-model/ephemeral-owner.js';
+import { NodeCompactor } from '#01-data-model/node-compactor.js';
 import { parentPath } from '#01-data-model/node-path.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { Quotas } from '#01-data-model/quota.js';
@@ -59,6 +60,7 @@ export class NodeStore {
   readonly hasExtendedTypes: boolean;
 
   private readonly nodes = new PathMap<DataNode>();
+  private readonly compactor = new NodeCompactor(this.nodes);
   private readonly ephemeralsOf = new Map<SessionId, Set<string>>();
   /** Containers and nodes with a time to live: those that a server deletes on its own. */
   private readonly selfDeleting = new Set<string>();
@@ -183,6 +185,7 @@ export class NodeStore {
     if (node === undefined) return;
     if (this.observers.size > 0) this.announceChange(path);
     this.dataSizeBytes += data.length - dataBytes(node.data);
+    this.compactor.replacing(node);
     node.data = data;
   }
 
@@ -236,6 +239,7 @@ export class NodeStore {
   protected replaceData(path: string, node: DataNode, data: Buffer | null): void {
     const bytesDiff = dataBytes(data) - dataBytes(node.data);
     this.dataSizeBytes += bytesDiff;
+    this.compactor.replacing(node);
     node.data = data;
     this.quotas.dataChanged(path, bytesDiff);
   }
@@ -285,6 +289,7 @@ export class NodeStore {
 
   private drop(path: string, node: DataNode): void {
     this.nodes.delete(path);
+    this.compactor.removed(node);
     this.digest?.removed(node);
     this.dataSizeBytes -= sizeBytesOf(path, node.data);
     this.unindex(path, node.ephemeralOwner);

@@ -26,7 +26,7 @@ import type { DataNode } from '#01-data-model/data-node.js';
 import { writeJuteString } from '#04-serialization/binary-archive.js';
 import { longOf, lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 
 /** How Zookeeper 3.7 and later compute digests. Those of another version can't be compared. */
 export const DIGEST_VERSION = 2;
@@ -51,6 +51,8 @@ export class TreeDigest {
   readonly history: ZxidDigest[] = [];
   /** Called when a digest that was given is not the one that the tree itself has computed. */
   onMismatch: (path: string) => void = () => {};
+  /** A tree that was loaded from a fuzzy snapshot may be ahead of the transactions up to this one, so their digests differ. */
+  fuzzyUntilZxid: Zxid = NO_ZXID;
 
   private readonly sum = new AdHash();
   private readonly marked: DataNode[] = [];

@@ -78,7 +78,7 @@ function oneAtATime(clock: Clock, intervalMs: number, run: AdminCommand['run']):
 }
 
 async function takeSnapshot({ database, world }: ZooKeeperServer, { parameters }: AdminRequest): Promise<AdminAnswer> {
-  const file = world.disk.open(await database.takeSnapshotInTurn(), 'read');
+  const file = await world.disk.openAsync(await database.takeSnapshotInTurn(), 'read');
   const last = parseSnapshotName(file.path.slice(file.path.lastIndexOf('/') + 1))?.zxid ?? 0n;
   const headers = { last_zxid: `0x${hex(last)}`, snapshot_size: String(file.sizeBytes()) };
   if ((parameters.get('streaming') ?? 'true').toLowerCase() === 'true') return { headers, file };
@@ -105,14 +105,14 @@ const restoreBy =
       const isDamaged = error instanceof RecoveryError;
       return { status: 500, error: isDamaged ? `The snapshot is damaged; ${UNCHANGED}` : error.message };
     } finally {
-      if (disk.exists(path)) disk.remove(path);
+      if (disk.exists(path)) await disk.removeAsync(path);
     }
   };
 
 const UNCHANGED = 'nothing has changed';
 
 async function save(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
-  const file = disk.open(path, 'create');
+  const file = await disk.openAsync(path, 'create');
   try {
     let at = 0;
     for await (const piece of body) {

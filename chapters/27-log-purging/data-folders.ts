@@ -30,7 +30,7 @@ export class DataFolders implements PurgedFolders {
    */
   async isWhole({ name, compression }: SnapshotFileName): Promise<boolean> {
     try {
-      const file = this.disk.open(`${this.directories.snapshotDirectory}/${name}`, 'read');
+      const file = await this.disk.openAsync(`${this.directories.snapshotDirectory}/${name}`, 'read');
       try {
         return await isWholeSnapshot(file, compression, () => this.pause());
       } finally {
@@ -47,12 +47,11 @@ export class DataFolders implements PurgedFolders {
     const { snapshotDirectory, logDirectory } = this.directories;
     const directory = 'compression' in file ? snapshotDirectory : logDirectory;
     try {
-      this.disk.remove(`${directory}/${file.name}`);
+      await this.disk.removeAsync(`${directory}/${file.name}`);
     } catch (error) {
       if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
     }
-    this.disk.syncDirectory(directory);
-    await this.pause();
+    await this.disk.syncDirectoryAsync(directory);
   }
 
   private pause(): Promise<void> {

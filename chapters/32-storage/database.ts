@@ -23,8 +23,16 @@ import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { DataFolders } from '#27-log-purging/data-folders.js';
 import { Autopurge, type AutopurgeSettings } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
-import { type DataDirectories, finishReplacement, REPLACEMENT, removeAfter } from '#32-storage/cut-back.js';
+import {
+  beginReplacement,
+  type DataDirectories,
+  finishReplacement,
+  REPLACEMENT,
+  removeAfter,
+} from '#32-storage/cut-back.js';
+import { DivergenceCheck } from '#32-storage/divergence-check.js';
 import { historyFrom } from '#32-storage/history.js';
+import { relateHistories } from '#32-storage/history-relation.js';
 import { lockNodesWithLostAcl } from '#32-storage/lost-acls.js';
 import { type Recovered, recover } from '#32-storage/recovery.js';
 import { RecoveryError } from '#32-storage/recovery-error.js';
@@ -78,6 +86,7 @@ const SMALL_SNAPSHOT_BYTES = 0x100_0000;
 const MIN_HISTORY_BYTES = 0x10_0000;
 const MAX_HISTORY_BYTES = 0x400_0000;
 const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
+const SILENT: Log = { info() {}, warn() {}, error() {} };
 
 /**
  * Brings the data back from the disk.
@@ -91,7 +100,7 @@ export async function openDatabase(
   const snapshotDirectory = `${settings.dataDir}/${VERSION_FOLDER}`;
   const logDirectory = `${settings.dataLogDir}/${VERSION_FOLDER}`;
   for (const directory of [snapshotDirectory, logDirectory]) makeDirectory(disk, directory, settings.autocreateDataDir);
-  prepareFolders(disk, { snapshotDirectory, logDirectory });
+  prepareFolders(disk, { snapshotDirectory, logDirectory }, log);
   const recovery: RecoverySettings = {
     ...settings,
     snapshotDirectory,
@@ -136,10 +145,10 @@ export function makeDirectory(disk: Disk, directory: string, isAllowed: boolean)
  * What a start does before it reads: it ends what a crash has left half done.
  * @throws {DiskError | RecoveryError}
  */
-export function prepareFolders(disk: Disk, directories: DataDirectories): void {
+export function prepareFolders(disk: Disk, directories: DataDirectories, log: Log = SILENT): void {
   refuseMixedFolders(disk, directories);
   removeUnfinishedSnapshots(disk, directories.snapshotDirectory);
-  finishReplacement(disk, directories);
+  finishReplacement(disk, log, directories);
 }
 
 /**
@@ -189,9 +198,8 @@ export class Database {
   /** How long it took to read the data, in milliseconds; and how many transactions were replayed. */
   readonly startTimes = new Summary();
   readonly startTxns = new Summary();
-  /** Digests of the tree that were not what the log or the snapshot said, when the data were read. */
-  readonly digestMismatches: number;
 
+  private readonly divergence: DivergenceCheck;
   private readonly clock: Clock;
   private readonly disk: Disk;
   private readonly log: Log;
@@ -228,7 +236,8 @@ export class Database {
     this.isNew = recovered.isNew;
     this.isWhole = recovered.isWhole;
     this.hasReplayed = recovered.replayed > 0;
-    this.digestMismatches = recovered.digestMismatches;
+    this.divergence = new DivergenceCheck(clock, log);
+    this.divergence.mismatches = recovered.digestMismatches;
     this.startTxns.add(recovered.replayed);
     this.data = recovered;
     this.lastLogged = recovered.tree.lastProcessedZxid;
@@ -254,6 +263,11 @@ export class Database {
   /** The largest number of a session that each server is known to have given, by its top byte. */
   get lastSessions(): ReadonlyMap<number, SessionId> {
     return this.data.lastSessions;
+  }
+
+  /** How often the tree's digest differed from the expected one: while the data was loaded, and since. */
+  get digestMismatches(): number {
+    return this.divergence.mismatches;
   }
 
   /** Where its files are. */
@@ -317,10 +331,12 @@ export class Database {
     return applyTo(this.data, transaction);
   }
 
-  /** The same, and remembers it for servers that were away. */
+  /** Applies a transaction from the leader, checks its digest, and keeps it for learners that have fallen behind. */
   applyCommitted(txn: LoggedTxn, transaction: Transaction): TxnResult {
     this.committed.add(txn);
-    return this.apply(transaction);
+    const result = this.apply(transaction);
+    this.divergence.applied(this.tree, transaction);
+    return result;
   }
 
   /** Starts a snapshot when enough transactions have come since the last one. It is written while the server goes on. */
@@ -450,7 +466,7 @@ export class Database {
     // A fuzzy snapshot that was finished after `last` may hold effects of the transactions that have to go.
     if (earlier?.tree.lastProcessedZxid !== last || !earlier.isWhole) return false;
     this.txnLog.close();
-    removeAfter(this.disk, this.recovery, last, maxStoredBytes(this.recovery));
+    removeAfter(this.disk, this.log, this.recovery, last, maxStoredBytes(this.recovery));
     this.takeOver(earlier);
     return true;
   }
@@ -472,9 +488,11 @@ export class Database {
    */
   async replaceBy(data: TreeAndSessions): Promise<void> {
     await this.atRest();
+    const pause = (): Promise<void> => new Promise((resolve) => this.clock.schedule(0, resolve));
+    beginReplacement(this.disk, this.log, this.recovery, await relateHistories(this.tree, data.tree, pause));
     await this.writeSnapshot(data, { prefix: REPLACEMENT });
     this.txnLog.close();
-    finishReplacement(this.disk, this.recovery);
+    finishReplacement(this.disk, this.log, this.recovery);
     this.takeOver({ ...this.data, ...data });
   }
 
@@ -493,6 +511,8 @@ export class Database {
       );
     }
     lockNodesWithLostAcl(tree, this.log);
+    // No log follows, so this state is the one that later transactions build on.
+    if (tree.digest !== null) tree.digest.fuzzyUntilZxid = NO_ZXID;
     let last = this.lastLogged;
     const nodes = tree.walk();
     for (let node = nodes.next(); node !== undefined; node = nodes.next()) {

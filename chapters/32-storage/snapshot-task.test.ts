@@ -234,7 +234,7 @@ describe('a snapshot that comes to nothing', () => {
       await stored.writeSnapshot(newTree());
       const taken = takeSnapshot(stored.disk, SNAPSHOTS, large(), new Map(), WITH_LAST_ZXID);
       taken.catch(() => {});
-      const steps = stored.simulation.random.integer(7);
+      const steps = stored.simulation.random.integer(10);
       for (let i = 0; i < steps; i++) await stored.simulation.step();
       const nodes = Object.keys(found()).sort();
       whole.add(nodes.length > 0);

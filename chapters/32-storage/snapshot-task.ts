@@ -5,7 +5,7 @@
  *
  * The file appears under its name only when it is whole and synced.
  */
-import { type Disk, DiskError } from '#00-introduction/world.js';
+import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { DIGEST_VERSION } from '#01-data-model/tree-digest.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
@@ -56,11 +56,11 @@ export async function takeSnapshot(
   const unfinished = `${directory}/${UNFINISHED}${name}`;
   try {
     await writeSnapshot(disk, unfinished, tree, sessionTimeoutsMs, settings);
-    disk.rename(unfinished, path);
-    disk.syncDirectory(directory);
+    await disk.renameAsync(unfinished, path);
+    await disk.syncDirectoryAsync(directory);
     return path;
   } catch (error) {
-    removeIfPossible(disk, unfinished);
+    await disk.removeAsync(unfinished).catch(ignoreDiskError);
     throw error;
   }
 }
@@ -79,15 +79,19 @@ async function writeSnapshot(
   sessionTimeoutsMs: ReadonlyMap<SessionId, number>,
   settings: SnapshotSettings,
 ): Promise<void> {
-  const file = disk.open(path, 'create');
+  // Before the first await: the header and the view have to match the zxid in the file's name.
+  const view = settings.isPointInTime ? new PointInTimeView(tree) : new FuzzyView(tree);
+  let opened: DiskFile | null = null;
   let atBytes = 0;
   let syncedBytes = 0;
   try {
-    const writer = new SnapshotWriter();
-    const pack = packerFor(settings.compression ?? 'none', disk);
     const exactEnd = settings.isPointInTime ? endOf(tree, settings) : null;
-    const view = settings.isPointInTime ? new PointInTimeView(tree) : new FuzzyView(tree);
-    await writeView(view, sessionTimeoutsMs, writer, async () => {
+    const writer = new SnapshotWriter();
+    writer.writeHeader(sessionTimeoutsMs, view.acls);
+    const file = await disk.openAsync(path, 'create');
+    opened = file;
+    const pack = packerFor(settings.compression ?? 'none', disk);
+    while (writeSlice(writer, view)) {
       const drained = writer.drain();
       const workedMs = settings.pace?.workedMs ?? 0;
       const slice = await pack(drained);
@@ -98,12 +102,14 @@ async function writeSnapshot(
         syncedBytes = atBytes;
       }
       await settings.pace?.restAfter(workedMs);
-    });
+    }
+    view.close();
     writer.finish(exactEnd ?? endOf(tree, settings));
     await file.write(await pack(writer.drain()), atBytes);
     await file.sync();
   } finally {
-    file.close();
+    view.close();
+    opened?.close();
   }
 }
 
@@ -119,21 +125,13 @@ export interface TreeWriter {
  * Writes sessions, lists and nodes, a slice at a time; others change the tree in between.
  * @param sliceDone takes what is pending. The last slice is left to the caller
  */
-export function writeTree(
+export async function writeTree(
   tree: DataTree,
   sessionTimeoutsMs: ReadonlyMap<SessionId, number>,
   writer: TreeWriter,
   sliceDone: () => Promise<void>,
 ): Promise<void> {
-  return writeView(new FuzzyView(tree), sessionTimeoutsMs, writer, sliceDone);
-}
-
-async function writeView(
-  view: TreeView,
-  sessionTimeoutsMs: ReadonlyMap<SessionId, number>,
-  writer: TreeWriter,
-  sliceDone: () => Promise<void>,
-): Promise<void> {
+  const view = new FuzzyView(tree);
   try {
     writer.writeHeader(sessionTimeoutsMs, view.acls);
     while (writeSlice(writer, view)) await sliceDone();
@@ -172,6 +170,10 @@ function removeIfPossible(disk: Disk, path: string): void {
   try {
     if (disk.exists(path)) disk.remove(path);
   } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
+    ignoreDiskError(error);
   }
+}
+
+function ignoreDiskError(error: unknown): void {
+  if (!(error instanceof DiskError)) throw error;
 }

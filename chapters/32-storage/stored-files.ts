@@ -173,6 +173,7 @@ function loadSnapshot(
   tree.quotas.restore();
   tree.acls.purgeUnused();
   tree.lastProcessedZxid = zxid;
+  if (tree.digest !== null && sections.digest !== null) tree.digest.fuzzyUntilZxid = sections.digest.zxid;
   return { tree, sessionTimeoutsMs, digest: sections.digest, lastTimeMs };
 }
 

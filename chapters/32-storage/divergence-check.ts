@@ -1,0 +1,43 @@
+/**
+ * Detects that a learner's tree differs from its leader's. Each transaction carries the digest that the leader's tree has
+ * after it, and the learner compares that with its own. A mismatch is logged and counted, and the server keeps serving: it
+ * cannot know which of the two trees the operator wants to keep.
+ *
+ * @apache server.DataTree#compareDigest, server.DataTree#reportDigestMismatch
+ */
+import type { Clock, Log } from '#00-introduction/world.js';
+import type { DataTree } from '#01-data-model/data-tree.js';
+import { DIGEST_VERSION } from '#01-data-model/tree-digest.js';
+import { hex } from '#06-network-protocol/ids.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+
+/** Once the trees differ, every transaction is a mismatch. */
+const LOG_INTERVAL_MS = 60_000;
+
+export class DivergenceCheck {
+  mismatches = 0;
+  private readonly clock: Pick<Clock, 'monotonicMs'>;
+  private readonly log: Log;
+  private nextLogMs: number = Number.NEGATIVE_INFINITY;
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>, log: Log) {
+    this.clock = clock;
+    this.log = log;
+  }
+
+  /** To be called right after the transaction is applied to the tree. */
+  applied({ digest: actual }: DataTree, { header, digest: expected }: Transaction): void {
+    if (actual === null || expected?.version !== DIGEST_VERSION || header.zxid <= actual.fuzzyUntilZxid) return;
+    if (actual.value === expected.treeDigest) return;
+    this.mismatches++;
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs < this.nextLogMs) return;
+    this.nextLogMs = nowMs + LOG_INTERVAL_MS;
+    this.log.error(
+      `digest mismatch at zxid 0x${hex(header.zxid)}: the leader's tree has digest 0x${hex(expected.treeDigest)}, this server's ` +
+        `has 0x${hex(actual.value)} (mismatches so far: ${this.mismatches}). Their data has diverged, and clients see different ` +
+        "data on each. Back up both and decide which is right. To take the leader's, stop this server, move its version-2 " +
+        'directories away and start it again.',
+    );
+  }
+}
