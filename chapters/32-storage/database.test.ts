@@ -251,6 +251,7 @@ describe('a snapshot', () => {
   test('is one at a time', async () => {
     const database = await open({ snapCount: 2 });
     for (let i = 0; i < 50; i++) write(database, 1000);
+    await simulation.step();
     expect(
       disk()
         .list(SNAPSHOTS)

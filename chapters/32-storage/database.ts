@@ -428,7 +428,8 @@ export class Database {
    */
   historyFrom(from: Zxid): LoggedTxn[] | null {
     const { disk, committed, tree, recovery } = this;
-    const sources = { disk, committed, logDirectory: recovery.logDirectory, maxEntryBytes: maxStoredBytes(recovery) };
+    const { logDirectory, snapshotDirectory } = recovery;
+    const sources = { disk, committed, logDirectory, snapshotDirectory, maxEntryBytes: maxStoredBytes(recovery) };
     return historyFrom({ ...sources, lastZxid: tree.lastProcessedZxid }, from, this.maxHistoryBytes());
   }
 

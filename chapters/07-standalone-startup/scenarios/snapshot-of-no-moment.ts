@@ -54,10 +54,13 @@ export const snapshotOfNoMoment: Scenario = {
 
 function nextSnapshot(zoo: SimulatedServer): { readonly isBegun: boolean; readonly finished: Promise<void> } {
   const snapshot = { isBegun: false, finished: Promise.resolve() };
+  let isRenamed = false;
   snapshot.finished = new Promise((resolve) => {
     const stop = zoo.simulation.onEvent((event) => {
       if (event.kind === 'create' && event.path.includes('snapshot')) snapshot.isBegun = true;
-      if (event.kind !== 'rename') return;
+      if (event.kind === 'rename') isRenamed = true;
+      // The new name survives a power cut only after its directory is synced.
+      if (!isRenamed || event.kind !== 'sync' || !event.path.endsWith(VERSION_FOLDER)) return;
       stop();
       resolve();
     });
