@@ -7,6 +7,7 @@
  *
  * @apache server.ReferenceCountedACLCache
  */
+import { noteMemoryGrowth } from '#01-data-model/memory-growth.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ANYONE_ID_UNSAFE } from '#06-network-protocol/acls.js';
 
@@ -82,6 +83,7 @@ export class AclCache {
   }
 
   private add(id: number, acl: ACL[], key: string): Entry {
+    noteMemoryGrowth(4 * key.length);
     const entry: Entry = { id, acl, key, nodes: 0 };
     this.byId.set(id, entry);
     this.byKey.set(key, entry);

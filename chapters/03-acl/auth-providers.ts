@@ -34,6 +34,8 @@ export interface AuthProvider {
   /** Whether an ACL may name it. */
   isValid(aclId: string): boolean;
   matches(id: string, aclId: string): boolean;
+  /** The only ACL ids that `matches` can accept for an identity, for lookup in an index. Null or absent: any id may match. */
+  matchingIds?(id: string): readonly string[] | null;
   /** The name of the user, without what is nobody's business. */
   userName(id: string): string;
 }
@@ -100,6 +102,7 @@ export function digestProvider(superDigest: string, algorithm: DigestAlgorithm =
     },
     isValid: (aclId) => /^[^:]*:[^:]+$/.test(aclId),
     matches: (id, aclId) => id === aclId,
+    matchingIds: (id) => [id],
     userName,
   };
 }
@@ -130,6 +133,7 @@ export function x509Provider(superUser: string): AuthProvider {
     },
     isValid: isX500Name,
     matches: (id, aclId) => id === aclId,
+    matchingIds: (id) => [id],
     userName: (id) => id,
   };
 }
@@ -157,6 +161,7 @@ export function saslProvider(anyUserName: string): AuthProvider {
     authenticate: () => null,
     isValid: (aclId) => /^[^@]*$|^[^/@]*(\/[^/@]*)?@[^/@]*$/.test(aclId),
     matches: (id, aclId) => id === 'super' || id === aclId || (anyUserName !== '' && aclId === anyUserName),
+    matchingIds: (id) => (id === 'super' ? null : [id, anyUserName]),
     userName: (id) => id,
   };
 }

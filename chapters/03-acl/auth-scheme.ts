@@ -105,6 +105,7 @@ export function ownProvider(own: AuthScheme, { log, clock }: Pick<World, 'log' |
     },
     isValid: (aclId) => ask('isValid', () => (own.isValid ? own.isValid(aclId) : aclId !== '')),
     matches: (id, aclId) => ask('matches', () => (own.matches ? own.matches(id, aclId) : id === aclId)),
+    matchingIds: (id) => (own.matches ? null : [id]),
     userName: (id) => id,
   };
 }

@@ -6,6 +6,7 @@
 type AddressBytes = readonly number[];
 
 const IPV6_GROUPS = 8;
+const BYTE_DIGITS: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(2).padStart(8, '0'));
 
 /** Whether an ACL may name it: an address, with or without a number of bits. */
 export const isNetwork = (text: string): boolean => parseNetwork(text) !== null;
@@ -19,6 +20,23 @@ export function isInNetwork(addressText: string, networkText: string): boolean {
     if (bitAt(address, bit) !== bitAt(network.address, bit)) return false;
   }
   return true;
+}
+
+/** An address as its length in bytes, a colon and its binary digits; null if it is invalid. */
+export function addressBits(text: string): string | null {
+  const address = parseAddress(text);
+  return address && leadingBits(address, address.length * 8);
+}
+
+/** A network in the form of `addressBits`: it is a prefix of exactly the addresses that the network contains. */
+export function networkBits(text: string): string | null {
+  const network = parseNetwork(text);
+  return network && leadingBits(network.address, network.bits);
+}
+
+function leadingBits(address: AddressBytes, count: number): string {
+  const family = `${address.length}:`;
+  return [family, ...address.map((byte) => BYTE_DIGITS[byte])].join('').slice(0, family.length + count);
 }
 
 /** Whether these are two addresses. What is a name may stand for any address, so it differs from none. */

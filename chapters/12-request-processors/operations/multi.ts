@@ -6,13 +6,13 @@
  * A failed multi is still answered with error 0: each step has its own result.
  */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
-import type { ACL } from '#05-jute/records/data.js';
 import { isContainer, isCreateMode, isTtl } from '#06-network-protocol/create-mode.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type MultiResult, type MultiStep, readMultiRequest, writeMultiResponse } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import type { TxnContext, WriteOperation } from '#12-request-processors/operation.js';
+import { AclBudget } from '#12-request-processors/operations/acl-budget.js';
 import { check } from '#12-request-processors/operations/check.js';
 import { create, create2, createContainer, createTtl } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
@@ -32,9 +32,14 @@ export const multi: WriteOperation<MultiStep[]> = {
   decode: readMultiRequest,
   prepare(context, steps) {
     if (!steps.every(isWrite)) throw KeeperException.of(ErrorCode.MarshallingError);
-    const bodies = context.state.changes.decideSteps(steps.map(asMeant), (step) => prepareStep(context, step));
+    const acls = new AclBudget(context.state.access);
+    const bodies = context.state.changes.decideSteps(steps.map(asMeant), (step) => {
+      const body = prepareStep(context, step);
+      acls.add(body);
+      return body;
+    });
     if (bodies.some(isNotUnderstood)) throw KeeperException.of(ErrorCode.MarshallingError);
-    context.state.access.checkLength(aclsOf(bodies));
+    acls.check();
     return { type: OpCode.multi, record: { steps: bodies } };
   },
   answer(result, reply) {
@@ -67,10 +72,6 @@ function asMeant(step: MultiStep): MultiStep {
     default:
       return step;
   }
-}
-
-function* aclsOf(bodies: readonly TxnBody[]): Iterable<readonly ACL[]> {
-  for (const { record } of bodies) if (record !== null && 'acl' in record && record.acl !== null) yield record.acl;
 }
 
 /** What can't be understood inside a step fails the whole. */

@@ -1,0 +1,90 @@
+/**
+ * Access control at a bounded cost. A plain check compares every ACL entry with every identity of the client, and one
+ * request can contain tens of thousands of checks. Clients choose all three numbers, and the product runs on the event loop.
+ *
+ * New ACLs are therefore limited in length. Longer ones can still come from disk or from an Apache leader, so checks do not
+ * rely on that limit: they go through an index, and are not repeated within a request.
+ */
+import { AccessControl, type AccessSettings, type Identities } from '#03-acl/access-control.js';
+import { AclIndex } from '#03-acl/acl-index.js';
+import { type AuthProvider, digestProvider, x509Provider } from '#03-acl/auth-providers.js';
+import type { ACL } from '#05-jute/records/data.js';
+import { ANYONE_ID_UNSAFE } from '#06-network-protocol/acls.js';
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+
+/** Applies to the list that a client sends, and to the list that results from expanding `auth`. */
+export const MAX_ACL_ENTRIES = 1000;
+/** A scan of this many entries is as fast as an index. */
+const MAX_SCANNED_ENTRIES = 4;
+/** Keeps a narrowed list from being empty, which would permit everything. */
+const GRANTS_NOTHING: ACL = { perms: 0, id: ANYONE_ID_UNSAFE };
+
+/** What one client was found to be permitted by one ACL. */
+interface Decisions {
+  readonly identities: Identities;
+  readonly byPerms: Map<number, boolean>;
+}
+
+export class BoundedAccessControl extends AccessControl {
+  /** Consulted only for `matchingIds`, which does not depend on the super user. */
+  private readonly indexedProviders: ReadonlyMap<string, AuthProvider>;
+  /** ACLs are immutable, and nodes with equal ACLs share one array. */
+  private readonly indexes = new WeakMap<readonly ACL[], AclIndex>();
+  private readonly lastDecisions = new Map<readonly ACL[], Decisions>();
+
+  constructor(settings: AccessSettings) {
+    super(settings);
+    const providers = [digestProvider(''), x509Provider(''), ...(settings.ownProviders ?? [])];
+    this.indexedProviders = new Map(providers.map((provider) => [provider.scheme, provider]));
+  }
+
+  override permits(acl: readonly ACL[] | null, needed: number, identities: Identities): boolean {
+    if (acl === null || acl.length <= MAX_SCANNED_ENTRIES) return super.permits(acl, needed, identities);
+    const { byPerms } = this.decisionsFor(acl, identities);
+    const isPermitted =
+      byPerms.get(needed) ??
+      super.permits([GRANTS_NOTHING, ...this.indexOfAcl(acl).candidates(identities)], needed, identities);
+    byPerms.set(needed, isPermitted);
+    return isPermitted;
+  }
+
+  /** @throws {KeeperException} InvalidACL: the list has more than `MAX_ACL_ENTRIES` entries, or is invalid */
+  override normalize(acl: readonly ACL[] | null, identities: Identities): ACL[] {
+    requireWithinLimit(acl);
+    const normalized = super.normalize(acl && withoutRepeatedAuth(acl), identities);
+    requireWithinLimit(normalized);
+    return normalized;
+  }
+
+  private indexOfAcl(acl: readonly ACL[]): AclIndex {
+    const index = this.indexes.get(acl) ?? new AclIndex(acl, this.indexedProviders);
+    this.indexes.set(acl, index);
+    return index;
+  }
+
+  /** Kept only until the current synchronous run ends: a custom scheme may answer differently later, as after a revocation. */
+  private decisionsFor(acl: readonly ACL[], identities: Identities): Decisions {
+    const last = this.lastDecisions.get(acl);
+    if (last?.identities === identities) return last;
+    if (this.lastDecisions.size === 0) void Promise.resolve().then(() => this.lastDecisions.clear());
+    const decisions = { identities, byPerms: new Map<number, boolean>() };
+    this.lastDecisions.set(acl, decisions);
+    return decisions;
+  }
+}
+
+function requireWithinLimit(acl: readonly ACL[] | null): void {
+  if (acl !== null && acl.length > MAX_ACL_ENTRIES) throw KeeperException.of(ErrorCode.InvalidACL);
+}
+
+/** Each repetition would expand to all of the client's identities, only to be discarded as a duplicate. */
+function withoutRepeatedAuth(acl: readonly ACL[]): readonly ACL[] {
+  if (acl.length < 2) return acl;
+  const seen = new Set<number>();
+  return acl.filter(({ perms, id }) => {
+    if (id.scheme !== 'auth') return true;
+    const isFirst = !seen.has(perms);
+    seen.add(perms);
+    return isFirst;
+  });
+}
