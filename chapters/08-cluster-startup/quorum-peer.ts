@@ -137,7 +137,8 @@ export class QuorumPeer implements ElectingPeer {
       this.lacksData = lacksData(world.disk, server, this.configuration.peer.autocreateDb);
       if (this.lacksData) world.log.warn(LACKS_DATA);
       // Not to be followed by a snapshot: what is last in the log may never have been committed, and would be for ever then.
-      const database = await openDatabase(world, { ...server, maxElementBytes: maxElementBytes(server) });
+      const settings = { ...server, maxElementBytes: maxElementBytes(server), isNonBlocking: true };
+      const database = await openDatabase(world, settings);
       await database.makeDurable();
       const { lastLoggedZxid } = database;
       const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_FOLDER}`, lastLoggedZxid);

@@ -36,6 +36,8 @@ class ChangingEnsemble {
   private constructor(options: Partial<SimulatedEnsembleOptions>) {
     this.zoo = new SimulatedEnsemble({
       seed: 7,
+      // A reply that the network holds back is lost if its server leaves the ensemble meanwhile.
+      network: { holdWriteChance: 0 },
       ...options,
       server: { skipAcl: true, ...options.server },
       peer: { reconfigEnabled: true, ...options.peer },
