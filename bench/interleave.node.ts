@@ -3,10 +3,10 @@
  * work at any moment. What else the machine does changes slowly, so it touches both halves of a round alike.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { cpuSecondsOf, rssBytesOf } from '#testing/process-stat.node.js';
 import { measureFailover, startEnsemble } from './ensemble.node.js';
 import { type Layout, type Role, rolesOf } from './layout.js';
 import { type Load, type LoadResult, loadName } from './load-plan.js';
-import { cpuSecondsOf, rssBytesOf } from './process-stat.node.js';
 import type { FailoverResult, Measured, ServerKind, Settings, StartUpResult } from './results.js';
 import { runLoad } from './run-load.node.js';
 import { type BenchServer, startServer } from './servers.node.js';

@@ -10,10 +10,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LatencyHistogram } from '#00-introduction/latency-histogram.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { cpuSecondsOf, rssBytesOf } from '#testing/process-stat.node.js';
 import type { Target } from './connection.node.js';
 import type { GeneratorMessage, LoadPlan, LoadResult } from './load-plan.js';
 import { type LoadCounts, type LoadSession, openLoadSession } from './load-session.node.js';
-import { cpuSecondsOf, rssBytesOf } from './process-stat.node.js';
 import { SessionChurn } from './session-churn.node.js';
 import { type Workload, workloads } from './workloads.js';
 

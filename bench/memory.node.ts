@@ -14,9 +14,9 @@ import { ExistsRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
+import { rssBytesOf } from '#testing/process-stat.node.js';
 import { assertSessionOpened, connectFrame } from './handshake.js';
 import type { Progress } from './interleave.node.js';
-import { rssBytesOf } from './process-stat.node.js';
 import type { HeldResult, MemoryResult, ServerKind } from './results.js';
 import { type BenchMember, type BenchServer, startServer } from './servers.node.js';
 

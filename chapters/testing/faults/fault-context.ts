@@ -1,0 +1,27 @@
+/** What a fault is given, and what it provides. */
+import type { SeededRandom } from '#00-introduction/seeded-random.js';
+import type { Cluster } from '#testing/faults/availability.node.js';
+import type { Workload } from '#testing/faults/workload.node.js';
+
+/** The ensemble is healthy when a fault starts. */
+export interface FaultContext extends Cluster {
+  readonly workload: Workload;
+  readonly random: SeededRandom;
+  readonly leader: number;
+  /** One of the followers, chosen by the seed. */
+  readonly follower: number;
+  /** Ends the fault and waits for recovery. The round calls it if the fault does not. */
+  heal(): Promise<void>;
+  /** Reports that a check could not be judged. */
+  inconclusive(reason: string): void;
+}
+
+export interface Fault {
+  /** For `--help`. */
+  readonly summary: string;
+  /**
+   * Injects the fault, and returns when it has lasted long enough.
+   * @throws {Violation} (as a rejection) the ensemble did not react as it must
+   */
+  inject(context: FaultContext): Promise<void>;
+}

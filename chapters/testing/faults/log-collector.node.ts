@@ -1,0 +1,66 @@
+/**
+ * Reads the committed transactions from the servers' transaction logs. It runs after every fault, because a server that receives
+ * a snapshot from its leader discards its logs.
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { DiskError } from '#00-introduction/world.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { logsFrom, sortLogNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { withSource } from '#20-data-files/source-of-file.node.js';
+import { TxnLogError } from '#20-data-files/txn-log-error.js';
+import { readTxnLog } from '#20-data-files/txn-log-reader.js';
+import type { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import type { LogRecord } from '#testing/faults/history-check.js';
+
+/** The end of a log may be half written, or torn by a kill. */
+const READ_OPTIONS = { isLastLog: true, onTornTail: 'cut', checkPadding: false } as const;
+
+export class LogCollector {
+  readonly records: LogRecord[] = [];
+  private readonly servers: EnsembleUnderTest;
+  private readonly lastCollected = new Map<number, Zxid>();
+
+  constructor(servers: EnsembleUnderTest) {
+    this.servers = servers;
+  }
+
+  /**
+   * Reads the logs of running servers. A read that races with a write stops there, and the next call continues it.
+   * @param committed a transaction that every server has applied: whatever precedes it in a log is committed too
+   */
+  collectWhileRunning(committed: Zxid): void {
+    for (const server of this.servers.members.keys()) {
+      try {
+        this.collectFrom(server, committed);
+      } catch (error) {
+        if (!(error instanceof TxnLogError || error instanceof DiskError)) throw error;
+      }
+    }
+  }
+
+  /** @throws {TxnLogError | DiskError} a log is corrupt or unreadable */
+  collectAfterStop(committed: Zxid): void {
+    for (const server of this.servers.members.keys()) this.collectFrom(server, committed);
+  }
+
+  private collectFrom(server: number, committed: Zxid): void {
+    const directory = join(this.servers.member(server).dataDir, VERSION_FOLDER);
+    const after = this.lastCollected.get(server) ?? NO_ZXID;
+    for (const { name } of logsFrom(sortLogNames(readdirSync(directory)), after)) {
+      withSource(join(directory, name), (source) => {
+        let previous: Zxid | null = null;
+        for (const { transaction } of readTxnLog(source, READ_OPTIONS)) {
+          const { zxid } = transaction.header;
+          if (zxid > committed) return;
+          if (zxid > after) {
+            this.records.push({ server, txn: { zxid, bytes: encodeTransaction(transaction) }, previous });
+            this.lastCollected.set(server, zxid);
+          }
+          previous = zxid;
+        }
+      });
+    }
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * `npm run faults`: injects faults into an ensemble of real processes, and checks safety, recovery time and memory.
+ *
+ * Exit codes: 0 passed, 1 a check failed, 2 wrong usage.
+ */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { ProgressLine } from '#00-introduction/progress-line.node.js';
+import { FAULT_NAMES, FAULTS, type FaultName } from '#testing/faults/faults.node.js';
+import { failureOf, progressLine, reportText } from '#testing/faults/report.js';
+import { type RoundProgress, type RoundResult, runRound } from '#testing/faults/round.node.js';
+import { programArguments } from '#testing/zoowalk-process.node.js';
+
+interface Options {
+  readonly seed?: number;
+  readonly duration: number;
+  readonly faults: readonly FaultName[];
+  readonly server?: string;
+}
+
+const OUTPUT_DIRECTORY = fileURLToPath(new URL('../../../.scratch/faults', import.meta.url));
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600 };
+
+const faultList = FAULT_NAMES.map((name) => `  ${name.padEnd(22)}${FAULTS[name].summary}`).join('\n');
+
+const command = new Command('npm run faults --')
+  .description(
+    'Injects faults into three real servers under load, and checks the history, the recovery time and the memory. ' +
+      'A round starts a new ensemble and injects each fault once, in about 90 seconds.',
+  )
+  .option('--seed <number>', 'seed of the first round; each further round adds 1 (default: random)', parseSeed)
+  .addOption(
+    new Option('--duration <time>', 'start new rounds for this long, such as 600, 10m or 2h')
+      .argParser(parseSeconds)
+      .default(0, 'one round'),
+  )
+  .addOption(
+    new Option('--faults <list>', 'comma-separated names or prefixes, such as kill,fsync-leader')
+      .argParser(parseFaults)
+      .default(FAULT_NAMES, 'all'),
+  )
+  .option('--server <file>', 'test this zoowalk.js instead of the one in dist/', parseFile)
+  .addHelpText('after', `\nFaults:\n${faultList}`)
+  .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
+  .action(async (options: Options) => process.exit(await run(options)));
+
+// A regular exit also kills paused servers, which cannot react to the signal themselves.
+process.once('SIGINT', () => process.exit(130));
+process.once('SIGTERM', () => process.exit(143));
+await command.parseAsync();
+
+/** @returns the exit code */
+async function run({ seed = Date.now() % 1_000_000, duration, faults, server }: Options): Promise<number> {
+  if (process.platform === 'win32') command.error('The fault test needs SIGSTOP. Run it on Linux, macOS or WSL.');
+  const program = server === undefined ? programArguments() : [server];
+  const status = new ProgressLine();
+  const progress: RoundProgress = {
+    faultStarted: (name) => status.show(name),
+    faultSurvived: (result) => {
+      status.clear();
+      console.log(progressLine(result));
+    },
+  };
+  const endMs = performance.now() + duration * 1000;
+  const rounds: RoundResult[] = [];
+  do {
+    const plan = { seed: seed + rounds.length, faults, program, outputDirectory: OUTPUT_DIRECTORY };
+    console.log(`Round ${rounds.length + 1}, seed ${plan.seed}`);
+    rounds.push(await runRound(plan, progress));
+    status.clear();
+  } while (failureOf(rounds) === null && performance.now() < endMs);
+  console.log(`\n${reportText(rounds)}`);
+  if (failureOf(rounds) === null) return 0;
+  const chosen = faults.length === FAULT_NAMES.length ? '' : ` --faults ${faults.join(',')}`;
+  const build = server === undefined ? '' : ` --server ${server}`;
+  console.log(`Repeat the schedule: npm run faults -- --seed ${rounds.at(-1)?.seed}${chosen}${build}`);
+  return 1;
+}
+
+function parseSeed(text: string): number {
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('Expected a whole number of at most 15 digits.');
+  return Number(text);
+}
+
+function parseSeconds(text: string): number {
+  const [, count, unit = ''] = /^(\d{1,9})([smh]?)$/.exec(text) ?? [];
+  if (count === undefined) throw new InvalidArgumentError('Expected seconds, minutes or hours: 600, 10m or 2h.');
+  return Number(count) * (SECONDS_PER_UNIT[unit] as number);
+}
+
+function parseFaults(text: string): FaultName[] {
+  const prefixes = text.split(',');
+  const matches = (name: string, prefix: string): boolean => name === prefix || name.startsWith(`${prefix}-`);
+  const unknown = prefixes.find((prefix) => !FAULT_NAMES.some((name) => matches(name, prefix)));
+  if (unknown !== undefined) throw new InvalidArgumentError(`No fault is named "${unknown}"; --help lists them.`);
+  return FAULT_NAMES.filter((name) => prefixes.some((prefix) => matches(name, prefix)));
+}
+
+function parseFile(path: string): string {
+  if (!existsSync(path)) throw new InvalidArgumentError('No such file. Name the dist/zoowalk.js of a build.');
+  return resolve(path);
+}
