@@ -57,7 +57,7 @@ export class RealNetwork implements Network {
     const connection = new RealConnection(socket, address);
     connection.setHandler(handler);
     socket.once(this.openEvent, () => {
-      connection.markOpen();
+      connection.markOpen(this.certificateOf(socket));
       if (!connection.isEnded) handler.opened?.();
     });
     return connection;
@@ -66,6 +66,11 @@ export class RealNetwork implements Network {
   protected dial(target: net.TcpNetConnectOpts): net.Socket {
     // `net.connect` also passes the options to the constructor. `Socket.connect` alone ignores `noDelay`.
     return net.connect(target);
+  }
+
+  /** The peer's certificate on an outgoing connection that has just opened, in DER. */
+  protected certificateOf(_socket: net.Socket): Buffer | null {
+    return null;
   }
 
   /** What is done with a socket that somebody has connected to. */
@@ -102,8 +107,8 @@ export function acceptSocket(
   accept: (connection: Connection) => void,
   certificate: Buffer | null = null,
 ): void {
-  const connection = new RealConnection(socket, { host: '', port: 0 }, certificate);
-  connection.markOpen();
+  const connection = new RealConnection(socket, { host: '', port: 0 });
+  connection.markOpen(certificate);
   accept(connection);
   invariant('accepted-connection-has-a-handler', connection.hasHandler || socket.destroyed);
 }
@@ -128,7 +133,7 @@ class RealListener implements Listener {
 class RealConnection implements Connection {
   local: Address = { host: '', port: 0 };
   remote: Address;
-  readonly peerCertificate: Buffer | null;
+  peerCertificate: Buffer | null = null;
   private readonly socket: net.Socket;
   private handler: ConnectionHandler | null = null;
   private failure: Error | null = null;
@@ -137,10 +142,9 @@ class RealConnection implements Connection {
   private waitsForDrain = false;
   private lingering: NodeJS.Timeout | undefined;
 
-  constructor(socket: net.Socket, remote: Address, peerCertificate: Buffer | null = null) {
+  constructor(socket: net.Socket, remote: Address) {
     this.socket = socket;
     this.remote = remote;
-    this.peerCertificate = peerCertificate;
     // Listened to from the start, since Node stops the process at an error that nobody listens to.
     socket.on('error', (error) => {
       this.failure ??= error;
@@ -160,7 +164,8 @@ class RealConnection implements Connection {
   }
 
   /** To be called as soon as the socket is open: a closed one does not know its addresses any more. */
-  markOpen(): void {
+  markOpen(peerCertificate: Buffer | null): void {
+    this.peerCertificate = peerCertificate;
     this.wasOpen = true;
     const { localAddress, localPort, remoteAddress, remotePort } = this.socket;
     if (localAddress !== undefined) this.local = { host: plainHost(localAddress), port: localPort ?? 0 };

@@ -56,6 +56,12 @@ const protocolList: ValueType<readonly TlsProtocol[]> = {
 export const CLIENT_TLS_SETTINGS = tlsSettings(
   'ssl.',
   shared('client.certReload', trueOrFalse, 'false', 'Whether new files of ssl.… count as soon as they are there.'),
+  shared(
+    'ssl.clientHostnameVerification',
+    trueOrFalse,
+    'false',
+    'Whether a client’s certificate must name the IP address that the client connects from.',
+  ),
 );
 
 /** Of those between servers. */
@@ -67,9 +73,19 @@ export const QUORUM_TLS_SETTINGS = tlsSettings(
     'false',
     'Whether new files of ssl.quorum.… count as soon as they are there.',
   ),
+  shared(
+    'ssl.quorum.clientHostnameVerification',
+    trueOrFalse,
+    'true',
+    'Whether a peer’s certificate must name the host of a server line. Ignored if ssl.quorum.hostnameVerification is false.',
+  ),
 );
 
-function tlsSettings(prefix: string, isReloaded: Settable<boolean>): SettingsOf<TlsFields> {
+function tlsSettings(
+  prefix: string,
+  isReloaded: Settable<boolean>,
+  verifiesClientHost: Settable<boolean>,
+): SettingsOf<TlsFields> {
   const text = (key: string, doc: string): Settable<string> => shared(`${prefix}${key}`, anyText, '', doc);
   return {
     keyStorePath: text(
@@ -111,12 +127,7 @@ function tlsSettings(prefix: string, isReloaded: Settable<boolean>): SettingsOf<
       'true',
       'Whether the certificate of a server must name the host that was connected to.',
     ),
-    verifiesClientHost: shared(
-      `${prefix}clientHostnameVerification`,
-      trueOrFalse,
-      'false',
-      'Whether the certificate of who connects must name the IP address that it comes from.',
-    ),
+    verifiesClientHost,
     isReloaded,
     handshakeTimeoutMs: shared(
       `${prefix}handshakeDetectionTimeoutMillis`,

@@ -14,6 +14,7 @@ import { settings } from '#07-standalone-startup/server-settings.js';
 import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
 import { readConfiguration } from '#08-cluster-startup/configuration.js';
 import type { MemberOrder, MemberStatus } from '#08-cluster-startup/member-status.js';
+import { serversOf } from '#08-cluster-startup/members-only-network.node.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { clientNetworks, quorumNetwork } from '#08-cluster-startup/secure-networks.node.js';
 import { startAdminServer } from '#26-monitoring/admin-server.node.js';
@@ -54,8 +55,8 @@ async function runMember(path: string): Promise<void> {
   const authProviders = await loadAuthSchemes(sources, world);
   const configuration = readConfiguration(sources, { disk: world.disk, absolutePath, authProviders });
   if (configuration.kind !== 'peer') throw new ConfigError(`${path} has no servers of an ensemble`);
-  const network = new CuttableNetwork(quorumNetwork(world, configuration));
-  const peer = new QuorumPeer({ ...world, network }, configuration, {
+  const network = new CuttableNetwork(quorumNetwork(world, configuration, () => serversOf(peer.membership)));
+  const peer: QuorumPeer = new QuorumPeer({ ...world, network }, configuration, {
     words: fourLetterWords(processView),
     clientNetworks: clientNetworks(world, configuration),
   });

@@ -8,6 +8,7 @@ import type { TlsConfig } from '#00-introduction/tls/tls-config.js';
 import type { Network } from '#00-introduction/world.js';
 import { peerConfig } from '#08-cluster-startup/peer-config.js';
 import { quorumNetwork } from '#08-cluster-startup/secure-networks.node.js';
+import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { CertificateAuthority } from '#testing/certificates.node.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'zoowalk-networks-'));
@@ -23,11 +24,12 @@ const log = { info() {}, warn() {}, error() {} };
 const quorumTls: TlsConfig = {
   ...{ keyStore: storeOf('own.pem', key + cert), trustStore: storeOf('ca.pem', authority.cert) },
   ...{ protocols: ['TLSv1.2', 'TLSv1.3'], cipherSuites: [], clientAuth: 'need' },
-  ...{ verifiesServerHost: true, verifiesClientHost: false, isReloaded: false, handshakeTimeoutMs: 60_000 },
+  ...{ verifiesServerHost: true, verifiesClientHost: true, isReloaded: false, handshakeTimeoutMs: 60_000 },
 };
 const server = (sslQuorum: boolean, portUnification: boolean): Network =>
   quorumNetwork(realWorld({ log }), {
     peer: peerConfig({ sslQuorum, portUnification }),
+    quorum: parseQuorum('server.1=127.0.0.1:2888:3888', 'a test'),
     quorumTls: sslQuorum || portUnification ? quorumTls : null,
   });
 

@@ -1,13 +1,16 @@
 /** The ways by which a server on this machine is reached, and reaches others: with TLS and SASL where its configuration says so. */
+import type { PeerCertificate } from 'node:tls';
+import { CertificateNames } from '#00-introduction/tls/certificate-names.node.js';
 import { KeyStoreError } from '#00-introduction/tls/stored-keys.js';
 import type { TlsConfig } from '#00-introduction/tls/tls-config.js';
 import { TlsKeys } from '#00-introduction/tls/tls-keys.node.js';
 import { TlsNetwork } from '#00-introduction/tls/tls-network.node.js';
 import type { TlsRules } from '#00-introduction/tls/tls-reception.node.js';
-import type { Log, Network, World } from '#00-introduction/world.js';
+import { type Log, type Network, NetworkError, type World } from '#00-introduction/world.js';
 import type { ClientNetworks } from '#07-standalone-startup/server-cnxn-factory.js';
 import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
 import type { Configuration, PeerConfiguration } from '#08-cluster-startup/configuration.js';
+import { type Members, MembersOnlyNetwork } from '#08-cluster-startup/members-only-network.node.js';
 import { SaslNetwork } from '#08-cluster-startup/sasl-network.js';
 
 type Surroundings = Pick<World, 'network' | 'log'>;
@@ -30,14 +33,33 @@ export function clientNetworks(
   };
 }
 
-/** For the other servers of its ensemble. @throws {ConfigError} a file with keys or certificates can't be used */
+/**
+ * For the other servers of its ensemble.
+ * @param members asked at every check of a certificate. Default: the servers in the configuration file
+ * @throws {ConfigError} a file with keys or certificates can't be used
+ */
 export function quorumNetwork(
   world: Omit<World, 'disk'>,
-  configuration: Pick<PeerConfiguration, 'peer' | 'quorumTls' | 'quorumSasl'>,
+  configuration: Pick<PeerConfiguration, 'peer' | 'quorum' | 'quorumTls' | 'quorumSasl'>,
+  members: Members = () => [...configuration.quorum.allMembers.values()],
 ): Network {
-  const network = tlsNetwork(world, configuration);
-  const { quorumSasl } = configuration;
-  return quorumSasl ? new SaslNetwork({ ...world, network }, quorumSasl) : network;
+  const { peer, quorumTls, quorumSasl } = configuration;
+  const transport = tlsNetwork(world, configuration);
+  const network = quorumSasl ? new SaslNetwork({ ...world, network: transport }, quorumSasl) : transport;
+  if (!quorumTls) return network;
+  const exemption = quorumSasl?.isRequired ? null : exemptionOf(peer, quorumTls);
+  if (exemption !== null) world.log.warn(`the quorum and election ports admit ${exemption}`);
+  const checksMembers = quorumTls.verifiesServerHost && quorumTls.verifiesClientHost;
+  return checksMembers ? new MembersOnlyNetwork({ ...world, network }, members) : network;
+}
+
+/** @returns which peers can connect without being members, and the setting that allows it; null if there are none */
+function exemptionOf({ portUnification }: PeerConfiguration['peer'], tls: TlsConfig): string | null {
+  if (portUnification) return 'peers without TLS: remove portUnification=true once every server has sslQuorum=true';
+  if (tls.clientAuth !== 'need') return `peers without a certificate, because ssl.quorum.clientAuth=${tls.clientAuth}`;
+  if (tls.verifiesServerHost && tls.verifiesClientHost) return null;
+  const key = tls.verifiesServerHost ? 'clientHostnameVerification' : 'hostnameVerification';
+  return `any certificate that a CA in ssl.quorum.trustStore.location has signed, because ssl.quorum.${key}=false`;
 }
 
 /**
@@ -51,14 +73,22 @@ function tlsNetwork(
   if (!quorumTls) return network;
   const secure = new TlsNetwork(log, {
     keys: readKeys(quorumTls, log),
-    rules: { ...quorumTls, takesPlain: peer.portUnification },
-    options: quorumTls.verifiesServerHost ? {} : { checkServerIdentity: () => undefined },
+    // `MembersOnlyNetwork` compares an accepted certificate with the server lines, not with the source address.
+    rules: { ...quorumTls, verifiesClientHost: false, takesPlain: peer.portUnification },
+    options: { checkServerIdentity: quorumTls.verifiesServerHost ? checkDialedHost : () => undefined },
   });
   if (peer.sslQuorum) return secure;
   return {
     listen: (address, accept, backlog) => secure.listen(address, accept, backlog),
     connect: (address, handler) => network.connect(address, handler),
   };
+}
+
+function checkDialedHost(host: string, { raw }: PeerCertificate): Error | undefined {
+  const names = new CertificateNames(raw);
+  if (names.includes(host)) return undefined;
+  const advice = 'issue a certificate for that host; ssl.quorum.hostnameVerification=false turns this check off';
+  return new NetworkError('EHOSTNAME', `its certificate names ${names}, not ${host}: ${advice}`);
 }
 
 function readKeys(config: TlsConfig, log: Log): TlsKeys {

@@ -14,6 +14,7 @@ import {
   InitialMessageError,
   MAX_INITIAL_MESSAGE_BYTES,
 } from '#15-fast-leader-election/initial-message.js';
+import { acceptClaim } from '#15-fast-leader-election/peer-identity.js';
 
 /** A longer notification ends the connection. */
 const MAX_NOTIFICATION_BYTES = 512 * 1024;
@@ -65,6 +66,11 @@ export class ElectionConnection implements ConnectionHandler {
 
   get remote(): Address {
     return (this.connection as Connection).remote;
+  }
+
+  /** Whether the peer may act as this server; see peer-identity.ts. */
+  acceptClaim(id: ServerId): boolean {
+    return acceptClaim(this.connection as Connection, id);
   }
 
   /** Whether what is written now goes out before anything else is. */

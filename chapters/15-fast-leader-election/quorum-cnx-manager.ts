@@ -6,7 +6,7 @@
  * id has opened is the one that stays. The one with the smaller id may only knock: it opens a connection, says who it
  * is, and closes it; the other one then connects back.
  *
- * Nothing here is proved by a secret: who claims an id is believed. So everything that a stranger can make grow has a
+ * Without quorum TLS, the id that a peer claims is not verified. So everything that a stranger can make grow has a
  * limit. What arrives is a vote, and where clients may change the ensemble, a newer list of its servers.
  *
  * @apache quorum.QuorumCnxManager
@@ -167,7 +167,9 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.callers.remove(connection);
     const { id } = this.options;
     const sender = message.sender === OBSERVER_ID ? serverId(this.nextObserverId--) : message.sender;
-    if (sender === id) {
+    if (!connection.acceptClaim(sender)) {
+      connection.destroy();
+    } else if (sender === id) {
       const who = addressText(connection.remote);
       this.world.log.warn(`${who} has connected to the election port as server ${id}, but that is this server`);
       connection.destroy();
@@ -200,6 +202,10 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
 
   private connected(to: ServerId, connection: ElectionConnection): void {
     this.races.delete(to);
+    if (!connection.acceptClaim(to)) {
+      connection.destroy();
+      return;
+    }
     const { id, electionAddresses, multiAddressEnabled } = this.options;
     connection.owner = this;
     connection.write(encodeInitialMessage(id, electionAddresses, multiAddressEnabled));

@@ -13,7 +13,7 @@ export interface Certified {
 }
 
 export interface CertificateOptions {
-  /** Names and IPv4 addresses that it is for. Default: this machine's. */
+  /** Its subject alternative names: DNS names and IPv4 addresses. Default: this machine's. */
   readonly hosts?: readonly string[];
   /** Whether its time is over. */
   readonly isExpired?: boolean;
@@ -40,11 +40,16 @@ export class CertificateAuthority {
     const names = hosts.map((host) =>
       isIPv4(host) ? der(0x87, Buffer.from(host.split('.').map(Number))) : der(0x82, Buffer.from(host)),
     );
-    const cert = this.signed(distinguishedName(name), publicKey, extension('2.5.29.17', sequence(...names)), isExpired);
+    const cert = this.signed(
+      distinguishedName(name),
+      publicKey,
+      names.length > 0 ? extension('2.5.29.17', sequence(...names)) : null,
+      isExpired,
+    );
     return { key: privateKey.export({ type: 'pkcs8', format: 'pem' }) as string, cert };
   }
 
-  private signed(subject: Buffer, publicKey: KeyObject, more: Buffer, isExpired: boolean): string {
+  private signed(subject: Buffer, publicKey: KeyObject, more: Buffer | null, isExpired: boolean): string {
     const algorithm = sequence(objectId('1.2.840.10045.4.3.2'));
     const content = sequence(
       der(0xa0, der(0x02, Buffer.from([2]))),
@@ -54,7 +59,7 @@ export class CertificateAuthority {
       sequence(time('200101000000Z'), time(isExpired ? '210101000000Z' : '491231000000Z')),
       subject,
       publicKey.export({ type: 'spki', format: 'der' }),
-      der(0xa3, sequence(more)),
+      ...(more === null ? [] : [der(0xa3, sequence(more))]),
     );
     const signature = der(0x03, Buffer.from([0]), sign('sha256', content, this.key));
     const lines =

@@ -29,7 +29,7 @@ export interface TlsConfig {
   readonly clientAuth: ClientAuth;
   /** Whether the certificate of a server has to name the host that was connected to. */
   readonly verifiesServerHost: boolean;
-  /** Whether the certificate of a client has to name the address that it comes from. */
+  /** Whether a connecting peer's certificate must name its source address (client port) or a member (quorum ports). */
   readonly verifiesClientHost: boolean;
   /** Whether new files count as soon as they are there. */
   readonly isReloaded: boolean;

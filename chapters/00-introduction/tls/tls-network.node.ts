@@ -1,4 +1,5 @@
 /** TCP with TLS, by Node's own: a `Network` like the other. */
+import type { Buffer } from 'node:buffer';
 import type net from 'node:net';
 import { isIP } from 'node:net';
 import tls from 'node:tls';
@@ -34,6 +35,10 @@ export class TlsNetwork extends RealNetwork {
       ...target,
     });
     return socket.setNoDelay(true);
+  }
+
+  protected override certificateOf(socket: net.Socket): Buffer | null {
+    return certificateOf(socket);
   }
 
   protected override receiver(accept: (connection: Connection) => void): (socket: net.Socket) => void {
