@@ -1,6 +1,5 @@
 import { Buffer } from 'node:buffer';
 import callbackDns from 'node:dns';
-import dns from 'node:dns/promises';
 import net from 'node:net';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { RealLog } from '#00-introduction/real-log.node.js';
@@ -83,13 +82,23 @@ async function pair(): Promise<{ client: Connection; atClient: Recorder; server:
   return { client, atClient, server: accepted[0] as Connection, atServer };
 }
 
+/** Answers the lookups of host names until the test ends. Node also passes IP addresses to `dns.lookup` when it listens. */
+function mockLookup(answer: (tell: Tell) => void): void {
+  const { lookup } = callbackDns;
+  const mock = vi
+    .spyOn(callbackDns, 'lookup')
+    .mockImplementation(((host: string, ...rest: [unknown, Tell]) =>
+      net.isIP(host) ? Reflect.apply(lookup, callbackDns, [host, ...rest]) : answer(rest[1])) as never);
+  onTestFinished(() => mock.mockRestore());
+}
+
 test('a name with two addresses is listened on by that of IPv4, where Java looks for it', async () => {
   // As where /etc/hosts has ::1 for localhost, before 127.0.0.1.
-  const lookup = vi
-    .spyOn(dns, 'lookup')
-    .mockImplementation((async (_: string, { verbatim = true }: { verbatim?: boolean }) =>
-      verbatim ? { address: '::1', family: 6 } : { address: '127.0.0.1', family: 4 }) as never);
-  onTestFinished(() => lookup.mockRestore());
+  const found = [
+    { address: '::1', family: 6 },
+    { address: '127.0.0.1', family: 4 },
+  ];
+  mockLookup((tell) => tell(null, found));
   const { address } = await listen((connection) => connection.destroy(), 'localhost');
   expect(address.host).toBe('127.0.0.1');
 });
@@ -116,6 +125,40 @@ test('a name with several addresses leads to each of them in the end, and is loo
   }
   expect([...reached].sort()).toEqual(found.map(({ address }) => address));
   expect(lookups).toBe(attempts);
+});
+
+test('a name that has been resolved once can be listened on and connected to while DNS fails or hangs', async () => {
+  let answer = (tell: Tell): void => tell(null, [{ address: '127.0.0.1', family: 4 }]);
+  mockLookup((tell) => answer(tell));
+  await listen(() => {}, 'zoo1.test');
+  const hanging: Tell[] = [];
+  onTestFinished(() => hanging.pop()?.(new Error('timed out'), []));
+  for (answer of [(tell: Tell) => tell(new Error('no resolver'), []), (tell: Tell) => void hanging.push(tell)]) {
+    const { address } = await listen((connection) => connection.destroy(), 'zoo1.test');
+    const recorder = new Recorder();
+    network.connect({ host: 'zoo1.test', port: address.port }, recorder);
+    await recorder.has('closed');
+    expect(recorder.events).toEqual(['opened', 'closed']);
+  }
+  expect(hanging).toHaveLength(1);
+});
+
+test('an attempt at a last known address ends when a slow lookup shows that the host has moved', async () => {
+  const answers: Tell[] = [];
+  mockLookup((tell) => {
+    if (answers.push(tell) === 1) tell(null, [{ address: '127.0.0.1', family: 4 }]);
+  });
+  const { address } = await listen((connection) => connection.destroy(), 'moved.test');
+  class SlowNetwork extends RealNetwork {
+    // DNS answers after the socket has been given the old address, and before its handshake is complete.
+    protected override dial(target: net.TcpNetConnectOpts): net.Socket {
+      return super.dial(target).once('lookup', () => answers[1]?.(null, [{ address: '127.0.0.2', family: 4 }]));
+    }
+  }
+  const recorder = new Recorder();
+  new SlowNetwork(new RealLog({ write: () => {} })).connect({ host: 'moved.test', port: address.port }, recorder);
+  await recorder.has('closed');
+  expect(recorder.error).toMatchObject({ code: 'EHOSTMOVED' });
 });
 
 test('a name that nobody knows can not be listened on', async () => {

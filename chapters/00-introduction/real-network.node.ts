@@ -5,17 +5,18 @@
  */
 import type { Buffer } from 'node:buffer';
 import { randomInt } from 'node:crypto';
-import dns from 'node:dns';
 import net from 'node:net';
+import type { Resolution } from '#00-introduction/dns/host-resolver.js';
+import { systemResolver } from '#00-introduction/dns/system-resolver.node.js';
 import { invariant } from '#00-introduction/invariant.js';
 import { addressText, networkError } from '#00-introduction/network-error.js';
-import type {
-  Address,
-  Connection,
-  ConnectionHandler,
-  Listener,
-  Log,
-  Network,
+import {
+  type Address,
+  type Connection,
+  type ConnectionHandler,
+  type Listener,
+  type Log,
+  type Network,
   NetworkError,
 } from '#00-introduction/world.js';
 
@@ -33,7 +34,7 @@ export class RealNetwork implements Network {
 
   async listen(address: Address, accept: (connection: Connection) => void, backlog?: number): Promise<Listener> {
     const failed = (error: Error): NetworkError => asNetworkError(`cannot listen on ${addressText(address)}`, error);
-    const host = await ownAddress(address.host).catch((error: Error) => Promise.reject(failed(error)));
+    const host = await ownAddress(address.host, this.log).catch((error: Error) => Promise.reject(failed(error)));
     const server = net.createServer({ noDelay: true }, this.receiver(accept));
     return new Promise((resolve, reject) => {
       server.once('error', (error) => reject(failed(error)));
@@ -48,8 +49,12 @@ export class RealNetwork implements Network {
 
   connect(address: Address, handler: ConnectionHandler): Connection {
     let socket: net.Socket;
+    // An abandoned address usually drops packets, and the attempt would last until its timeout.
+    const lookup = lookupFunction(this.log, () => {
+      if (socket.connecting) socket.destroy(new NetworkError('EHOSTMOVED', 'its address has changed'));
+    });
     try {
-      socket = this.dial({ host: address.host, port: address.port, noDelay: true, lookup: lookUpAnew });
+      socket = this.dial({ host: address.host, port: address.port, noDelay: true, lookup });
     } catch (error) {
       // Node throws at once for a port that can't be; to the caller that is a failure like others, and comes later.
       socket = new net.Socket().destroy(error instanceof Error ? error : new Error(String(error)));
@@ -83,23 +88,33 @@ export class RealNetwork implements Network {
  * One address is listened on. `localhost`, and many other names, have one of IPv4 and one of IPv6; Java listens on the
  * first, and connects to it only.
  */
-async function ownAddress(host: string): Promise<string> {
-  return host === '' || net.isIP(host) ? host : (await dns.promises.lookup(host, { verbatim: false })).address;
+async function ownAddress(host: string, log: Log): Promise<string> {
+  if (host === '' || net.isIP(host)) return host;
+  const { addresses } = await systemResolver.resolve(host, log);
+  return (addresses.find(({ family }) => family === 4) ?? addresses[0])?.address ?? host;
 }
 
 /**
  * A name may have the address of each server behind it, and the first that takes a connection may be one that does not serve.
  * So each attempt begins with any of them. IPv4 and IPv6 stay in the order in which the system prefers them.
+ * @param moved called if the attempt went to a last known address, and a slow lookup then shows that the host has left it
  */
-const lookUpAnew: net.LookupFunction = (host, options, tell) => {
-  dns.lookup(host, { ...options, all: true }, (error, found) => {
-    const preferred = found?.filter(({ family }) => family === found[0]?.family) ?? [];
-    const first = error ? undefined : preferred[randomInt(preferred.length)];
-    if (!first) tell(error, '');
-    else if (options.all) tell(null, [first, ...found.filter((other) => other !== first)]);
-    else tell(null, first.address, first.family);
-  });
-};
+function lookupFunction(log: Log, moved: () => void): net.LookupFunction {
+  return (host, options, tell) => {
+    const use = ({ addresses, refreshed }: Resolution): void => {
+      const found = addresses.filter(({ family }) => !options.family || family === options.family);
+      const preferred = found.filter(({ family }) => family === found[0]?.family);
+      const first = preferred.length === 0 ? undefined : preferred[randomInt(preferred.length)];
+      void refreshed?.then((fresh) => {
+        if (fresh?.every(({ address }) => address !== first?.address)) moved();
+      });
+      if (!first) tell(new NetworkError('ENOTFOUND', `${host} has no IPv${options.family} address`), '');
+      else if (options.all) tell(null, [first, ...found.filter((other) => other !== first)]);
+      else tell(null, first.address, first.family);
+    };
+    systemResolver.resolve(host, log).then(use, (error: Error) => tell(error, ''));
+  };
+}
 
 /** @param certificate by which the peer has proved who it is, in DER */
 export function acceptSocket(

@@ -1,5 +1,6 @@
 /** The program `zoowalk`. Each of its subcommands belongs to a chapter. */
 import { Command, CommanderError } from 'commander';
+import { isolateLookups } from '#00-introduction/dns/system-resolver.node.js';
 import { ExitCode } from '#07-standalone-startup/exit-code.js';
 import { serverCommand } from '#07-standalone-startup/server-command.node.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
@@ -14,6 +15,7 @@ import { purgeCommand } from '#27-log-purging/purge-command.node.js';
  * @param version what `--version` prints
  */
 export async function main(args: readonly string[], version: string): Promise<void> {
+  isolateLookups();
   const program = new Command('zoowalk')
     .description('A ZooKeeper server, its client and its tools.')
     .version(version)
