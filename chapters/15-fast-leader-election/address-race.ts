@@ -20,7 +20,7 @@ export interface RaceLimits {
 
 export interface RaceOutcome {
   /** @param connection open, and in need of another owner */
-  won(connection: ElectionConnection): void;
+  won(connection: ElectionConnection, address: Address): void;
   /** No address has answered. */
   lost(error: Error): void;
 }
@@ -30,7 +30,7 @@ export class AddressRace implements ElectionConnectionOwner {
   private readonly addresses: readonly Address[];
   private readonly limits: RaceLimits;
   private readonly outcome: RaceOutcome;
-  private readonly running = new Set<ElectionConnection>();
+  private readonly running = new Map<ElectionConnection, Address>();
   private triedCount = 0;
   private timer: Timer | null = null;
 
@@ -51,14 +51,15 @@ export class AddressRace implements ElectionConnectionOwner {
   /** Gives up; nobody is told. */
   stop(): void {
     this.timer?.cancel();
-    for (const connection of this.running) connection.destroy();
+    for (const connection of this.running.keys()) connection.destroy();
     this.running.clear();
   }
 
   opened(connection: ElectionConnection): void {
+    const address = this.running.get(connection) as Address;
     this.running.delete(connection);
     this.stop();
-    this.outcome.won(connection);
+    this.outcome.won(connection, address);
   }
 
   closed(connection: ElectionConnection, error: Error | null): void {
@@ -71,7 +72,8 @@ export class AddressRace implements ElectionConnectionOwner {
     this.timer?.cancel();
     const { connectTimeoutMs, nextAddressAfterMs } = this.limits;
     const address = this.addresses[this.triedCount++] as Address;
-    this.running.add(ElectionConnection.to(this, (handler) => this.world.network.connect(address, handler)));
+    const connection = ElectionConnection.to(this, (handler) => this.world.network.connect(address, handler));
+    this.running.set(connection, address);
     this.timer = this.hasMore
       ? this.world.clock.schedule(nextAddressAfterMs, () => this.tryNext())
       : this.world.clock.schedule(connectTimeoutMs, () => this.lose(timeoutError(address)));

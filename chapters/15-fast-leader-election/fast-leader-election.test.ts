@@ -88,6 +88,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   connectAll(): void {
     this.connectAlls++;
   }
+  disconnect = (): void => {};
   haveDelivered = (): boolean => this.hasDelivered;
   halt(): void {
     this.isHalted = true;

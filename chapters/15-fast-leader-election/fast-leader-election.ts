@@ -37,6 +37,7 @@ export interface ElectionConnections {
   listen(): Promise<void>;
   send(to: ServerId, message: Buffer): void;
   connectAll(): void;
+  disconnect(id: ServerId): void;
   haveDelivered(): boolean;
   halt(): void;
 }
@@ -75,6 +76,9 @@ const NOBODY: Candidate = { leader: serverId(NOBODY_ID), zxid: zxid(-(2n ** 63n)
 
 /** A silence after which a server that is joining gives up its own candidacy. */
 const JOINER_PATIENCE_MS = 3000;
+
+/** How often a search retries its connections, however long the interval between notifications has grown. */
+const RECONNECT_INTERVAL_MS = 5000;
 
 export class FastLeaderElection implements QuorumCnxPeer {
   private readonly world: Pick<World, 'clock' | 'log'>;
@@ -136,7 +140,15 @@ export class FastLeaderElection implements QuorumCnxPeer {
       // A peer can name any round, the last one too.
       const round = this.makeRound(this.elector(), BigInt.asIntN(64, this.electionEpoch + 1n));
       const { minNotificationIntervalMs } = this.options;
-      this.search = { round, settle: resolve, timer: null, timeoutMs: minNotificationIntervalMs };
+      this.search = {
+        round,
+        settle: resolve,
+        timer: null,
+        timeoutMs: minNotificationIntervalMs,
+        heard: new Set(),
+        reconnectTimer: null,
+      };
+      this.reconnectLater(this.search);
       this.world.log.info(
         `looking for a leader, round ${round.electionEpoch}: voting for ${candidateText(round.proposal)}`,
       );
@@ -154,6 +166,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const { search } = this;
     this.search = null;
     search?.timer?.cancel();
+    search?.reconnectTimer?.cancel();
     search?.settle(null);
   }
 
@@ -183,6 +196,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   private hear(search: Search, sender: ServerId, vote: Vote): void {
     const { round } = search;
+    if (this.isVoter(sender)) search.heard.add(sender);
     if (vote.state === 'looking' && vote.leader === NOBODY.leader && this.isJoining(sender)) {
       // Its word counts for nothing until it takes over a vote, and it listens to none of an earlier round.
       search.timeoutMs = this.options.minNotificationIntervalMs;
@@ -270,6 +284,18 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.wait(search);
   }
 
+  /**
+   * A voter that has not been heard in this search gets a new connection: the old one may end at a proxy that forwards nothing,
+   * or wait for a TCP retransmission long after a partition has healed.
+   */
+  private reconnectLater(search: Search): void {
+    search.reconnectTimer = this.world.clock.schedule(RECONNECT_INTERVAL_MS, () => {
+      for (const voter of this.otherVoters) if (!search.heard.has(voter)) this.connections.disconnect(voter);
+      this.connections.connectAll();
+      this.reconnectLater(search);
+    });
+  }
+
   private beginRound(search: Search, electionEpoch: bigint, elector = this.elector()): void {
     search.round = this.makeRound(elector, BigInt.asIntN(64, electionEpoch));
     this.tellAll(search.round);
@@ -306,6 +332,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private end(search: Search, vote: Vote): void {
     const { peer } = this;
     search.timer?.cancel();
+    search.reconnectTimer?.cancel();
     this.search = null;
     this.electionEpoch = search.round.electionEpoch;
     // What others have said of the leader may have come in an older form; this server speaks for itself.
@@ -336,9 +363,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
   // ------------------------------------------------------------------------------------------- messages
 
   private tellAll(round: ElectionRound): void {
-    const voters = new Set(this.verifiers.flatMap((verifier) => [...verifier.votingMembers.keys()]));
-    voters.delete(this.peer.id);
-    for (const voter of voters) this.tell(voter, round.vote);
+    for (const voter of this.otherVoters) this.tell(voter, round.vote);
   }
 
   /**
@@ -385,6 +410,12 @@ export class FastLeaderElection implements QuorumCnxPeer {
       : [verifier];
   }
 
+  private get otherVoters(): ReadonlySet<ServerId> {
+    const voters = new Set(this.verifiers.flatMap((verifier) => [...verifier.votingMembers.keys()]));
+    voters.delete(this.peer.id);
+    return voters;
+  }
+
   private isVoter(id: ServerId): boolean {
     return this.verifiers.some((verifier) => verifier.votingMembers.has(id));
   }
@@ -408,4 +439,7 @@ interface Search {
   timer: Timer | null;
   /** How long nothing has to be heard before something is said again. */
   timeoutMs: number;
+  /** The voters from which a notification has arrived. */
+  readonly heard: Set<ServerId>;
+  reconnectTimer: Timer | null;
 }

@@ -334,6 +334,19 @@ describe('messages', () => {
 });
 
 describe('who connects', () => {
+  test('is refused if the transport rejects the id that it claims', async () => {
+    const zoo = new Fixture(3);
+    const { network } = zoo.simulation.machine('s2').world;
+    const listen = network.listen.bind(network);
+    network.listen = (address, accept) =>
+      listen(address, (connection) => accept(Object.assign(connection, { acceptClaim: (id: ServerId) => id === 3n })));
+    await zoo.manager(2);
+    const peers = [1, 3, 4].map((id) => zoo.raw(2, intro(id), frame('hello')));
+    await zoo.run(20);
+    expect(peers.map(({ isClosed }) => isClosed)).toEqual([true, false, true]);
+    expect([zoo.received, zoo.notices]).toEqual([['3->2: hello'], []]);
+  });
+
   test('may only say its id', async () => {
     proves('QC-02');
     const zoo = new Fixture(1);
@@ -541,6 +554,67 @@ describe('a server that is called', () => {
     }
     const said = callers.map(({ heard }) => decodeInitialMessage(heard)?.message.addresses);
     expect(said).toEqual([electionAddresses.slice(0, 1), electionAddresses]);
+  });
+});
+
+describe('an address that accepts connections and drops them', () => {
+  async function behindProxy(): Promise<{ zoo: Fixture; attemptsMs: number[] }> {
+    const zoo = new Fixture(3);
+    const attemptsMs: number[] = [];
+    const drop = (connection: Connection): void => {
+      attemptsMs.push(zoo.simulation.nowMs);
+      connection.setHandler(new RawPeer());
+      connection.destroy();
+    };
+    await zoo.simulation.settle(zoo.simulation.machine('raw').world.network.listen({ host: '', port: PORT }, drop));
+    return { zoo, attemptsMs };
+  }
+
+  async function sendFor(zoo: Fixture, manager: QuorumCnxManager, to: number, durationMs: number): Promise<void> {
+    for (let ms = 0; ms < durationMs; ms += 10) {
+      manager.send(sid(to), Buffer.from('hello'));
+      await zoo.run(10);
+    }
+  }
+
+  test.each([1, 3])('is retried with backoff (server 2 to server %i)', async (to) => {
+    proves('ED-11');
+    const { zoo, attemptsMs } = await behindProxy();
+    zoo.config.set(sid(to), [{ host: 'raw', port: PORT }]);
+    await sendFor(zoo, await zoo.manager(2), to, 8000);
+    const pausesMs = attemptsMs.slice(1).map((atMs, index) => atMs - (attemptsMs[index] as number));
+    expect(pausesMs.map((ms) => Math.round(ms / 100) * 100)).toEqual([0, 0, 100, 200, 400, 800, 1600, 2000, 2000]);
+  });
+
+  test.each([1, 3])('does not hide the second address of a server (server 2 to server %i)', async (to) => {
+    proves('ED-11');
+    const { zoo } = await behindProxy();
+    zoo.config.get(sid(to))?.unshift({ host: 'raw', port: PORT });
+    await zoo.manager(to);
+    await sendFor(zoo, await zoo.manager(2), to, 50);
+    expect(zoo.received).toContain(`2->${to}: hello`);
+  });
+
+  test('delays a message until the pause is over, but does not lose it', async () => {
+    const { zoo } = await behindProxy();
+    zoo.config.set(sid(1), [{ host: 'raw', port: PORT }]);
+    await zoo.manager(1);
+    const two = await zoo.manager(2);
+    await sendFor(zoo, two, 1, 1000);
+    zoo.config.set(sid(1), [{ host: 's1', port: PORT }]);
+    await zoo.run(2000);
+    expect(zoo.received).toEqual(['2->1: hello']);
+  });
+
+  test('is not retried after halt', async () => {
+    const { zoo, attemptsMs } = await behindProxy();
+    zoo.config.set(sid(1), [{ host: 'raw', port: PORT }]);
+    const two = await zoo.manager(2);
+    await sendFor(zoo, two, 1, 1000);
+    two.halt();
+    const attempts = attemptsMs.length;
+    await zoo.run(5000);
+    expect(attemptsMs).toHaveLength(attempts);
   });
 });
 

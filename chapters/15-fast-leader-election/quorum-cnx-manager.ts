@@ -16,6 +16,7 @@ import { addressText } from '#00-introduction/network-error.js';
 import type { Address, Connection, World } from '#00-introduction/world.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { AddressRace, type RaceLimits } from '#15-fast-leader-election/address-race.js';
+import { ConnectBackoff } from '#15-fast-leader-election/connect-backoff.js';
 import { ElectionConnection, type ElectionConnectionOwner } from '#15-fast-leader-election/election-connection.js';
 import { ElectionListener } from '#15-fast-leader-election/election-listener.js';
 import { encodeInitialMessage, type InitialMessage } from '#15-fast-leader-election/initial-message.js';
@@ -87,6 +88,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   private readonly peer: QuorumCnxPeer;
   private readonly links = new Map<ServerId, PeerLink>();
   private readonly races = new Map<ServerId, AddressRace>();
+  private readonly backoff: ConnectBackoff;
   private readonly callers: UnknownCallers;
   private readonly listener: ElectionListener;
   private nextObserverId = -1n;
@@ -96,6 +98,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.world = world;
     this.options = { ...DEFAULTS, ...options };
     this.peer = peer;
+    this.backoff = new ConnectBackoff(world.clock);
     this.callers = new UnknownCallers(world.clock, this.options.handshakeTimeoutMs);
     this.listener = new ElectionListener(world, this.options, (connection) => this.accept(connection));
   }
@@ -127,12 +130,17 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       this.links.set(to, link);
     }
     link.send(message);
-    this.connectOne(to);
+    this.connectAfterBackoff(to);
   }
 
   /** Asks for a connection to everybody to whom there is something to say. */
   connectAll(): void {
-    for (const id of this.links.keys()) this.connectOne(id);
+    for (const id of this.links.keys()) this.connectAfterBackoff(id);
+  }
+
+  /** Closes the connection to a server, if there is one. The next connection repeats the last message. */
+  disconnect(id: ServerId): void {
+    this.links.get(id)?.close();
   }
 
   /** Whether there is anybody to whom everything was said. If not, nothing gets out, and there is no use in saying more. */
@@ -149,6 +157,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.isHalted = true;
     this.listener.close();
     this.callers.closeAll();
+    this.backoff.stop();
     for (const race of this.races.values()) race.stop();
     for (const link of this.links.values()) link.close();
     this.races.clear();
@@ -186,6 +195,10 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
 
   // -------------------------------------------------------------------- connections that this server opens
 
+  private connectAfterBackoff(to: ServerId): void {
+    if (!this.isConnectedTo(to)) this.backoff.whenAllowed(to, () => this.connectOne(to));
+  }
+
   /** @param said where the server itself has said that it is; the configuration knows more */
   private connectOne(to: ServerId, said: readonly Address[] = []): void {
     if (this.isConnectedTo(to) || this.races.has(to)) return;
@@ -193,8 +206,11 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     if (known.length === 0 || (!this.isMember(to) && this.strangersIn(this.races) >= MAX_RACES_TO_STRANGERS)) return;
     const { connectTimeoutMs, reachabilityTimeoutMs } = this.options;
     const limits: RaceLimits = { connectTimeoutMs, nextAddressAfterMs: reachabilityTimeoutMs };
-    const race = new AddressRace(this.world, known, limits, {
-      won: (connection) => this.connected(to, connection),
+    const race = new AddressRace(this.world, this.backoff.rotate(to, known), limits, {
+      won: (connection, address) => {
+        if (this.isMember(to)) this.backoff.opened(to, address);
+        this.connected(to, connection);
+      },
       lost: (error) => this.notConnected(to, error),
     });
     this.races.set(to, race);
@@ -245,6 +261,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
 
   received(connection: ElectionConnection, message: Buffer): void {
     if (connection.peer === null) return;
+    this.backoff.reset(connection.peer);
     this.options.passed('from', connection.peer, message);
     this.peer.received(connection.peer, message);
   }

@@ -7,6 +7,7 @@
  */
 import { addressText } from '#00-introduction/network-error.js';
 import type { Address, Timer } from '#00-introduction/world.js';
+import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { catchUp } from '#16-leader-follower-sync/synchronization.js';
@@ -84,12 +85,9 @@ export class Joining {
   /** @returns null when the leader wants this server to go back to where it can't */
   private async join(lastZxid: Zxid): Promise<Joined | null> {
     const { member } = this;
-    const channel = await this.connect();
+    const { channel, reply } = await this.connect();
     channel.limitSilence(member.limits.initLimitTicks * member.server.tickTimeMs);
-    const { id, verifier, epochs } = member;
-    const type = this.kind === 'follower' ? PacketType.followerInfo : PacketType.observerInfo;
-    channel.send(encodePacket(type, epochZxid(epochs.accepted), encodeLearnerInfo(id, verifier.version)));
-    const epoch = await promiseEpoch(channel, epochs, lastZxid);
+    const epoch = await promiseEpoch(startingWith(reply, channel), member.epochs, lastZxid);
     // A leader is believed whatever it says: nodes may be longer than what clients may send here.
     channel.believe(Number.MAX_SAFE_INTEGER);
     const proposed = await catchUp(channel, member, epoch);
@@ -97,37 +95,63 @@ export class Joining {
     return proposed && { master: this.master as ServerId, channel, epoch, proposed };
   }
 
-  private async connect(): Promise<LearnerChannel> {
+  /**
+   * An attempt succeeds only when the first packet arrives. A proxy accepts the connection even if the leader is not listening
+   * yet, and then closes it or stays silent. Retrying is safe, because this server has promised nothing so far.
+   */
+  private async connect(): Promise<{ readonly channel: LearnerChannel; readonly reply: QuorumPacket }> {
     const { world, limits, server } = this.member;
-    const places = this.masters.map((master) => ({ ...master, delayMs: master.delayMs ?? 0, attempts: 0 }));
+    const { clock } = world;
+    const places = this.masters.map((master) => ({
+      ...master,
+      delayMs: master.delayMs ?? 0,
+      attempts: 0,
+      failures: 0,
+    }));
     if (places.length === 0) throw new ChannelError('is not in the configuration');
-    const beganMs = world.clock.monotonicMs();
+    const beganMs = clock.monotonicMs();
     const delaysMs = places.map(({ delayMs }) => delayMs);
     const endMs = beganMs + Math.max(...delaysMs) + limits.initLimitTicks * server.tickTimeMs;
+    // One of several networks may be down: the others need some of the time, before the leader's initLimit has passed.
+    const patienceMs = (Math.min(limits.syncLimitTicks, limits.initLimitTicks / 2) * server.tickTimeMs) / places.length;
     await this.rest(Math.min(...delaysMs));
     for (;;) {
       // The rest may have ended early, by a hair or by `stop`.
-      const passedMs = Math.max(world.clock.monotonicMs() - beganMs, Math.min(...delaysMs));
+      const passedMs = Math.max(clock.monotonicMs() - beganMs, Math.min(...delaysMs));
       const place = fewestAttempts(places.filter(({ delayMs }) => delayMs <= passedMs));
       place.attempts++;
       this.master = place.id;
       const channel = new LearnerChannel(this.member, this.leader);
       this.channel = channel;
       if (this.isStopped) channel.close();
+      let replyDueMs = Number.POSITIVE_INFINITY;
       try {
-        // One of several networks may be down: the others need some of the time.
         channel.limitSilence((limits.syncLimitTicks * server.tickTimeMs) / places.length);
         await channel.connect(world.network, place.address);
-        return channel;
+        const leftMs = endMs - clock.monotonicMs();
+        const timeoutMs = leftMs > 0 ? Math.min(patienceMs, Math.ceil(leftMs)) : patienceMs;
+        replyDueMs = clock.monotonicMs() + timeoutMs;
+        return { channel, reply: await this.introduce(channel, timeoutMs) };
       } catch (error) {
         if (!(error instanceof ChannelError) || this.isStopped) throw error;
-        const { attempts } = fewestAttempts(places);
-        if (attempts >= CONNECT_ATTEMPTS || (attempts > 0 && world.clock.monotonicMs() >= endMs)) {
+        // A leader is silent until it has a quorum, so only the deadline limits the attempts that end in silence.
+        if (clock.monotonicMs() < replyDueMs) place.failures++;
+        const isLate = fewestAttempts(places).attempts > 0 && clock.monotonicMs() >= endMs;
+        if (isLate || places.every(({ failures }) => failures >= CONNECT_ATTEMPTS)) {
           throw new ChannelError(`can't be reached at ${addressText(place.address)}: ${error.message}`);
         }
       }
-      await this.rest(FIRST_PAUSE_MS * 2 ** (Math.min(place.attempts, CONNECT_ATTEMPTS) - 1));
+      await this.rest(FIRST_PAUSE_MS * 2 ** (Math.min(Math.max(place.failures, 1), CONNECT_ATTEMPTS) - 1));
     }
+  }
+
+  /** Sends FOLLOWERINFO or OBSERVERINFO. @returns the reply @throws {ChannelError} (as a rejection) */
+  private introduce(channel: LearnerChannel, timeoutMs: number): Promise<QuorumPacket> {
+    const { id, verifier, epochs } = this.member;
+    const type = this.kind === 'follower' ? PacketType.followerInfo : PacketType.observerInfo;
+    channel.limitSilence(timeoutMs);
+    channel.send(encodePacket(type, epochZxid(epochs.accepted), encodeLearnerInfo(id, verifier.version)));
+    return channel.next();
   }
 
   /** Waits, at the longest until `stop`. */
@@ -138,6 +162,12 @@ export class Joining {
     });
     this.pause = null;
   }
+}
+
+/** A view of the channel in which a packet that was already read comes first again. */
+function startingWith(first: QuorumPacket, channel: LearnerChannel): Pick<LearnerChannel, 'next' | 'send'> {
+  const unread = [first];
+  return { next: async () => unread.shift() ?? channel.next(), send: (packet) => channel.send(packet) };
 }
 
 /** @returns the first of those that were tried least */
