@@ -186,12 +186,12 @@ test('the page about it has commands that work', async () => {
   expect(made.exitCode, made.stderr).toBe(0);
   const lines = zooCfg
     .trim()
-    .replaceAll(/=(?=\w+\.pem)/g, `=${folder}/`)
+    .replaceAll(/=(?=[\w-]+\.pem)/g, `=${folder}/`)
     .split('\n');
   const { dataDir: _, ...config } = Object.fromEntries(lines.map((line) => line.split('=')));
   await using server = await startServer({ config: { ...config, secureClientPort: 0 } });
 
-  const [ca, own] = ['ca.pem', 'w1.pem'].map((name) => readFileSync(join(folder, name)));
+  const [ca, own] = ['server-ca.pem', 'w1.pem'].map((name) => readFileSync(join(folder, name)));
   const client = await connect(`localhost:${server.securePort}`, {
     tls: { ca, cert: own, key: own } as tls.ConnectionOptions,
   });

@@ -1,6 +1,6 @@
 /** The figures of this chapter's text, and its transcripts, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { Simulation } from '#00-introduction/simulation.js';
 import { readConfiguration } from '#08-cluster-startup/configuration.js';
 import { peerConfig } from '#08-cluster-startup/peer-config.js';
@@ -166,11 +166,16 @@ describe('three servers, a second apart', () => {
 });
 
 test('a leader whose port for followers is taken', async () => {
-  const run = async (seed: number) => {
+  const start = async (seed: number) => {
     const zoo = new SimulatedEnsemble({ seed });
-    const { world, logEntries } = zoo.member(3).machine;
+    const { world } = zoo.member(3).machine;
     await zoo.settle(world.network.listen({ host: '', port: QUORUM_PORT }, (connection) => connection.destroy()));
     await zoo.settle(zoo.startAll());
+    return zoo;
+  };
+  const run = async (seed: number) => {
+    const zoo = await start(seed);
+    const { logEntries } = zoo.member(3).machine;
     await zoo.untilAgreed();
     expect(zoo.leader?.machine.name).toBe('zoo2');
     const failures = logEntries.filter(({ message }) => / has failed$/.test(message));
@@ -188,7 +193,7 @@ test('a leader whose port for followers is taken', async () => {
     };
   };
   const { lines, fewest, most, latestMs } = await runAll();
-  expect([TEXT.fenceAfter('The other program hangs up').join('\n')]).toEqual([...lines]);
+  expect([TEXT.fenceAfter('The other program closes').join('\n')]).toEqual([...lines]);
   expect(TEXT.prose).toContain(
     `In ${SEEDS.length} runs \`zoo3\` was elected ${fewest} to ${most} times, then all agreed on \`zoo2\`, ` +
       `after ${(latestMs / 1000).toFixed(1)} seconds at the latest.`,
@@ -196,9 +201,10 @@ test('a leader whose port for followers is taken', async () => {
 
   const { pauseMs } = PeerStateMachine.prototype;
   PeerStateMachine.prototype.pauseMs = () => 0;
-  const restless = await runAll().finally(() => Object.assign(PeerStateMachine.prototype, { pauseMs }));
-  expect(TEXT.prose).toContain(`Without the pause it was elected up to ${restless.most} times, in no more time.`);
-  expect(restless.latestMs).toBeLessThanOrEqual(latestMs);
+  onTestFinished(() => void Object.assign(PeerStateMachine.prototype, { pauseMs }));
+  const restless = await start(3);
+  await expect(restless.untilAgreed()).rejects.toThrow('not so within 600000 ms');
+  expect(TEXT.prose).toContain('Without the pause, the run with seed 3 has no leader after ten minutes.');
 });
 
 test('followers that a firewall keeps from their leader', async () => {

@@ -18,6 +18,7 @@ import { serversOf } from '#08-cluster-startup/members-only-network.node.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { clientNetworks, quorumNetwork } from '#08-cluster-startup/secure-networks.node.js';
 import { startAdminServer } from '#26-monitoring/admin-server.node.js';
+import { monitorMemory } from '#26-monitoring/memory-monitor.node.js';
 import { startMetricsServer } from '#26-monitoring/metrics-server.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { fourLetterWords } from '#26-monitoring/words.js';
@@ -60,6 +61,7 @@ async function runMember(path: string): Promise<void> {
     words: fourLetterWords(processView),
     clientNetworks: clientNetworks(world, configuration),
   });
+  monitorMemory(world, { isServing: () => peer.server !== null, exit: () => process.exit(1) });
   const { unlock } = await startOnDataDir(peer, world, configuration.server);
   process.on('exit', unlock);
   await startAdminServer(world, configuration, peer);

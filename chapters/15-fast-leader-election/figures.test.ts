@@ -139,7 +139,8 @@ test('the leader that is cut off', async () => {
     entries.find((entry) => by(machine)(entry) && entry.text === text)?.atMs ?? Number.NaN;
   const gaveUpMs = at('zk3', 'gives up: the quorum of followers is gone');
   const alone = entries.filter((entry) => isNotification(entry) && by('zk3')(entry) && entry.atMs >= gaveUpMs);
-  const moments = [...new Set(alone.map(({ atMs }) => atMs))];
+  const healedMs = at('zk3', 'can be reached again');
+  const moments = [...new Set(alone.map(({ atMs }) => atMs))].filter((atMs) => atMs < healedMs);
   const pauses = moments.slice(1).map((atMs, index) => Math.round(atMs - (moments[index] as number)));
   expect(TEXT.table('| ms | with seed 15 |')).toEqual([
     [wholeMs(at('zk3', 'cut off from all others')), 'server 3 leads, and is cut off'],
@@ -154,7 +155,7 @@ test('the leader that is cut off', async () => {
       `${wholeMs(moments[1] as number)} to ${wholeMs(moments.at(-1) as number)}`,
       `3 votes for itself again and again, after pauses of ${pauses.join(', ')} ms`,
     ],
-    [wholeMs(at('zk3', 'can be reached again')), 'everybody is heard again'],
+    [wholeMs(healedMs), 'everybody is heard again'],
     [wholeMs(at('zk3', 'follows server 2, round 2')), '3 follows 2'],
   ]);
   const bothLeadMs = gaveUpMs - at('zk2', 'leads, round 2');

@@ -1,0 +1,62 @@
+/** Real server processes whose server lines have host names, while DNS fails, hangs or changes. */
+import { describe, expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { FakeDns } from '#testing/fake-dns.node.js';
+import { programArguments, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
+
+const namesAt = (answer: string, ...ids: number[]): Record<string, string> =>
+  Object.fromEntries(ids.map((id) => [`zoo${id}.test`, answer]));
+
+async function planWithNames(ids: readonly number[]): Promise<EnsembleUnderTest> {
+  const zoo = await EnsembleUnderTest.plan(ids);
+  for (const member of zoo.members.values()) Object.assign(member, { host: `zoo${member.id}.test` });
+  return zoo;
+}
+
+const start = (zoo: EnsembleUnderTest, dns: FakeDns, id: number): Promise<ZoowalkProcess> =>
+  zoo.startOurs(id, { program: [dns.flag, ...programArguments()] });
+
+async function write(zoo: EnsembleUnderTest, id: number): Promise<void> {
+  const client = await connect(zoo.connectStringOf(id));
+  expect(await client.exists('/payout')).toBeNull();
+  await client.create('/payout');
+  await client.close();
+}
+
+describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
+  test.each([
+    ['fails', {}],
+    ['hangs', namesAt('hang', 1, 2, 3)],
+  ])('replaces its leader while DNS %s', async (_, outage) => {
+    using dns = new FakeDns(namesAt('127.0.0.1', 1, 2, 3));
+    await using zoo = await planWithNames([1, 2, 3]);
+    await Promise.all([1, 2, 3].map((id) => start(zoo, dns, id)));
+    const leader = await zoo.allServe();
+    dns.set(outage);
+    await zoo.kill(leader);
+    await write(zoo, await zoo.allServe());
+    expect(zoo.logText()).toMatch(/cannot resolve zoo\d.test .*using its last known address, 127.0.0.1/);
+  });
+
+  test('starts, writes and stops although four names hang', async () => {
+    using dns = new FakeDns({ ...namesAt('hang', 1, 2, 3, 4), ...namesAt('127.0.0.1', 5, 6) });
+    await using zoo = await planWithNames([1, 2, 3, 4, 5, 6]);
+    // Four hanging names would fill the server's own thread pool. As observers, they leave two servers a quorum.
+    for (const id of [1, 2, 3, 4]) Object.assign(zoo.member(id), { role: 'observer' });
+    const servers = await Promise.all([5, 6].map((id) => start(zoo, dns, id)));
+    await write(zoo, await zoo.allServe());
+    for (const server of servers) expect(await server.kill('SIGTERM')).toEqual({ exitCode: 0, signal: null });
+  });
+
+  test('finds a server that restarts at a new address', async () => {
+    using dns = new FakeDns(namesAt('127.0.0.1', 1, 2));
+    await using zoo = await planWithNames([1, 2]);
+    await Promise.all([1, 2].map((id) => start(zoo, dns, id)));
+    await zoo.allServe();
+    await zoo.kill(1);
+    dns.set({ ...namesAt('127.0.0.2', 1), ...namesAt('127.0.0.1', 2) });
+    await start(zoo, dns, 1);
+    await write(zoo, await zoo.allServe());
+  });
+});

@@ -1,0 +1,76 @@
+/** Real server processes with quorum TLS: only members get in, and the rule follows `reconfig`. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { makeThrowawayFolder, removeThrowawayFolder } from '#00-introduction/throwaway-folder.node.js';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { EnsembleUnderTest, eventually } from '#testing/apache-ensemble.node.js';
+import { CertificateAuthority } from '#testing/certificates.node.js';
+import { runProgram } from '#testing/child-process.node.js';
+
+const folder = makeThrowawayFolder();
+afterAll(() => removeThrowawayFolder(folder));
+const authority = new CertificateAuthority();
+writeFileSync(join(folder, 'ca.pem'), authority.cert);
+
+function keyStoreFor(host: string): string {
+  const { key, cert } = authority.issue('CN=a server', { hosts: [host] });
+  writeFileSync(join(folder, `${host}.pem`), key + cert);
+  return join(folder, `${host}.pem`);
+}
+
+/** Changes the configuration with which each member starts. */
+function configure(zoo: EnsembleUnderTest, change: (id: number, config: Record<string, string>) => object): void {
+  const configOf = zoo.configOf.bind(zoo);
+  zoo.configOf = (id) => ({ ...configOf(id), ...change(id, configOf(id)) });
+}
+
+const untilLogged = (zoo: EnsembleUnderTest, pattern: RegExp): Promise<void> =>
+  eventually(
+    `a server logs ${pattern}`,
+    () => pattern.test(zoo.logText()),
+    () => zoo.logText(),
+  );
+
+test('with the recipe of the TLS page, servers form an ensemble and a client certificate cannot join it', async () => {
+  const page = readFileSync(new URL('../../site/tls.md', import.meta.url), 'utf8');
+  const [, commands = ''] = /```sh\n([\s\S]*?)```/.exec(page) ?? [];
+  const [, lines = ''] = /```ini\n([\s\S]*?)```/.exec(page) ?? [];
+  expect(await runProgram('bash', ['-e'], { stdin: commands, cwd: folder })).toMatchObject({ exitCode: 0 });
+  await using zoo = await EnsembleUnderTest.plan([1, 2], [99], {}, [99]);
+  configure(zoo, (id) => {
+    const own = lines.replace('zoo1', id === 99 ? 'w1' : `zoo${id}`).replaceAll(/=(?=.*\.pem)/g, `=${folder}/`);
+    return Object.fromEntries(own.split('\n').flatMap((line) => (line === '' ? [] : [line.split('=')])));
+  });
+  await Promise.all([zoo.startOurs(1), zoo.startOurs(2)]);
+  await zoo.allServe();
+  await zoo.startOurs(99);
+  await untilLogged(zoo, /refusing 127.*its certificate does not count/);
+  expect(await zoo.modeOf(99)).toBeNull();
+});
+
+test.skipIf(process.platform !== 'linux')('a server is admitted only while it is in the configuration', async () => {
+  const settings = { sslQuorum: 'true', reconfigEnabled: 'true', skipACL: 'yes' };
+  await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], settings, [3]);
+  const hostOf = (id: number): string => (id === 3 ? '127.0.0.3' : '127.0.0.1');
+  const moved = (line: string): string => line.replace('127.0.0.1', hostOf(3));
+  configure(zoo, (id, config) => ({
+    'ssl.quorum.keyStore.location': keyStoreFor(hostOf(id)),
+    'ssl.quorum.trustStore.location': join(folder, 'ca.pem'),
+    ...(config['server.3'] && { 'server.3': moved(config['server.3']) }),
+  }));
+  await zoo.startOurs(1);
+  await zoo.startOurs(2);
+  await zoo.allServe();
+  await zoo.startOurs(3);
+  await untilLogged(zoo, /refusing the quorum peer .* names IP Address:127.0.0.3, not the host of any server line/);
+  expect(await zoo.modeOf(3)).toBeNull();
+
+  const client = await connect(zoo.connectStringOf(1, 2));
+  await client.reconfigure({ joining: [moved(zoo.lineOf(3))] });
+  await zoo.allServe();
+  await client.reconfigure({ leaving: [3] });
+  await eventually('server 3 is disconnected', async () => (await zoo.modeOf(3)) === null);
+  await client.create('/still-serving');
+  await client.close();
+});
