@@ -3,12 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { freePort } from '#00-introduction/free-port.node.js';
+import { Perms } from '#06-network-protocol/acls.js';
 import { startServer } from '#07-standalone-startup/start-server.node.js';
 import { startEnsemble } from '#08-cluster-startup/start-ensemble.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
+import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
 import { chapterText } from '#testing/chapter-text.node.js';
 import { runProgram } from '#testing/child-process.node.js';
-import { programArguments } from '#testing/zoowalk-process.node.js';
+import { programArguments, startZoowalkProcess } from '#testing/zoowalk-process.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
@@ -88,4 +91,64 @@ test('so has an ensemble, from the copy of one of its servers', async () => {
   await Promise.all(zoo.members.map((member) => member.restart()));
   await zoo.leader();
   for (const { connectString } of zoo.members) await expectBatchesFrom(connectString, batches);
+});
+
+test('a backup by HTTP holds no half of a multi and opens no protected node, while both keep changing', async () => {
+  const adminPort = await freePort();
+  const config = { 'admin.serverPort': String(adminPort), 'admin.serverAddress': '127.0.0.1', forceSync: 'no' };
+  await using server = await startZoowalkProcess({ config });
+  const command = (name: string, request: RequestInit = {}): Promise<Response> =>
+    fetch(`http://127.0.0.1:${adminPort}/commands/${name}`, {
+      ...request,
+      headers: { Authorization: 'digest root:secret' },
+    });
+  /** Anyone may change this ACL, and only a host that no test runs on may read the node. */
+  const aclFor = (round: number) => [
+    { perms: Perms.admin, id: { scheme: 'world', id: 'anyone' } },
+    { perms: Perms.read, id: { scheme: 'ip', id: `10.0.${round >> 8}.${round & 255}` } },
+  ];
+  const writer = await connect(`127.0.0.1:${server.port}`);
+  await writer.create('/first', '0');
+  for (let i = 0; i < 100; i++) await writer.create(`/filler${i}`, 'x'.repeat(300_000));
+  await writer.create('/last', '0');
+  await writer.create('/secret', 'pin', { acl: aclFor(0) });
+  let isTaken = false;
+  const taken = command('snapshot').finally(() => {
+    isTaken = true;
+  });
+  for (let round = 1; !isTaken; round++) {
+    await writer.setACL('/secret', aclFor(round));
+    await writer.multi(['/first', '/last'].map((path) => ({ op: 'setData', path, data: String(round) }) as const));
+  }
+  await writer.close();
+  expect((await command('restore', { method: 'POST', body: await (await taken).arrayBuffer() })).status).toBe(200);
+  const reader = await connect(`127.0.0.1:${server.port}`);
+  await expect(reader.getData('/secret')).rejects.toThrow('NoAuth');
+  expect((await reader.getData('/last')).data).toEqual((await reader.getData('/first')).data);
+  await reader.close();
+});
+
+test('the data of a standalone server that joins two empty ones is set aside, and can be recovered', async () => {
+  await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
+  const { dataDir } = zoo.member(1);
+  {
+    await using standalone = await startZoowalkProcess({ dataDir });
+    const client = await connect(`127.0.0.1:${standalone.port}`);
+    await client.create('/payout', 'batch=7');
+    await client.close();
+  }
+  await Promise.all([zoo.startOurs(2), zoo.startOurs(3)]);
+  await zoo.allServe();
+  const client = await connect(zoo.connectStringOf(2, 3));
+  await client.create('/other');
+  await client.close();
+  const joined = await zoo.startOurs(1);
+  await joined.logged(/set aside as \S+\/version-2\/discarded\.1\.unrelated\.\*/);
+  await zoo.allServe();
+  expect(await runCommandsOf('### Discarded history', dataDir)).toContain('A start finds ');
+  for (const id of zoo.members.keys()) await zoo.kill(id);
+  for (const member of zoo.members.values()) await runCommandsOf('### Back to the backup', member.dataDir);
+  await Promise.all([1, 2, 3].map((id) => zoo.startOurs(id)));
+  await zoo.allServe();
+  await expectBatchesFrom(zoo.connectString, 7);
 });
