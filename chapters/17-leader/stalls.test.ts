@@ -120,7 +120,8 @@ describe('a member whose disk hangs', () => {
 
       await zoo.simulation.runFor(25_000);
       const rejoined = await clientOf(stalled);
-      expect(await zoo.settle(rejoined.getChildren('/'))).toEqual(expect.arrayContaining(['before', 'during']));
+      const { children } = await zoo.settle(rejoined.getChildren('/'));
+      expect(children).toEqual(expect.arrayContaining(['before', 'during']));
     },
   );
 

@@ -146,16 +146,25 @@ class LearnerServer {
         () => {
           this.measureDelay();
           server.batchDone();
-          const stall = log.stall(proposed.pendingBytes);
-          if (stall !== null) throw new LogStalledError(stall);
+          this.checkLog();
         },
       );
+    } catch (error) {
+      // If the leader has dropped this server because of its disk, the disk is what the operator needs to hear about.
+      if (error instanceof ChannelError) this.checkLog();
+      throw error;
     } finally {
       member.serveNobody();
       server.stop();
       log.stop();
       await part.stop();
     }
+  }
+
+  /** @throws {LogStalledError} */
+  private checkLog(): void {
+    const stall = this.log.stall(this.joined.proposed.pendingBytes);
+    if (stall !== null) throw new LogStalledError(stall);
   }
 
   private count({ type }: QuorumPacket): void {

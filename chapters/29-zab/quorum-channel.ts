@@ -13,7 +13,7 @@ import { addressText } from '#00-introduction/network-error.js';
 import type { Address, Clock, Connection, ConnectionHandler, Network, Timer } from '#00-introduction/world.js';
 import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
-import { CHUNK_BYTES, SendQueue } from '#29-zab/send-queue.js';
+import { CHUNK_BYTES, PacketQueue } from '#29-zab/packet-queue.js';
 
 /** The connection has ended, or nothing more may come over it. The message says why, of the other side: "has hung up". */
 export class ChannelError extends Error {
@@ -56,8 +56,8 @@ export class QuorumChannel implements ConnectionHandler {
   private start = 0;
   private end = 0;
   private input = new BinaryInputArchive(this.memory, 0, 0, FIRST_ELEMENT_BYTES);
-  private readonly output = new SendQueue();
-  private behindStream: SendQueue | null = null;
+  private readonly output = new PacketQueue();
+  private behindStream: PacketQueue | null = null;
   private transferBytesLeft = 0;
   private isFlushScheduled = false;
   /** From `limitGrowth`: how much may be added to what waited when least did. */
@@ -139,7 +139,7 @@ export class QuorumChannel implements ConnectionHandler {
    * @throws {ChannelError} (as a rejection)
    */
   async sendStream(write: (send: (piece: Uint8Array) => Promise<void>) => Promise<void>): Promise<void> {
-    const behind = new SendQueue();
+    const behind = new PacketQueue();
     this.flush();
     this.behindStream = behind;
     await write(async (piece) => {

@@ -72,6 +72,7 @@ describe('an ensemble', () => {
     expect(broken.failure?.message).toMatch(/EIO/);
     expect(broken.machine.logEntries.at(-1)).toMatchObject({ level: 'error', message: /can take no part any more/ });
     await zoo.untilAgreed();
+    await zoo.simulation.runUntil(() => client.status === 'connected');
     await zoo.settle(client.create('/after'));
     expect((await zoo.settle(client.getChildren('/'))).children).toEqual(expect.arrayContaining(['before', 'after']));
   });

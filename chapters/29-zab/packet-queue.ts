@@ -14,7 +14,7 @@ import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 export const CHUNK_BYTES = 0x4_0000;
 const INITIAL_TAIL_BYTES = 0x1000;
 
-export class SendQueue {
+export class PacketQueue {
   private readonly chunks = new Fifo<Buffer>();
   private chunksBytes = 0;
   /** The chunk that is being filled. It is reused for as long as the socket takes everything at once. */
@@ -31,7 +31,7 @@ export class SendQueue {
   }
 
   /** Moves the contents of another queue to the end of this one, without copying them. */
-  takeAll(other: SendQueue): void {
+  takeAll(other: PacketQueue): void {
     this.sealTail();
     other.sealTail();
     for (let chunk = other.shiftChunk(); chunk; chunk = other.shiftChunk()) this.pushChunk(chunk);

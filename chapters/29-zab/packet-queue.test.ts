@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Connection } from '#00-introduction/world.js';
-import { CHUNK_BYTES, SendQueue } from '#29-zab/send-queue.js';
+import { CHUNK_BYTES, PacketQueue } from '#29-zab/packet-queue.js';
 
 /** Holds on to the memory of a write that it can't take at once, as a socket does. */
 function slowConnection() {
@@ -33,13 +33,13 @@ test('bytes leave in order and unchanged, whenever the socket fills up and drain
   const property = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
     const { connection, received, socket } = slowConnection();
     const sent: Buffer[] = [];
-    let queue = new SendQueue();
+    let queue = new PacketQueue();
     for (const step of steps) {
       if (step === 'write') queue.writeTo(socket);
       else if (step === 'fill') connection.isFull = true;
       else if (step === 'drain') connection.drain();
       else if (step === 'move') {
-        const next = new SendQueue();
+        const next = new PacketQueue();
         next.takeAll(queue);
         queue = next;
       } else {
@@ -57,7 +57,7 @@ test('bytes leave in order and unchanged, whenever the socket fills up and drain
 
 test('small packets that wait for the socket are packed into full chunks', () => {
   const { connection, received, socket } = slowConnection();
-  const queue = new SendQueue();
+  const queue = new PacketQueue();
   connection.isFull = true;
   for (let i = 0; i <= (2 * CHUNK_BYTES) / 32; i++) {
     queue.push(Buffer.alloc(32));
