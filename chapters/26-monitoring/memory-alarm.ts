@@ -5,7 +5,7 @@
 import type { Clock, Log } from '#00-introduction/world.js';
 
 /** Fractions of the heap limit. Close to the limit, V8 spends most of its time collecting garbage. */
-const HEAP_WARNING = 0.7;
+export const HEAP_WARNING = 0.7;
 const HEAP_ERROR = 0.85;
 const HEAP_EXHAUSTED = 0.92;
 /** A fraction of the container's limit. */

@@ -21,9 +21,10 @@ export function monitorMemory({ clock, log }: Pick<World, 'clock' | 'log'>, moni
   const liveHeap = new LiveHeap(limits.heapBytes);
   const check = (isGrowing: boolean): void => {
     if (limits.containerBytes !== null) alarm.checkResidentSize(process.memoryUsage.rss());
-    const liveBytes = liveHeap.poll();
+    const isLoading = isGrowing && !monitored.isServing();
+    const liveBytes = liveHeap.poll(isLoading);
     if (liveBytes === null) return;
-    const reason = isGrowing && !monitored.isServing() ? alarm.reasonToStopLoading(liveBytes) : null;
+    const reason = isLoading ? alarm.reasonToStopLoading(liveBytes) : null;
     if (reason === null) {
       alarm.checkHeap(liveBytes);
       return;

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePort } from '#00-introduction/free-port.node.js';
 import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { memoryMetrics } from '#26-monitoring/memory-monitor.node.js';
 import { MetricsServer } from '#26-monitoring/metrics-server.node.js';
 import { prometheusText } from '#26-monitoring/prometheus-text.js';
 import { eventually } from '#testing/apache-ensemble.node.js';
@@ -66,6 +67,7 @@ test('each name is there at one of the members', () => {
   const ofProcess = new Map([
     ['open_file_descriptor_count', 20],
     ['max_file_descriptor_count', 1024],
+    ...memoryMetrics(),
   ]);
   const texts = zoo.members.map(({ peer }) => prometheusText(peer ?? { server: null }, ofProcess)).join('');
   const names = new Set(texts.split('\n').map((line) => line.split(/[ {]/)[0] ?? ''));

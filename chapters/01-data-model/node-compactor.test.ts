@@ -1,0 +1,105 @@
+/** The memory that a tree pins is proportional to its live data, whatever the order of the writes. */
+import { Buffer } from 'node:buffer';
+import { expect, test } from 'vitest';
+import { SeededRandom } from '#00-introduction/seeded-random.js';
+import { newStat } from '#01-data-model/data-node.js';
+import { DataTree } from '#01-data-model/data-tree.js';
+import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
+
+const STAT_BYTES = 60;
+/** Slabs that are being filled, or that the compactor has yet to reach. */
+const SLACK_BYTES = 100_000;
+
+class Workload {
+  readonly tree = DataTree.fresh({ extendedTypes: false, digest: false });
+  private readonly expected = new Map<string, { readonly data: Buffer; readonly mzxid: bigint }>();
+  private last = zxid(0n);
+
+  create(path: string, data: Buffer): void {
+    this.tree.createNode(path, data, null, newStat(this.next(), 0, NO_SESSION), -1);
+    this.expected.set(path, { data, mzxid: this.last });
+  }
+
+  setData(path: string, data: Buffer): void {
+    this.tree.setData(path, data, 1, this.next(), 0);
+    this.expected.set(path, { data, mzxid: this.last });
+  }
+
+  delete(path: string): void {
+    this.tree.deleteNode(path, this.next());
+    this.expected.delete(path);
+  }
+
+  /** Every node is intact, and the buffers behind the nodes hold at most three times their records. */
+  check(otherRecordBytes = 0): void {
+    const pinned = new Set<ArrayBufferLike>();
+    let liveBytes = otherRecordBytes;
+    for (const [path, { data, mzxid }] of this.expected) {
+      const node = this.tree.require(path);
+      if (node.mzxid !== mzxid || !node.data?.equals(data)) expect.fail(`${path} is not what was written`);
+      pinned.add(node.data.buffer);
+      liveBytes += STAT_BYTES + data.length;
+    }
+    const pinnedBytes = [...pinned].reduce((sum, { byteLength }) => sum + byteLength, 0);
+    expect(pinnedBytes).toBeLessThan(3 * liveBytes + SLACK_BYTES);
+  }
+
+  private next(): typeof this.last {
+    this.last = zxid(this.last + 1n);
+    return this.last;
+  }
+}
+
+/** From Node's buffer pool if it is short, like data decoded from a request. */
+const dataOf = (text: string, bytes: number): Buffer => Buffer.allocUnsafe(bytes).fill(text);
+
+test.each([10, 250, 300, 3000])('nodes of %i bytes, created between many setData calls', (bytes) => {
+  const work = new Workload();
+  work.create('/hot', dataOf('hot', 1));
+  for (let i = 0; i < 500; i++) {
+    work.create(`/n${i}`, dataOf(`${i}`, bytes));
+    for (let j = 0; j < 53; j++) work.setData('/hot', dataOf(`${j}`, 250));
+  }
+  work.check();
+});
+
+test.each([
+  ['oldest first', (i: number) => i],
+  ['newest first', (i: number) => 19_999 - i],
+  ['scattered', (i: number) => (i * 7919) % 20_000],
+])('the few survivors of a mass deletion, %s', (_, order) => {
+  const work = new Workload();
+  for (let i = 0; i < 20_000; i++) work.create(`/n${i}`, dataOf(`${i}`, 20));
+  for (let i = 0; i < 20_000; i++) if (order(i) % 100 !== 0) work.delete(`/n${order(i)}`);
+  work.check();
+});
+
+test('small nodes between nodes whose data outgrows the slab', () => {
+  const work = new Workload();
+  const large = Buffer.alloc(5000);
+  for (let i = 0; i < 1000; i++) {
+    work.create(`/small${i}`, dataOf(`${i}`, 10));
+    work.tree.createNode(`/grows${i}`, dataOf('x', 4000), null, newStat(zxid(1n), 0, NO_SESSION), -1);
+  }
+  for (let i = 0; i < 1000; i++) work.tree.setData(`/grows${i}`, large, 1, zxid(2n), 0);
+  work.check(1000 * STAT_BYTES);
+});
+
+test('large data that arrives as a view of a larger buffer', () => {
+  const work = new Workload();
+  for (let i = 0; i < 20; i++) work.create(`/n${i}`, Buffer.alloc(100_000, `${i}`).subarray(0, 5000));
+  work.check();
+});
+
+test.each([1, 2, 3])('random creates, setData calls and deletes (seed %i)', (seed) => {
+  const random = new SeededRandom(`compactor-${seed}`);
+  const work = new Workload();
+  for (let i = 1; i <= 30_000; i++) {
+    const path = `/n${random.integer(2 ** (1 + random.integer(12)))}`;
+    const data = dataOf(`${i}`, random.integer(2 ** (1 + random.integer(13))));
+    if (!work.tree.get(path)) work.create(path, data);
+    else if (random.chance(0.3)) work.delete(path);
+    else work.setData(path, data);
+    if (i % 5000 === 0) work.check();
+  }
+});
