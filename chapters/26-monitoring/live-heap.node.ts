@@ -22,6 +22,9 @@ const READ_AFTER_CHANGE = 0.005;
 const READ_AFTER_COLLECTIONS = 1000;
 /** A fraction of the limit, for both generations together. */
 const FORCE_ABOVE = 0.95;
+/** Long strings pack badly, so V8 may abort well below its limit. A small heap is quick to collect, and is checked earlier. */
+const FORCE_SMALL_HEAP_ABOVE = 0.75;
+const SMALL_HEAP_BYTES = 0x1000_0000;
 /** V8 aborts when collections of a nearly full heap take most of the time, so a forced one is followed by a longer break. */
 const BREAK_PER_FORCED_MS = 3;
 
@@ -56,7 +59,8 @@ export class LiveHeap {
   }
 
   private collectIfNearlyFull(mayPause: boolean): number | null {
-    if (getHeapStatistics().used_heap_size < FORCE_ABOVE * this.limitBytes) return null;
+    const fraction = mayPause && this.limitBytes <= SMALL_HEAP_BYTES ? FORCE_SMALL_HEAP_ABOVE : FORCE_ABOVE;
+    if (getHeapStatistics().used_heap_size < fraction * this.limitBytes) return null;
     const startMs = performance.now();
     const hasWarned = this.liveBytes >= HEAP_WARNING * this.limitBytes;
     if (hasWarned && (!mayPause || startMs < this.nextForcedMs)) return null;

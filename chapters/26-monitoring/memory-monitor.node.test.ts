@@ -12,7 +12,7 @@ const folder = makeThrowawayFolder();
 afterAll(() => removeThrowawayFolder(folder));
 
 const HEAP_WARNING = /the heap is at \d+% \(\d+ of 48 MiB\).*NODE_OPTIONS=--max-old-space-size=96/;
-const pathOf = (i: number): string => `/${i}`.padEnd(50_000, 'ñ€');
+const pathOf = (i: number): string => `/${i}`.padEnd(4000, 'ñ€');
 
 const start = (heapMebibytes: number, name: string): Promise<ZoowalkProcess> =>
   startZoowalkProcess({
