@@ -64,7 +64,7 @@ describe('a permission check', () => {
         network.map((parts) => asIp(parts.join(''))),
       ),
     });
-    const client = fc.array(fc.oneof(named, address.map(asIp)), { maxLength: 3 });
+    const client = fc.array(fc.oneof(named, address.map(asIp)), { maxLength: 5 });
     fc.assert(
       fc.property(fc.array(entry, { maxLength: 20, size: 'max' }), fc.array(client), (acl, clients) => {
         for (const identities of clients) {
@@ -77,11 +77,11 @@ describe('a permission check', () => {
     );
   });
 
-  test('compares only matching entries of a stored list that exceeds the limit', () => {
+  test.each([2, 30_000])('compares only the matching one of %i stored ip entries', (count) => {
     const access = new BoundedAccessControl(settingsWith());
-    const acl = readers(30_000, host);
+    const acl = readers(count, host);
     using matches = vi.spyOn(ipProvider, 'matches');
-    expect([29_999, 30_000].map((i) => access.permits(acl, Perms.read, [host(i)]))).toEqual([true, false]);
+    expect([count - 1, count].map((i) => access.permits(acl, Perms.read, [host(i)]))).toEqual([true, false]);
     expect(matches.mock.calls.length).toBe(1);
   });
 

@@ -14,8 +14,9 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 
 /** Applies to the list that a client sends, and to the list that results from expanding `auth`. */
 export const MAX_ACL_ENTRIES = 1000;
-/** A scan of this many entries is as fast as an index. */
+/** Up to these sizes, a scan is as fast as a lookup. */
 const MAX_SCANNED_ENTRIES = 4;
+const MAX_SCANNED_IDENTITIES = 4;
 /** Keeps a narrowed list from being empty, which would permit everything. */
 const GRANTS_NOTHING: ACL = { perms: 0, id: ANYONE_ID_UNSAFE };
 
@@ -39,11 +40,11 @@ export class BoundedAccessControl extends AccessControl {
   }
 
   override permits(acl: readonly ACL[] | null, needed: number, identities: Identities): boolean {
-    if (acl === null || acl.length <= MAX_SCANNED_ENTRIES) return super.permits(acl, needed, identities);
+    if (acl === null || (isCheapToScan(acl) && identities.length <= MAX_SCANNED_IDENTITIES)) {
+      return super.permits(acl, needed, identities);
+    }
     const { byPerms } = this.decisionsFor(acl, identities);
-    const isPermitted =
-      byPerms.get(needed) ??
-      super.permits([GRANTS_NOTHING, ...this.indexOfAcl(acl).candidates(identities)], needed, identities);
+    const isPermitted = byPerms.get(needed) ?? super.permits(this.narrow(acl, identities), needed, identities);
     byPerms.set(needed, isPermitted);
     return isPermitted;
   }
@@ -56,10 +57,11 @@ export class BoundedAccessControl extends AccessControl {
     return normalized;
   }
 
-  private indexOfAcl(acl: readonly ACL[]): AclIndex {
+  private narrow(acl: readonly ACL[], identities: Identities): readonly ACL[] {
+    if (isCheapToScan(acl)) return acl;
     const index = this.indexes.get(acl) ?? new AclIndex(acl, this.indexedProviders);
     this.indexes.set(acl, index);
-    return index;
+    return [GRANTS_NOTHING, ...index.candidates(identities)];
   }
 
   /** Kept only until the current synchronous run ends: a custom scheme may answer differently later, as after a revocation. */
@@ -72,6 +74,10 @@ export class BoundedAccessControl extends AccessControl {
     return decisions;
   }
 }
+
+/** A scan parses the network of every `ip` entry, which an index does only once. */
+const isCheapToScan = (acl: readonly ACL[]): boolean =>
+  acl.length <= MAX_SCANNED_ENTRIES && !acl.some(({ id }) => id.scheme === 'ip');
 
 function requireWithinLimit(acl: readonly ACL[] | null): void {
   if (acl !== null && acl.length > MAX_ACL_ENTRIES) throw KeeperException.of(ErrorCode.InvalidACL);
