@@ -112,6 +112,15 @@ describe('a folder that is mended', () => {
     expect(said.at(-2)).toBe('recovered: everything up to transaction 0x13, and what is left of later ones up to 0x18');
   });
 
+  test('denies access to a node whose ACL was in neither the snapshot nor the surviving log', async () => {
+    const fuzzy = treeUpTo(16);
+    fuzzy.setAcl('/node-1', null, 1);
+    await stored.writeSnapshot(fuzzy);
+    damageTransaction(THIRD, 3);
+    const { tree } = await mend({ pastDamage: true });
+    expect(tree.acl(tree.require('/node-1'))).toEqual([{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]);
+  });
+
   test('loses nothing by damage that the newest snapshot makes good', async () => {
     damageTransaction(FIRST, 2);
     damageTransaction(SECOND, 7);

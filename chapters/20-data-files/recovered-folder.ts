@@ -15,6 +15,7 @@ import { MAX_STORED_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js
 import { withZerosForErrors } from '#20-data-files/unreadable-parts.js';
 import type { DataDirectories } from '#32-storage/cut-back.js';
 import { makeDirectory } from '#32-storage/database.js';
+import { lockNodesWithLostAcl } from '#32-storage/lost-acls.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { StoredFiles } from '#32-storage/stored-files.js';
 import { applyTo } from '#32-storage/tree-and-sessions.js';
@@ -61,6 +62,7 @@ async function writeLastState(disk: Disk, into: DataDirectories): Promise<void> 
       if (transaction.header.zxid > snapshot.zxid) applyTo(data, transaction);
     });
   }
+  lockNodesWithLostAcl(data.tree, silent);
   await takeSnapshot(disk, into.snapshotDirectory, data.tree, data.sessionTimeoutsMs, { lastZxid: false });
 }
 
