@@ -226,6 +226,8 @@ describe('a running ensemble', () => {
     await ensemble.agreed();
     // The leader itself can't stay where its followers don't look for it.
     await ensemble.change({ joining: ['server.3=zoo3:2889:3889:participant;2181'] });
+    // The followers keep their old vote until their role has ended, which `agreed` alone would accept.
+    await zoo.simulation.runUntil(() => [1, 2].some((id) => ensemble.member(id).state === 'leading'));
     await ensemble.agreed();
     expect(ensemble.member(3).state).toBe('following');
   });

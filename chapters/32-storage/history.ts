@@ -14,8 +14,7 @@ import type { CommittedLog, LoggedTxn } from '#32-storage/committed-log.js';
 export interface HistorySources {
   readonly disk: Disk;
   readonly logDirectory: string;
-  /** Default: `logDirectory`. */
-  readonly snapshotDirectory?: string;
+  readonly snapshotDirectory: string;
   readonly maxEntryBytes: number;
   readonly committed: CommittedLog;
   /** The last transaction that was committed. */
@@ -89,8 +88,7 @@ function locate(sources: HistorySources, from: Zxid, until: Zxid, maxBytes: numb
  * After a power failure, a snapshot can contain transactions that the log lacks. Within an epoch, the zxids reveal such a
  * gap. At the end of an epoch only the snapshot does: its zxid falls between two adjacent log entries.
  */
-function hasGap(sources: HistorySources, txns: readonly LoggedTxn[]): boolean {
-  const { disk, logDirectory, snapshotDirectory = logDirectory } = sources;
+function hasGap({ disk, snapshotDirectory }: HistorySources, txns: readonly LoggedTxn[]): boolean {
   return txns.some(({ zxid: next }, index) => {
     const last = txns[index - 1]?.zxid;
     if (last === undefined || next === last + 1n) return false;
