@@ -107,9 +107,13 @@ export const FAULTS = {
       await waitForMajorityWithout(context, context.follower);
     },
   },
-  'slow-readers': {
+  'slow-readers-leader': {
     summary: 'ten clients leave 200 MB of replies unread each',
-    inject: (context) => readSlowly(context, context.random.chance(0.5) ? context.leader : context.follower),
+    inject: (context) => readSlowly(context, context.leader),
+  },
+  'slow-readers-follower': {
+    summary: 'ten clients leave 200 MB of replies unread each',
+    inject: (context) => readSlowly(context, context.follower),
   },
 } as const satisfies Record<string, Fault>;
 

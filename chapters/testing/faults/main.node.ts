@@ -23,7 +23,7 @@ interface Options {
 const OUTPUT_DIRECTORY = fileURLToPath(new URL('../../../.scratch/faults', import.meta.url));
 const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600 };
 
-const faultList = FAULT_NAMES.map((name) => `  ${name.padEnd(22)}${FAULTS[name].summary}`).join('\n');
+const faultList = FAULT_NAMES.map((name) => `  ${name.padEnd(23)}${FAULTS[name].summary}`).join('\n');
 
 const command = new Command('npm run faults --')
   .description(

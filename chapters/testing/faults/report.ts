@@ -4,7 +4,7 @@ import { MIB, RECOVERY_LIMIT_MS, RSS_LIMIT_BYTES } from '#testing/faults/limits.
 import type { FaultResult, RoundResult } from '#testing/faults/round.node.js';
 
 export function progressLine({ name, heldMs, recoveryMs, inconclusive }: FaultResult): string {
-  const line = `  ${name.padEnd(22)}held ${seconds(heldMs).padStart(6)}, recovered in ${seconds(recoveryMs).padStart(6)}`;
+  const line = `  ${name.padEnd(23)}held ${seconds(heldMs).padStart(6)}, recovered in ${seconds(recoveryMs).padStart(6)}`;
   return inconclusive === null ? line : `${line}\n    inconclusive: ${inconclusive}`;
 }
 
@@ -31,20 +31,25 @@ export function reportText(rounds: readonly RoundResult[]): string {
   const peakRssBytes = Math.max(0, ...rounds.map((round) => round.peakRssBytes));
   const rss = peakRssBytes === 0 ? 'not measured (needs /proc)' : `${Math.round(peakRssBytes / MIB)} MiB`;
   const failure = failureOf(rounds);
+  const passed = rounds.filter(({ history }) => history !== null).length;
   return [
     row('fault', 'survived', 'inconclusive', 'slowest recovery'),
     ...rows,
     '',
-    `Rounds checked:  ${rounds.filter(({ history }) => history !== null).length} of ${rounds.length}`,
-    `Operations:      ${total(rounds, 'acknowledgedWrites')} acknowledged writes, ${total(rounds, 'reads')} reads`,
-    `Transactions:    ${total(rounds, 'transactions')}`,
-    `Leader changes:  ${total(rounds, 'leaderChanges')}`,
+    `Rounds passed:   ${passed} of ${rounds.length}`,
+    ...(passed === 0 ? [] : historyLines(rounds)),
     `Peak server RSS: ${rss}`,
     `Limits:          ${RSS_LIMIT_BYTES / MIB} MiB of RSS, ${RECOVERY_LIMIT_MS / 1000} s to recover`,
     '',
     failure === null ? 'PASSED' : `FAILED: ${failure}`,
   ].join('\n');
 }
+
+const historyLines = (rounds: readonly RoundResult[]): string[] => [
+  `Operations:      ${total(rounds, 'acknowledgedWrites')} acknowledged writes, ${total(rounds, 'reads')} reads`,
+  `Transactions:    ${total(rounds, 'transactions')}`,
+  `Leader changes:  ${total(rounds, 'leaderChanges')}`,
+];
 
 const total = (rounds: readonly RoundResult[], key: keyof HistoryCounts): number =>
   rounds.reduce((sum, { history }) => sum + (history?.[key] ?? 0), 0);

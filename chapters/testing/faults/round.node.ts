@@ -16,7 +16,7 @@ import { checkHistory, countHistory, type HistoryCounts } from '#testing/faults/
 import { RECOVERY_LIMIT_MS, TICK_MS } from '#testing/faults/limits.js';
 import { LogCollector } from '#testing/faults/log-collector.node.js';
 import { RecordedClients } from '#testing/faults/recorded-clients.node.js';
-import { Violation, waitUntilResolved } from '#testing/faults/violation.node.js';
+import { Violation, waitUntilResolved, withDeadline } from '#testing/faults/violation.node.js';
 import { Workload } from '#testing/faults/workload.node.js';
 
 export interface RoundPlan {
@@ -50,6 +50,9 @@ export interface RoundProgress {
   faultStarted(name: FaultName): void;
   faultSurvived(result: FaultResult): void;
 }
+
+/** Longer than the waits within one fault together, so that those report first: they know what is wrong. */
+const FAULT_LIMIT_MS = 5 * RECOVERY_LIMIT_MS;
 
 export async function runRound(plan: RoundPlan, progress: RoundProgress): Promise<RoundResult> {
   await using ensemble = await FaultyEnsemble.plan(plan.program);
@@ -98,7 +101,7 @@ class Round {
     for (const name of shuffled(this.plan.faults, random)) {
       this.enter(name);
       this.progress.faultStarted(name);
-      const result = await this.inject(name, workload);
+      const result = await withDeadline('every-request-completes', FAULT_LIMIT_MS, this.inject(name, workload));
       this.throwViolation(workload);
       this.results.push(result);
       this.progress.faultSurvived(result);

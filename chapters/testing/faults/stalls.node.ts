@@ -22,6 +22,7 @@ import { Violation, waitUntilResolved } from '#testing/faults/violation.node.js'
 /** A client that this process starves for longer may miss its pings, and then its session is allowed to expire. */
 const TOLERATED_DELAY_MS = SHORT_SESSION_TIMEOUT_MS / 4;
 const QUICK_WRITES = 600;
+const QUICK_WRITES_LIMIT_MS = 8000;
 const MAX_LARGE_WRITES = 32;
 
 /** Stalls a server's disk, and waits until the server is stuck in an fsync. */
@@ -40,7 +41,8 @@ export async function stallLeaderFsyncAfterQuickWrites(context: FaultContext): P
   const writer = await clients.connect('writer', [follower], { sessionTimeoutMs: RECOVERY_LIMIT_MS });
   ensemble.stallNextBlockingFsync(leader);
   const write = async (): Promise<void> => {
-    for (let i = 0; i < QUICK_WRITES && !ensemble.hasStalled(leader); i++) {
+    const endMs = performance.now() + QUICK_WRITES_LIMIT_MS;
+    for (let i = 0; i < QUICK_WRITES && performance.now() < endMs && !ensemble.hasStalled(leader); i++) {
       await writer.setData('/', String(i)).catch(() => {});
     }
     if (!ensemble.hasStalled(leader)) ensemble.stallFsync(leader);
@@ -76,7 +78,7 @@ export async function expectSessionsToSurvive(
   if (lost === 0) return;
   const delayMs = Math.round(delay.max / 1e6);
   if (delayMs > TOLERATED_DELAY_MS) {
-    context.inconclusive(`sessions expired, but the machine stalled the clients for ${delayMs} ms`);
+    context.inconclusive(`the machine starved the clients for ${delayMs} ms`);
     return;
   }
   const details = `${lost} of ${holders.length} sessions on healthy servers expired when server ${faulty} stalled`;

@@ -33,3 +33,14 @@ export async function waitUntilResolved(
     await sleep(POLL_MS);
   }
 }
+
+/**
+ * Reports a hang instead of waiting forever.
+ * @throws {Violation} (as a rejection) `work` has not settled within the limit
+ */
+export function withDeadline<T>(check: string, limitMs: number, work: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Violation(check, `still waiting after ${limitMs / 1000} s`)), limitMs);
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
