@@ -131,6 +131,13 @@ export const testParts: readonly TestPart[] = [
   },
   { name: VITEST, proves: 'all tests', command: 'vitest', args: ['run', TRY_AGAIN] },
   {
+    name: 'faults',
+    proves: 'real servers survive each kind of fault once (npm run faults)',
+    command: 'npm',
+    args: ['run', '--silent', 'faults', '--', '--seed', '1'],
+    isLong: true,
+  },
+  {
     name: ANSWERS,
     proves: 'starters fail, right answers pass, wrong ones and mutants are caught (labs:verify)',
     command: 'npm',

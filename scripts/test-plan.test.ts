@@ -11,7 +11,7 @@ const labs = await allLabs();
 test('the quick run says all that it leaves out, and the command that runs it', () => {
   const plan = quickPlan(false);
   const missing = testParts.filter(({ name }) => !namesOf(plan).includes(name));
-  expect(missing.map(({ name }) => name)).toEqual(['answers', 'site']);
+  expect(missing.map(({ name }) => name)).toEqual(['faults', 'answers', 'site']);
   for (const { proves } of missing) expect(plan.leftOut?.what).toContain(proves);
   for (const [subject, paths] of Object.entries(longTests)) {
     expect(plan.leftOut?.what).toContain(`tests of ${subject}`);
