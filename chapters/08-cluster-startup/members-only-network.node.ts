@@ -33,15 +33,15 @@ import type { Membership } from '#25-production-ensemble/membership.js';
 /** The servers of the current configuration, and those of a proposed one. An id can occur in both. */
 export type Members = () => readonly QuorumServer[];
 
-type Surroundings = Pick<World, 'network' | 'clock' | 'log'>;
+type Dependencies = Pick<World, 'network' | 'clock' | 'log'>;
 
 const RECHECK_INTERVAL_MS = 1000;
 
 export class MembersOnlyNetwork implements Network {
-  private readonly world: Surroundings;
+  private readonly world: Dependencies;
   private readonly members: Members;
 
-  constructor(world: Surroundings, members: Members) {
+  constructor(world: Dependencies, members: Members) {
     this.world = world;
     this.members = members;
   }
@@ -65,7 +65,7 @@ export class MembersOnlyNetwork implements Network {
 }
 
 class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
-  private readonly world: Surroundings;
+  private readonly world: Dependencies;
   private readonly members: Members;
   private readonly connection: Connection;
   private handler: ConnectionHandler | null;
@@ -75,7 +75,7 @@ class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
 
   /** @param handler of an outgoing connection; an accepted one gets its handler by `setHandler` */
   constructor(
-    world: Surroundings,
+    world: Dependencies,
     members: Members,
     open: (handler: ConnectionHandler) => Connection,
     handler: ConnectionHandler | null = null,
