@@ -26,8 +26,8 @@ test('what a client is told, and what is there, when the leader dies', async () 
     rows.push([after, ...counts.map(String)]);
   }
   expect(TEXT.table(`| \`zoo3\` dies after | ${cases.join(' | ')} |`)).toEqual(rows);
-  const afterFour = rows[2]?.slice(1).map(Number) as [number, number, number, number];
-  expect(Math.min(afterFour[0], afterFour[2], afterFour[3])).toBe(afterFour[3]);
+  const afterSix = rows[3]?.slice(1).map(Number) as [number, number, number, number];
+  expect(Math.min(afterSix[0], afterSix[2], afterSix[3])).toBe(afterSix[3]);
 });
 
 test('a new epoch begins', async () => {
