@@ -72,7 +72,9 @@ test('each name is there at one of the members', () => {
   const texts = zoo.members.map(({ peer }) => prometheusText(peer ?? { server: null }, ofProcess)).join('');
   const names = new Set(texts.split('\n').map((line) => line.split(/[ {]/)[0] ?? ''));
   expect(ASKED_FOR.filter((name) => !names.has(name))).toEqual([]);
-  const used = [...ALARMS.matchAll(/expr: (.*)/g)].flatMap(([, rule = '']) => rule.match(/\b[a-z]+_[a-z_]+\b/g) ?? []);
+  const used = [...ALARMS.matchAll(/expr: (.*)/g)].flatMap(
+    ([, rule = '']) => rule.match(/\b[a-z]+_[a-z_]+\b(?!\()/g) ?? [],
+  );
   expect(used).toContain('synced_followers');
   expect(used.filter((name) => !names.has(name))).toEqual([]);
   proves('ME-02', 'ME-05');
