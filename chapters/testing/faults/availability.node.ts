@@ -12,7 +12,7 @@ export interface Cluster {
   readonly clients: RecordedClients;
 }
 
-export interface Recovered {
+interface Recovered {
   readonly leader: number;
   /** A transaction that every server has applied. It is newer than every write acknowledged before the wait began. */
   readonly committed: Zxid;

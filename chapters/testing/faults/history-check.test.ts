@@ -29,7 +29,7 @@ describe('a history recorded from real servers', () => {
     const { committed } = await waitForRecovery({ ensemble, clients });
     await ensemble.kill(...SERVER_IDS);
     const logs = new LogCollector(ensemble.servers);
-    logs.collectAfterStop(committed);
+    await logs.collectAfterStop(committed);
     records = logs.records;
   });
 

@@ -28,6 +28,6 @@ export const ZOO_CFG: Readonly<Record<string, string>> = {
   'admin.enableServer': 'false',
   // Small files, so that faults also hit snapshots and log rolls.
   snapCount: '2000',
-  txnLogSizeLimitInKb: '8192',
+  txnLogSizeLimitInKb: '4096',
   preAllocSize: '1024',
 };

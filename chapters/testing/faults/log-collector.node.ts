@@ -4,6 +4,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { DiskError } from '#00-introduction/world.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
@@ -30,25 +31,27 @@ export class LogCollector {
    * Reads the logs of running servers. A read that races with a write stops there, and the next call continues it.
    * @param committed a transaction that every server has applied: whatever precedes it in a log is committed too
    */
-  collectWhileRunning(committed: Zxid): void {
+  async collectWhileRunning(committed: Zxid): Promise<void> {
     for (const server of this.servers.members.keys()) {
       try {
-        this.collectFrom(server, committed);
+        await this.collectFrom(server, committed);
       } catch (error) {
         if (!(error instanceof TxnLogError || error instanceof DiskError)) throw error;
       }
     }
   }
 
-  /** @throws {TxnLogError | DiskError} a log is corrupt or unreadable */
-  collectAfterStop(committed: Zxid): void {
-    for (const server of this.servers.members.keys()) this.collectFrom(server, committed);
+  /** @throws {TxnLogError | DiskError} (as a rejection) a log is corrupt or unreadable */
+  async collectAfterStop(committed: Zxid): Promise<void> {
+    for (const server of this.servers.members.keys()) await this.collectFrom(server, committed);
   }
 
-  private collectFrom(server: number, committed: Zxid): void {
+  private async collectFrom(server: number, committed: Zxid): Promise<void> {
     const directory = join(this.servers.member(server).dataDir, VERSION_FOLDER);
     const after = this.lastCollected.get(server) ?? NO_ZXID;
     for (const { name } of logsFrom(sortLogNames(readdirSync(directory)), after)) {
+      // The proxies run on this event loop: blocking it for long would partition the ensemble.
+      await nextTurn();
       withSource(join(directory, name), (source) => {
         let previous: Zxid | null = null;
         for (const { transaction } of readTxnLog(source, READ_OPTIONS)) {

@@ -28,7 +28,7 @@ const faultList = FAULT_NAMES.map((name) => `  ${name.padEnd(23)}${FAULTS[name].
 const command = new Command('npm run faults --')
   .description(
     'Injects faults into three real servers under load, and checks the history, the recovery time and the memory. ' +
-      'A round starts a new ensemble and injects each fault once, in under two minutes.',
+      'A round starts a new ensemble and injects each fault once, in about two minutes.',
   )
   .option('--seed <number>', 'seed of the first round; each further round adds 1 (default: random)', parseSeed)
   .addOption(

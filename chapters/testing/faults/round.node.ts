@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { treeOfAll } from '#testing/ensemble-trees.node.js';
-import { type Cluster, type Recovered, waitForRecovery } from '#testing/faults/availability.node.js';
+import { type Cluster, waitForRecovery } from '#testing/faults/availability.node.js';
 import { FAULTS, type FaultName } from '#testing/faults/faults.node.js';
 import { FaultyEnsemble, SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
 import { checkHistory, countHistory, type HistoryCounts } from '#testing/faults/history-check.js';
@@ -117,7 +117,7 @@ class Round {
     const random = this.random.fork(name);
     // Clients reconnect after the previous fault, so that this one finds requests in flight.
     await sleep(random.betweenMs([TICK_MS / 2, TICK_MS]));
-    const { leader } = await this.recover();
+    const { leader } = await waitForRecovery(cluster);
     const followers = SERVER_IDS.filter((id) => id !== leader);
     const follower = followers[random.integer(followers.length)] as number;
     cluster.clients.note(`the leader is server ${leader}, the chosen follower is server ${follower}`);
@@ -141,14 +141,10 @@ class Round {
     const healedMs = performance.now();
     this.cluster.clients.note('healing');
     await this.cluster.ensemble.heal();
-    await waitForRecovery(this.cluster);
-    return { heldMs: healedMs - startMs, recoveryMs: performance.now() - healedMs };
-  }
-
-  private async recover(): Promise<Recovered> {
-    const recovered = await waitForRecovery(this.cluster);
-    this.logs.collectWhileRunning(recovered.committed);
-    return recovered;
+    const { committed } = await waitForRecovery(this.cluster);
+    const recoveryMs = performance.now() - healedMs;
+    await this.logs.collectWhileRunning(committed);
+    return { heldMs: healedMs - startMs, recoveryMs };
   }
 
   private async checkFinalState(): Promise<HistoryCounts> {
@@ -163,7 +159,7 @@ class Round {
     const { committed } = await waitForRecovery(this.cluster);
     if (ensemble.violation) throw ensemble.violation;
     await ensemble.kill(...SERVER_IDS);
-    this.logs.collectAfterStop(committed);
+    await this.logs.collectAfterStop(committed);
     const breach = checkHistory(entries, this.logs.records);
     if (breach) throw new Violation(breach.promise, breach.story);
     return countHistory(entries, this.logs.records);
