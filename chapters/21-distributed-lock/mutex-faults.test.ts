@@ -26,7 +26,7 @@ async function play(seed: number, withFreezes: boolean): Promise<LockUsers> {
   await simulation.runFor(plan.lastsMs);
   faults.mendAll();
   // All is well again: everybody gets the lock once more.
-  await simulation.runFor(20_000);
+  await simulation.runFor(plan.disks === 'slow' ? 60_000 : 20_000);
   users.stop();
   await zoo.settle(work);
   return users;

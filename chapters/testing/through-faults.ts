@@ -11,6 +11,8 @@ const TICK_MS = 500;
 const BREAK_EVERY_MS = 700;
 /** So long they work on when all is well again. */
 const AFTERWARDS_MS = 10_000;
+/** Each write then takes a few hundred milliseconds, so the same amount of work needs more time. */
+const AFTERWARDS_WITH_SLOW_DISKS_MS = 60_000;
 
 export interface Programs {
   readonly names: readonly string[];
@@ -51,7 +53,7 @@ export async function throughFaults(
   const done = Promise.all(names.map(run));
   await simulation.runFor(plan.lastsMs);
   faults.mendAll();
-  await simulation.runFor(AFTERWARDS_MS);
+  await simulation.runFor(plan.disks === 'slow' ? AFTERWARDS_WITH_SLOW_DISKS_MS : AFTERWARDS_MS);
   isOver = true;
   await simulation.runFor(AFTERWARDS_MS);
   // Who still waits does so for somebody who has ended.

@@ -29,10 +29,7 @@ function hastyDisk(member: EnsembleMember, isHasty: (isServing: boolean) => bool
       isServing = true;
       member.established(epoch);
     },
-    database: altered(database, {
-      commit,
-      commitNow: () => (isHasty(isServing) ? void commit() : database.commitNow()),
-    }),
+    database: altered(database, { commit }),
   };
 }
 
@@ -196,9 +193,12 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     plan: {
       ...{ participants: 3, observers: 0 },
       script: [
-        // The others have on their disks what the leader has not yet; and it is back before they have missed it.
-        { kind: 'slow disk', server: 3, atMs: 1000, forMs: 18_000 },
-        ...[3, 6, 9, 12, 15].map((s) => ({ kind: 'crash the leader' as const, atMs: 1000 * s, forMs: 20 })),
+        // The followers commit writes that never reach the disk of their leader, server 3.
+        { kind: 'stalled disk', server: 3, atMs: 2000, forMs: 1000 },
+        // It restarts while they wait for their own disks, so they still name it as their leader.
+        { kind: 'stalled disk', server: 1, atMs: 2990, forMs: 300 },
+        { kind: 'stalled disk', server: 2, atMs: 2990, forMs: 600 },
+        { kind: 'crash', server: 3, atMs: 2995, forMs: 20 },
       ],
     },
     caughtBy: [LOST, AGREEMENT],
@@ -227,14 +227,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     caughtBy: [LOST],
     roles: wrong({
       given: ({ database }) => ({
-        database: altered(database, {
-          commit: () => database.commit().catch(() => {}),
-          commitNow: () => {
-            try {
-              database.commitNow();
-            } catch {}
-          },
-        }),
+        database: altered(database, { commit: () => database.commit().catch(() => {}) }),
       }),
     }),
   },
