@@ -54,6 +54,13 @@ export const longTests = {
     'chapters/25-production-ensemble/apache-quorum-tls.test.ts',
     'chapters/25-production-ensemble/apache-tls.test.ts',
   ],
+  'ensembles with stalled disks, a DNS outage, diverged trees, foreign certificates or a full heap': [
+    'chapters/08-cluster-startup/dns-outage.node.test.ts',
+    'chapters/17-leader/stalls.test.ts',
+    'chapters/25-production-ensemble/quorum-certificates.node.test.ts',
+    'chapters/26-monitoring/memory-monitor.node.test.ts',
+    'chapters/32-storage/apache-divergence.test.ts',
+  ],
   'the tools for data files in little memory': ['chapters/20-data-files/little-memory.node.test.ts'],
   "purging, beside Apache's tool": ['chapters/27-log-purging/purge-command.node.test.ts'],
   'a backup of servers that go on writing, and the way back to it': [

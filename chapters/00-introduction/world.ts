@@ -75,7 +75,7 @@ export interface Connection {
   readonly local: Address;
   /** Where the bytes come from; before an outgoing connection is open, the address that was asked for. */
   readonly remote: Address;
-  /** Of one that was accepted with TLS: the certificate by which the peer has proved who it is, in DER, if it has. */
+  /** With TLS: the certificate that the peer has presented, if any, in DER. */
   readonly peerCertificate?: Buffer | null;
 
   /** Bytes written that the operating system has not taken yet. Grows when the peer does not read. */

@@ -1,10 +1,9 @@
 /** The figures of this chapter's text, and its transcripts, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { Simulation } from '#00-introduction/simulation.js';
 import { readConfiguration } from '#08-cluster-startup/configuration.js';
 import { peerConfig } from '#08-cluster-startup/peer-config.js';
-import { PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import {
   QUORUM_PORT,
@@ -166,45 +165,25 @@ describe('three servers, a second apart', () => {
 });
 
 test('a leader whose port for followers is taken', async () => {
-  const start = async (seed: number) => {
+  const failures = new Set<string>();
+  let latestMs = 0;
+  for (const seed of SEEDS) {
     const zoo = new SimulatedEnsemble({ seed });
-    const { world } = zoo.member(3).machine;
+    const { world, logEntries } = zoo.member(3).machine;
     await zoo.settle(world.network.listen({ host: '', port: QUORUM_PORT }, (connection) => connection.destroy()));
     await zoo.settle(zoo.startAll());
-    return zoo;
-  };
-  const run = async (seed: number) => {
-    const zoo = await start(seed);
-    const { logEntries } = zoo.member(3).machine;
+    await zoo.simulation.runUntil(() => zoo.member(2).peer?.report.isServing === true);
+    latestMs = Math.max(latestMs, zoo.simulation.nowMs);
     await zoo.untilAgreed();
     expect(zoo.leader?.machine.name).toBe('zoo2');
-    const failures = logEntries.filter(({ message }) => / has failed$/.test(message));
-    return { failures, agreedMs: zoo.simulation.nowMs };
-  };
-  const runAll = async () => {
-    const runs = [];
-    for (const seed of SEEDS) runs.push(await run(seed));
-    const elections = runs.map(({ failures }) => failures.length);
-    return {
-      lines: new Set(runs.flatMap(({ failures }) => failures.map(({ message, cause }) => `${message}\n    ${cause}`))),
-      fewest: Math.min(...elections),
-      most: Math.max(...elections),
-      latestMs: Math.max(...runs.map(({ agreedMs }) => agreedMs)),
-    };
-  };
-  const { lines, fewest, most, latestMs } = await runAll();
-  expect([TEXT.fenceAfter('The other program closes').join('\n')]).toEqual([...lines]);
+    const failed = logEntries.filter(({ message }) => / has failed$/.test(message));
+    expect(failed).toHaveLength(1);
+    for (const { message, cause } of failed) failures.add(`${message}\n    ${cause}`);
+  }
+  expect([TEXT.fenceAfter('The other program closes').join('\n')]).toEqual([...failures]);
   expect(TEXT.prose).toContain(
-    `In ${SEEDS.length} runs \`zoo3\` was elected ${fewest} to ${most} times, then all agreed on \`zoo2\`, ` +
-      `after ${(latestMs / 1000).toFixed(1)} seconds at the latest.`,
+    `In ${SEEDS.length} runs, \`zoo2\` served clients after at most ${(latestMs / 1000).toFixed(1)} seconds.`,
   );
-
-  const { pauseMs } = PeerStateMachine.prototype;
-  PeerStateMachine.prototype.pauseMs = () => 0;
-  onTestFinished(() => void Object.assign(PeerStateMachine.prototype, { pauseMs }));
-  const restless = await start(3);
-  await expect(restless.untilAgreed()).rejects.toThrow('not so within 600000 ms');
-  expect(TEXT.prose).toContain('Without the pause, the run with seed 3 has no leader after ten minutes.');
 });
 
 test('followers that a firewall keeps from their leader', async () => {

@@ -6,7 +6,7 @@
  *
  * @apache server.quorum.Leader
  */
-import type { Timer } from '#00-introduction/world.js';
+import type { Listener, Timer } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
@@ -20,6 +20,7 @@ import { type Asking, LearnerRequests } from '#17-leader/learner-requests.js';
 import { Learners } from '#17-leader/learners.js';
 import { listenForLearners } from '#17-leader/listen-for-learners.js';
 import { PING_ROUNDS_PER_TICK, PingRounds } from '#17-leader/ping-rounds.js';
+import { CONNECT_RETRY_MS } from '#18-follower/joining.js';
 import { isWhereItWas } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember, Role } from '#29-zab/ensemble-member.js';
 import { NewEpoch } from '#29-zab/new-epoch.js';
@@ -86,7 +87,7 @@ export class Leader implements Role, MasterOfLearners {
     // Before others can come: they alone may be a quorum, and would decide on an epoch that is too early.
     const joined = this.newEpoch.join(member.id, lastUsedEpoch(member));
     joined.catch(() => {});
-    const listeners = await listenForLearners(member, (connection) => this.learners.accept(connection));
+    const listeners = await this.listen();
     try {
       await Promise.race([this.over, this.lead(joined)]);
       await this.over;
@@ -104,6 +105,18 @@ export class Leader implements Role, MasterOfLearners {
 
   stop(): void {
     this.end();
+  }
+
+  /** @throws {NetworkError} (as a rejection) */
+  private async listen(): Promise<Listener[]> {
+    try {
+      return await listenForLearners(this.member, (connection) => this.learners.accept(connection));
+    } catch (error) {
+      // As a candidate, this server would win the next election too. It sits out until its followers have held one.
+      const timer = this.member.world.clock.schedule(2 * CONNECT_RETRY_MS, () => this.end());
+      await this.over.finally(() => timer.cancel());
+      throw error;
+    }
   }
 
   private resign(why: string): void {

@@ -21,6 +21,8 @@ import type { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/proposed-tx
 /** A leader that has just been elected may not listen yet: soon is soon enough, and later is not too late. */
 const CONNECT_ATTEMPTS = 8;
 const FIRST_PAUSE_MS = 10;
+/** How long a learner retries an address that refuses or drops its connections. */
+export const CONNECT_RETRY_MS = FIRST_PAUSE_MS * (2 ** (CONNECT_ATTEMPTS - 1) - 1);
 
 /** A server that one can learn from. */
 export interface LearnerMaster {
