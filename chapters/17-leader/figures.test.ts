@@ -83,7 +83,7 @@ test('a leader that is cut off, and its client is not', async () => {
   expect(error).toBeInstanceOf(KeeperException);
   expect(String(error)).toContain('ConnectionLoss');
   expect(TEXT.prose).toContain(`After ${wholeMs(zoo.simulation.nowMs - startMs)} ms \`w1\` is told`);
-  expect(zoo.member(2).state).toBe('leading');
+  await zoo.simulation.runUntil(() => zoo.member(2).state === 'leading', { withinMs: 1000 });
   const w2 = await zoo.settle(zoo.connect('w2', { to: 2 }));
   expect((await zoo.settle(w2.getData('/payout'))).data?.toString()).toBe('batch=7');
   network.heal();

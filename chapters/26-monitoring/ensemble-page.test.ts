@@ -19,6 +19,10 @@ async function start(): Promise<SimulatedEnsemble> {
   await untilAllServe(zoo);
   const client = await zoo.settle(zoo.connect('w1'));
   await zoo.settle(client.create('/payout', 'batch=7'));
+  // The reply can arrive before the slower members have applied the write.
+  await zoo.simulation.runUntil(() =>
+    zoo.members.every(({ peer }) => peer?.database.tree.get('/payout') !== undefined),
+  );
   return zoo;
 }
 
