@@ -168,7 +168,7 @@ describe('a disk that is slow', () => {
     machine.disk.faults.syncMs = [30, 30];
     await simulation.settle(database.commit());
     expect(warnings()).toEqual([
-      'the disk took 30 ms for the log, and all writes waited: is it busy with something else?',
+      'fsync of the transaction log took 30 ms, which can delay writes: is the disk busy with other work?',
     ]);
   });
 

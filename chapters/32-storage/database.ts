@@ -559,7 +559,7 @@ export class Database {
     this.commitTimes.add(tookMs, nowMs);
     if (tookMs <= this.settings.fsyncWarningThresholdMs) return;
     this.log.warn(
-      `the disk took ${Math.round(tookMs)} ms for the log, and all writes waited: is it busy with something else?`,
+      `fsync of the transaction log took ${Math.round(tookMs)} ms, which can delay writes: is the disk busy with other work?`,
     );
   }
 
