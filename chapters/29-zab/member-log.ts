@@ -21,7 +21,7 @@ export class LogStalledError extends Error {
   override readonly name = 'LogStalledError';
 }
 
-export interface MemberLogSurroundings {
+export interface MemberLogCallbacks {
   /** A transaction is on disk, and all before it. */
   readonly durable: (txn: LoggedTxn) => void;
   /** Called after `durable` was called for all that one sync has made so. */
@@ -40,8 +40,8 @@ export class MemberLog {
   /** Of the transactions that were added and are not durable yet. */
   private unloggedBytes = 0;
 
-  constructor(member: EnsembleMember, settings: BatchSettings, surroundings: MemberLogSurroundings) {
-    const { durable, batchDone = () => {}, failed } = surroundings;
+  constructor(member: EnsembleMember, settings: BatchSettings, callbacks: MemberLogCallbacks) {
+    const { durable, batchDone = () => {}, failed } = callbacks;
     this.clock = member.world.clock;
     this.database = member.database;
     this.syncLimitMs = member.limits.syncLimitTicks * member.server.tickTimeMs;
