@@ -108,7 +108,11 @@ async function runServer(
       configuration.kind === 'standalone'
         ? new StandaloneServer(world, configuration.server, options)
         : securedPeer(world, configuration, options);
-    monitorMemory(world, { isServing: () => server.server !== null, exit: () => process.exit(ExitCode.unexpected) });
+    monitorMemory(world, {
+      isEnsembleMember: configuration.kind === 'peer',
+      isServing: () => server.server !== null,
+      exit: () => process.exit(ExitCode.unexpected),
+    });
     const { address, unlock } = await startOnDataDir(server, world, configuration.server);
     process.on('exit', unlock);
     await startAdminServer(world, configuration, server);

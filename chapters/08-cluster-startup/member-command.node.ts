@@ -61,7 +61,7 @@ async function runMember(path: string): Promise<void> {
     words: fourLetterWords(processView),
     clientNetworks: clientNetworks(world, configuration),
   });
-  monitorMemory(world, { isServing: () => peer.server !== null, exit: () => process.exit(1) });
+  monitorMemory(world, { isEnsembleMember: true, isServing: () => peer.server !== null, exit: () => process.exit(1) });
   const { unlock } = await startOnDataDir(peer, world, configuration.server);
   process.on('exit', unlock);
   await startAdminServer(world, configuration, peer);

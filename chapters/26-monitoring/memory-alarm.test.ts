@@ -21,6 +21,14 @@ test('a filling heap causes a warning and then an error, and both name the setti
   ]);
 });
 
+test('an ensemble member is warned as soon as a second tree would not fit', () => {
+  const { lines, alarm } = newAlarm();
+  for (let live = 1; live < 100; live++) alarm.checkRoomForSecondTree(live * MIB);
+  expect(lines).toEqual([
+    expect.stringMatching(/^WARN the heap is at 46%.*second copy of the tree.*old-space-size=200/),
+  ]);
+});
+
 test('a warning is repeated every ten minutes', () => {
   const { lines, clock, alarm } = newAlarm();
   for (; clock.nowMs < 25 * 60_000; clock.nowMs += 1000) alarm.checkHeap(75 * MIB);

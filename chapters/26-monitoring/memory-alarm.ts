@@ -8,6 +8,8 @@ import type { Clock, Log } from '#00-introduction/world.js';
 export const HEAP_WARNING = 0.7;
 const HEAP_ERROR = 0.85;
 const HEAP_EXHAUSTED = 0.92;
+/** From here on, an ensemble member has no room for the second tree that a SNAP or TRUNC builds. */
+const SECOND_TREE_WARNING = HEAP_EXHAUSTED / 2;
 /** A fraction of the container's limit. */
 const CONTAINER_WARNING = 0.85;
 const REPEAT_AFTER_MS = 10 * 60_000;
@@ -20,7 +22,7 @@ export interface MemoryLimits {
   readonly containerBytes: number | null;
 }
 
-type Alarm = 'heap warning' | 'heap error' | 'container warning';
+type Alarm = 'second tree warning' | 'heap warning' | 'heap error' | 'container warning';
 
 export class MemoryAlarm {
   private readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -43,6 +45,16 @@ export class MemoryAlarm {
     const message = `${this.heapUse(liveBytes)}, and the process aborts when it is full. ${this.heapAdvice()}`;
     if (isError) this.log.error(message);
     else this.log.warn(message);
+  }
+
+  /** For an ensemble member. The warnings of `checkHeap` supersede this one. */
+  checkRoomForSecondTree(liveBytes: number): void {
+    const fraction = liveBytes / this.limits.heapBytes;
+    if (fraction < SECOND_TREE_WARNING || fraction >= HEAP_WARNING || !this.isDue('second tree warning')) return;
+    this.log.warn(
+      `${this.heapUse(liveBytes)}. Synchronizing with a leader can take a second copy of the tree, which would not fit. ` +
+        this.heapAdvice(),
+    );
   }
 
   /** @returns why the server must stop loading its data, or null if the heap still has room */

@@ -8,7 +8,8 @@ import { memoryLimits } from '#26-monitoring/memory-limits.node.js';
 const CHECK_INTERVAL_MS = 1000;
 
 export interface MonitoredProcess {
-  /** A server that serves clients is never stopped: its operator may still be able to delete znodes. */
+  readonly isEnsembleMember: boolean;
+  /** A server that has served clients is never stopped, even during an election: its operator may still delete znodes. */
   isServing(): boolean;
   /** Ends the process. The reason has been logged. */
   exit(): void;
@@ -19,14 +20,17 @@ export function monitorMemory({ clock, log }: Pick<World, 'clock' | 'log'>, moni
   const limits = memoryLimits();
   const alarm = new MemoryAlarm(clock, log, limits);
   const liveHeap = new LiveHeap(limits.heapBytes);
+  let hasServed = false;
   const check = (isGrowing: boolean): void => {
+    hasServed ||= monitored.isServing();
     if (limits.containerBytes !== null) alarm.checkResidentSize(process.memoryUsage.rss());
-    const isLoading = isGrowing && !monitored.isServing();
+    const isLoading = isGrowing && !hasServed;
     const liveBytes = liveHeap.poll(isLoading);
     if (liveBytes === null) return;
     const reason = isLoading ? alarm.reasonToStopLoading(liveBytes) : null;
     if (reason === null) {
       alarm.checkHeap(liveBytes);
+      if (monitored.isEnsembleMember && monitored.isServing()) alarm.checkRoomForSecondTree(liveBytes);
       return;
     }
     log.error(reason);
