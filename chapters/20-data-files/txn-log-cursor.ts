@@ -1,7 +1,7 @@
 /**
  * Moves through a transaction log by its entry headers, without verifying or decoding the entries. This is how a reader
  * seeks to a zxid. Binary search is not an option: node data can imitate a log entry, so the only trustworthy entry
- * boundaries are those reached from the start of the file.
+ * boundaries are those reached from the start of the file, or recorded by its writer.
  */
 import type { Buffer } from 'node:buffer';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -25,15 +25,18 @@ const HEADER_BYTES = ZXID_AT + 8;
 
 export class TxnLogCursor {
   /** The position of the current entry in the file. */
-  startBytes = FILE_HEADER_BYTES;
-  endBytes = FILE_HEADER_BYTES;
+  startBytes: number;
+  endBytes: number;
   /** Whether `next` stopped at something other than padding or the end of the file. */
   isCorrupt = false;
   private readonly source: ByteSource;
   private window: ByteWindow;
   private readonly maxBodyBytes: number;
 
-  constructor(source: ByteSource, maxBodyBytes: number) {
+  /** @param firstEntryBytes the position of the entry that `next` moves to first */
+  constructor(source: ByteSource, maxBodyBytes: number, firstEntryBytes = FILE_HEADER_BYTES) {
+    this.startBytes = firstEntryBytes;
+    this.endBytes = firstEntryBytes;
     this.source = source;
     this.window = new ByteWindow(source, WINDOW_BYTES);
     this.maxBodyBytes = maxBodyBytes;

@@ -69,12 +69,12 @@ describe.each([
   ['Apache ZooKeeper, with an ACL id that is not in the table', 7n],
   ['an earlier Zoowalk, with no ACL', -1n],
 ])('a fuzzy snapshot written by %s', (_, aclId) => {
-  function writeFuzzySnapshot(name: string): void {
+  function writeFuzzySnapshot(name: string, hasDigest = true): void {
     const writer = new SnapshotWriter();
     writer.writeHeader(new Map(), new Map());
     writer.writeNode('/', null, -1n, newStat(NO_ZXID, 0, NO_SESSION));
     writer.writeNode('/secret', Buffer.from('pin'), aclId, { ...newStat(zxid(1n), 0, NO_SESSION), aversion: 1 });
-    writer.finish({ digest: { zxid: zxid(2n), version: DIGEST_VERSION, digest: 1n } });
+    writer.finish(hasDigest ? { digest: { zxid: zxid(2n), version: DIGEST_VERSION, digest: 1n } } : {});
     const file = stored.disk.open(`${SNAPSHOTS}/${name}`, 'create');
     file.writeNow(writer.drain(), 0);
     file.close();
@@ -89,6 +89,11 @@ describe.each([
     await stored.simulation.settle(database.replaceBy(data));
     expect(aclsIn(database.tree)).toEqual([null, DENY_ALL]);
     expect(aclsIn(stored.recoverAfterCrash().tree)).toEqual([null, DENY_ALL]);
+  });
+
+  test('denies access to the node when no digest reveals that the log is missing', async () => {
+    writeFuzzySnapshot('snapshot.1', false);
+    expect(aclsIn((await open()).tree)).toEqual([null, DENY_ALL]);
   });
 
   test('denies access to the node when a member starts without the log, and in its next snapshot', async () => {

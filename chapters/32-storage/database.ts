@@ -112,7 +112,8 @@ export async function openDatabase(
   const progress = new StartProgress(world.clock, log);
   const recovered = recover(disk, log, { ...recovery, progress });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
-  if (!recovered.isWhole) lockNodesWithLostAcl(recovered.tree, log);
+  // Always: without a digest, a snapshot does not reveal that its log is missing.
+  lockNodesWithLostAcl(recovered.tree, log);
   const database = new Database(world, settings, recovery, recovered);
   database.startTimes.add(world.clock.monotonicMs() - startMs);
   // Logs without any snapshot would mean that one is missing.
@@ -430,7 +431,11 @@ export class Database {
     const { disk, committed, tree, recovery } = this;
     const { logDirectory, snapshotDirectory } = recovery;
     const sources = { disk, committed, logDirectory, snapshotDirectory, maxEntryBytes: maxStoredBytes(recovery) };
-    return historyFrom({ ...sources, lastZxid: tree.lastProcessedZxid }, from, this.maxHistoryBytes());
+    return historyFrom(
+      { ...sources, index: this.txnLog.index, lastZxid: tree.lastProcessedZxid },
+      from,
+      this.maxHistoryBytes(),
+    );
   }
 
   /** How much of the log may be read for another server; below 0: nothing. */

@@ -2,11 +2,13 @@ import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Simulation } from '#00-introduction/simulation.js';
-import { hex, zxid } from '#06-network-protocol/ids.js';
+import { watchedDisk } from '#00-introduction/watched-disk.js';
+import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { createNode, sampleLog } from '#20-data-files/sample-log.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
 import { historyFrom } from '#32-storage/history.js';
+import { TxnLog } from '#32-storage/txn-log.js';
 
 function txn(epoch: number, counter: number, data: Buffer = Buffer.from('x')): Transaction {
   const { header, ...rest } = createNode(counter, data);
@@ -62,6 +64,33 @@ test('the limit counts exactly the missing transactions, across log files and ep
     }),
     { seed: 32, numRuns: 60 },
   );
+});
+
+test('the end of a long log is found through the index, without reading what comes before', async () => {
+  const simulation = new Simulation({ seed: 1 });
+  const { disk } = simulation.machine('leader').world;
+  disk.makeDirectories('/data');
+  const log = new TxnLog(disk, '/data', { forceSync: true, preAllocSizeBytes: 0, isNonBlocking: true });
+  const txns = Array.from({ length: 1200 }, (_, i) => logged(txn(1, i + 1, Buffer.alloc(10_000))));
+  for (const each of txns) log.appendSerialized(each);
+  await simulation.settle(log.commit());
+
+  for (const missing of [0, 3, 250]) {
+    let reads = 0;
+    const counting = watchedDisk(disk, (call) => {
+      if (call === 'read') reads++;
+    });
+    const wanted = txns.slice(-1 - missing).map((each) => each.zxid);
+    const sources = { disk: counting, logDirectory: '/data', snapshotDirectory: '/data', maxEntryBytes: 0x20_0000 };
+    const found = historyFrom(
+      { ...sources, index: log.index, committed: new CommittedLog(), lastZxid: wanted.at(-1) as Zxid },
+      wanted[0] as Zxid,
+      0x40_0000,
+    );
+    expect(found?.map((each) => each.zxid)).toEqual(wanted);
+    // A scan of the 12 MB takes about 190 reads.
+    expect(reads).toBeLessThan(70);
+  }
 });
 
 test('node data that imitates log entries is not mistaken for them', () => {

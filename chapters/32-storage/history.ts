@@ -10,6 +10,7 @@ import { dueZxid } from '#20-data-files/due-zxid.js';
 import { logsFrom, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { readEntries, TxnLogCursor } from '#20-data-files/txn-log-cursor.js';
 import type { CommittedLog, LoggedTxn } from '#32-storage/committed-log.js';
+import type { LogIndex } from '#32-storage/log-index.js';
 
 export interface HistorySources {
   readonly disk: Disk;
@@ -17,6 +18,8 @@ export interface HistorySources {
   readonly snapshotDirectory: string;
   readonly maxEntryBytes: number;
   readonly committed: CommittedLog;
+  /** Default: a log is scanned from its start. */
+  readonly index?: LogIndex;
   /** The last transaction that was committed. */
   readonly lastZxid: Zxid;
 }
@@ -58,14 +61,15 @@ function fromLogs(sources: HistorySources, from: Zxid, until: Zxid, maxBytes: nu
 
 /** Reads only entry headers, so a history that turns out to be too large costs no memory. */
 function locate(sources: HistorySources, from: Zxid, until: Zxid, maxBytes: number): LogRange[] | null {
-  const { disk, logDirectory, maxEntryBytes } = sources;
+  const { disk, logDirectory, maxEntryBytes, index } = sources;
+  const first = from < until ? from : until;
   const ranges: LogRange[] = [];
   let missingBytes = 0;
   for (const { name } of logsFrom(sortLogNames(disk.list(logDirectory)), from)) {
     const path = `${logDirectory}/${name}`;
     const outcome = withFile(disk, path, (file) => {
-      const cursor = new TxnLogCursor(file, maxEntryBytes);
-      if (ranges.length === 0) cursor.seek(from < until ? from : until);
+      const cursor = new TxnLogCursor(file, maxEntryBytes, index?.positionBefore(file.path, first));
+      if (ranges.length === 0) cursor.seek(first);
       let startBytes = ranges.length === 0 ? null : cursor.startBytes;
       let isComplete = false;
       while (!isComplete && cursor.next()) {

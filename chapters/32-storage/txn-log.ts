@@ -18,6 +18,7 @@ import type { Transaction } from '#06-network-protocol/txn.js';
 import { formatLogName, sortLogNames } from '#20-data-files/file-names.js';
 import { FILE_HEADER_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { LogIndex } from '#32-storage/log-index.js';
 import { PendingEntries } from '#32-storage/pending-entries.js';
 
 /** What is written ahead at a time: not so much that the sync beside it would be waiting for it. */
@@ -37,6 +38,7 @@ export interface TxnLogSettings {
 }
 
 export class TxnLog {
+  readonly index = new LogIndex();
   private readonly disk: Disk;
   private readonly directory: string;
   private readonly settings: TxnLogSettings;
@@ -145,9 +147,8 @@ export class TxnLog {
     this.rollIfDue();
     const file = this.file ?? this.openFile(firstZxid);
     while (this.pending.firstZxid !== null) {
-      const bytes = this.pending.take();
-      file.writeNow(bytes, this.endBytes);
-      this.endBytes += bytes.length;
+      const { bytes, positionBytes } = this.takeSlice(file);
+      file.writeNow(bytes, positionBytes);
     }
     return file;
   }
@@ -161,11 +162,19 @@ export class TxnLog {
     const file = this.file ?? (await this.openFileAsync(firstZxid));
     const targetBytes = this.endBytes + sizeBytes;
     while (this.endBytes < targetBytes) {
-      const bytes = this.pending.take();
-      this.endBytes += bytes.length;
-      await file.write(bytes, this.endBytes - bytes.length);
+      const { bytes, positionBytes } = this.takeSlice(file);
+      await file.write(bytes, positionBytes);
     }
     return file;
+  }
+
+  /** Assigns the oldest pending entries their place at the end of the file. */
+  private takeSlice({ path }: DiskFile): { readonly bytes: Buffer; readonly positionBytes: number } {
+    const positionBytes = this.endBytes;
+    this.index.add(path, this.pending.firstZxid as Zxid, positionBytes);
+    const bytes = this.pending.take();
+    this.endBytes += bytes.length;
+    return { bytes, positionBytes };
   }
 
   private rollIfDue(): void {
