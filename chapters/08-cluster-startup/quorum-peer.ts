@@ -79,6 +79,11 @@ export class QuorumPeer implements ElectingPeer {
   private readonly states: PeerStateMachine;
   private readonly cnxns: ServerCnxnFactory;
   private readonly restoring = new MemberRestore(this);
+  /**
+   * A leader's state changes only when its log is durable, and a hung disk can delay that indefinitely. Meanwhile it must not
+   * tell the others that it leads, or they keep trying to follow it instead of electing a successor.
+   */
+  private hasSteppedDown = false;
   private stored: { readonly database: Database; readonly epochs: Epochs } | null = null;
   /** That of the leader, once this server is in step with it. */
   private establishedEpoch: bigint | null = null;
@@ -222,9 +227,10 @@ export class QuorumPeer implements ElectingPeer {
     return this.states.state;
   }
 
-  /** Under whom this server is, with its state; null while it is looking. */
+  /** Under whom this server is, with its state; null while it is looking, or has stepped down as leader. */
   get currentVote(): Vote | null {
     const { vote } = this.states;
+    if (this.hasSteppedDown) return null;
     return vote && { ...vote, peerEpoch: this.establishedEpoch ?? vote.peerEpoch };
   }
 
@@ -275,7 +281,10 @@ export class QuorumPeer implements ElectingPeer {
       },
       words: this.options.words ?? new Map(),
       restore: this.restoring.pending,
-      serveNobody: () => this.serveNobody(),
+      serveNobody: () => {
+        this.hasSteppedDown = this.state === 'leading';
+        this.serveNobody();
+      },
       established: (epoch) => {
         this.establishedEpoch = epoch;
         metrics.serves(this.state === 'leading');
@@ -323,6 +332,7 @@ export class QuorumPeer implements ElectingPeer {
   /** A search has ended. The state changes at once. */
   elected(vote: Vote): void {
     this.establishedEpoch = null;
+    this.hasSteppedDown = false;
     this.metrics.searchEnds();
     if (vote.leader !== this.id) this.restoring.giveUp(`Server ${vote.leader} was elected meanwhile`);
     this.states.elected(vote);

@@ -138,6 +138,27 @@ describe('a member whose disk hangs', () => {
   });
 });
 
+test('the followers of a leader with a hung disk elect a successor, even if they notice at different times', async () => {
+  const { zoo, leader, learners, follower, clientOf } = await servingEnsemble({ server: { tickTimeMs: 1000 } });
+  const client = await clientOf(follower);
+  leader.machine.stallDisk(600_000);
+  await zoo.settle(client.create('/a'));
+  await zoo.simulation.runUntil(() => logOf(leader).includes('no longer leading'));
+  follower.machine.stallDisk(600);
+  await zoo.untilAgreed(learners, { withinMs: 1200 });
+  expect(learners.map(({ state }) => state).sort()).toEqual(['following', 'leading']);
+});
+
+test('a follower with a slow fsync acknowledges everything that one fsync has made durable', async () => {
+  const { zoo, leader, follower, clientOf } = await servingEnsemble({ server: { maxBatchSize: 5 } });
+  const client = await clientOf(leader);
+  await zoo.settle(client.create('/a'));
+  follower.machine.disk.faults.syncMs = [1000, 1000];
+  await zoo.settle(Promise.all(Array.from({ length: 200 }, () => client.setData('/a', ''))));
+  await zoo.simulation.runFor(2 * SYNC_LIMIT_MS);
+  expect(logOf(leader)).not.toContain('no longer');
+});
+
 const FAST_NETWORK = { windowBytes: 0x40_0000, latencyMs: [0.1, 0.1] } as const;
 
 test('the leader drops a frozen follower when 128 MiB are waiting for it', async () => {

@@ -51,7 +51,9 @@ export class MemberLog {
     };
     this.sync = new SyncRequestProcessor<LoggedTxn>(
       { clock: this.clock, leavesWork: () => false, readsAnswered: () => 0, batchDone, failed },
-      settings,
+      // A commit writes everything that was added, so a smaller batch would only delay the ACKs of durable transactions.
+      // The limit still ends a flush delay early.
+      settings.flushDelayMs > 0 ? settings : { ...settings, maxBatchSize: 0 },
       { append: () => {}, commit: () => this.commit() },
       { process },
     );
