@@ -112,14 +112,19 @@ export async function openDatabase(
   const progress = new StartProgress(world.clock, log);
   const recovered = recover(disk, log, { ...recovery, progress });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
-  // Always: without a digest, a snapshot does not reveal that its log is missing.
-  lockNodesWithLostAcl(recovered.tree, log);
+  if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
   const database = new Database(world, settings, recovery, recovered);
   database.startTimes.add(world.clock.monotonicMs() - startMs);
   // Logs without any snapshot would mean that one is missing.
   if (database.isNew) await database.takeSnapshot();
   database.autopurge.start();
   return database;
+}
+
+/** A snapshot without a digest does not say how much log it needs, so it is suspect when no log follows it. */
+function mayLackLog({ isWhole, replayed, tree }: Recovered): boolean {
+  const hasDigest = tree.digest !== null && tree.digest.fuzzyUntilZxid !== NO_ZXID;
+  return !isWhole || (replayed === 0 && !hasDigest);
 }
 
 /**
