@@ -60,7 +60,7 @@ async function bundle(entry: string, external: string[], output: OutputOptions):
 function checkNotice(paths: readonly string[]): void {
   const notice = readFileSync(join(project, 'NOTICE'), 'utf8');
   for (const path of paths) {
-    const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(path)?.[1];
+    const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(path.replaceAll('\\', '/'))?.[1];
     if (name === undefined || notice.includes(`\n${name} (`)) continue;
     throw new Error(`${name} is in the bundle: add it to NOTICE, with its licence, as the others are`);
   }

@@ -222,7 +222,9 @@ function isSystemError(error: unknown): error is Error & { code: string } {
 /** Folder by folder: for some that can't be made (below /proc), Node's own way to make them all never ends. */
 function makeDirectoryTree(directory: string): void {
   if (fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return;
-  if (dirname(directory) !== directory) makeDirectoryTree(dirname(directory));
+  const parent = dirname(directory);
+  // If the parent is a file, mkdir reports ENOTDIR. statSync does so only before Node 24.
+  if (parent !== directory && !fs.existsSync(parent)) makeDirectoryTree(parent);
   try {
     fs.mkdirSync(directory);
   } catch (error) {

@@ -1,4 +1,5 @@
 /** Writes a small file as a whole: a power cut leaves the old one, or the new one. */
+import { parentDirectory } from '#00-introduction/disk-path.js';
 import type { Disk } from '#00-introduction/world.js';
 
 /** Behind the name, until the file is whole. */
@@ -19,5 +20,5 @@ export function replaceFile(disk: Disk, path: string, bytes: Uint8Array, asSecre
     file.close();
   }
   disk.rename(unfinished, path);
-  disk.syncDirectory(path.slice(0, path.lastIndexOf('/')) || '/');
+  disk.syncDirectory(parentDirectory(path));
 }

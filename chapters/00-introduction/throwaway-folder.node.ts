@@ -1,15 +1,18 @@
 /** Folders that are of use to nobody when the process has ended, whatever ends it: a test may fail, or be told to stop. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onExit } from 'signal-exit';
+import { absolutePath } from '#00-introduction/real-disk.node.js';
 
 const folders = new Set<string>();
 let ignoreExit = (): void => {};
 
+/** @returns its path in the form that a `Disk` takes */
 export function makeThrowawayFolder(): string {
   if (folders.size === 0) ignoreExit = onExit(removeAll);
-  const folder = mkdtempSync(join(tmpdir(), 'zoowalk-'));
+  const folder = absolutePath(mkdtempSync(join(tmpdir(), 'zoowalk-')));
   folders.add(folder);
   return folder;
 }

@@ -3,9 +3,11 @@
  * with its logs and snapshots before it reads them, and writes into each, for others to tell, who it is. A name that
  * was left by a killed server means nothing, and goes with the next start. (Apache's server has no such lock.)
  */
+
 import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import { absolutePath } from '#00-introduction/real-disk.node.js';
 import { type Address, type Clock, type Disk, DiskError, type World } from '#00-introduction/world.js';
 import { lockFolder, type Unlock } from '#07-standalone-startup/folder-lock.node.js';
 import { VERSION_FOLDER } from '#20-data-files/file-names.js';
@@ -47,7 +49,7 @@ async function lockDataFolders(world: World, { dataDir, dataLogDir, autocreateDa
   try {
     const locked = new Set<string>();
     for (const parent of new Set([dataDir, dataLogDir])) {
-      const folder = join(parent, VERSION_FOLDER);
+      const folder = absolutePath(join(parent, VERSION_FOLDER));
       // Two names may lead to the same folder.
       if (existsSync(folder) && locked.has(realpathSync(folder))) continue;
       undo.push(await makeAndLock(world, parent, autocreateDataDir));
@@ -69,7 +71,7 @@ async function lockDataFolders(world: World, { dataDir, dataLogDir, autocreateDa
  * @throws {DiskError} (as a rejection) EBUSY: another server uses the folder; or it can't be made
  */
 async function makeAndLock(world: World, parent: string, isAllowedToMake: boolean): Promise<Unlock> {
-  const folder = join(parent, VERSION_FOLDER);
+  const folder = absolutePath(join(parent, VERSION_FOLDER));
   const missing = missingFolders(folder);
   makeDirectory(world.disk, folder, isAllowedToMake);
   let unlock: Unlock | null;
@@ -91,7 +93,7 @@ async function makeAndLock(world: World, parent: string, isAllowedToMake: boolea
 
 /** From the inside out. */
 function missingFolders(path: string): string[] {
-  return existsSync(path) ? [] : [path, ...missingFolders(dirname(path))];
+  return existsSync(path) || dirname(path) === path ? [] : [path, ...missingFolders(dirname(path))];
 }
 
 function removeIfEmpty(folder: string): void {
@@ -112,7 +114,7 @@ const NAME_FILE = 'in-use-by';
 const NAME = /^process (\d+) on ([\w.-]{1,255})$/m;
 
 function writeName(disk: Disk, folder: string): Unlock {
-  const path = join(folder, NAME_FILE);
+  const path = `${folder}/${NAME_FILE}`;
   // It may be another user's, who lets nobody write to it.
   if (disk.exists(path)) disk.remove(path);
   const file = disk.open(path, 'create');

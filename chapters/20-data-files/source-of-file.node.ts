@@ -1,6 +1,6 @@
 /** A data file as the readers of this chapter take it: unpacked, if its name says that it is packed. */
-import { basename, resolve } from 'node:path';
-import { RealDisk } from '#00-introduction/real-disk.node.js';
+import { basename } from 'node:path';
+import { absolutePath, RealDisk } from '#00-introduction/real-disk.node.js';
 import type { ByteSource } from '#20-data-files/byte-source.js';
 import { parseSnapshotName } from '#20-data-files/file-names.js';
 import { unpacked } from '#20-data-files/packed-snapshot.js';
@@ -10,7 +10,7 @@ import { unpacked } from '#20-data-files/packed-snapshot.js';
  * @throws {DiskError} it can't be opened
  */
 export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
-  const path = resolve(file);
+  const path = absolutePath(file);
   const opened = new RealDisk().open(path, 'read');
   try {
     return use(unpacked(opened, parseSnapshotName(basename(path))?.compression ?? 'none'));

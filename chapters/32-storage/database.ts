@@ -3,6 +3,7 @@
  *
  * @apache server.ZKDatabase
  */
+import { parentDirectory } from '#00-introduction/disk-path.js';
 import { Summary } from '#00-introduction/summary.js';
 import { type Clock, type Disk, DiskError, type Log, type Random, type World } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
@@ -132,7 +133,7 @@ function mayLackLog({ isWhole, replayed, tree }: Recovered): boolean {
  * @throws {DiskError} it is missing, and must not be made
  */
 export function makeDirectory(disk: Disk, directory: string, isAllowed: boolean): void {
-  const parent = directory.slice(0, directory.lastIndexOf('/')) || '/';
+  const parent = parentDirectory(directory);
   if (disk.exists(directory)) {
     // An empty one may be left from a start that failed before the name was durable.
     if (disk.list(directory).length === 0) syncIfAllowed(disk, parent);
@@ -142,7 +143,7 @@ export function makeDirectory(disk: Disk, directory: string, isAllowed: boolean)
     const message = `${directory} does not exist, and zookeeper.datadir.autocreate=false forbids to make it`;
     throw new DiskError('ENOENT', directory, `${message}; make it, or allow it`);
   }
-  makeDirectory(disk, parent, isAllowed);
+  if (parent !== directory) makeDirectory(disk, parent, isAllowed);
   disk.makeDirectories(directory);
   disk.syncDirectory(parent);
 }
