@@ -2,10 +2,12 @@
  * Starts the servers that are compared, each as a child process on a free port of 127.0.0.1 with an empty data
  * directory, and waits until it has answered a session.
  */
+
 import { spawnSync } from 'node:child_process';
 import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '#00-introduction/free-port.node.js';
+import { propertiesText } from '#07-standalone-startup/properties-text.js';
 import { apacheServerIsInstalled, startApacheServer } from '#testing/apache-server.node.js';
 import { spawnTied } from '#testing/child-process.node.js';
 import { firstSession } from './first-session.node.js';
@@ -160,8 +162,7 @@ function writeConfig(folder: string, port: number, config: ZooCfg): string {
   const path = join(folder, 'zoo.cfg');
   const dataDir = join(folder, 'data');
   const all = { ...config, dataDir, clientPort: port };
-  const lines = Object.entries(all).map(([key, value]) => `${key}=${value}\n`);
-  writeFileSync(path, lines.join(''));
+  writeFileSync(path, propertiesText(all));
   return path;
 }
 

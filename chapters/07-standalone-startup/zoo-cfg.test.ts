@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { type ConfigSources, readEntries, textOfFile } from '#07-standalone-startup/config-entries.js';
+import { propertiesText } from '#07-standalone-startup/properties-text.js';
 import type { ServerConfig } from '#07-standalone-startup/server-config.js';
 import { readServerConfig } from '#07-standalone-startup/zoo-cfg.js';
 import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
@@ -28,6 +29,20 @@ function errorOf(text: string, properties: Properties = {}): string {
 }
 
 describe('a zoo.cfg', () => {
+  test.each(['/home/Jürgen M/测试 🦓', 'C:\\users\\new\\temp\\', '/a#b/c=d:e\nf'])(
+    'that we write keeps the path %j',
+    (dataDir) => {
+      const text = textOfFile(Buffer.from(propertiesText({ dataDir, clientPort: 2181 })));
+      expect(read(text)).toMatchObject({ config: { dataDir, clientPort: 2181 }, warnings: [] });
+    },
+  );
+
+  test('saved as UTF-8 gets a warning for each value that is misread', () => {
+    expect(warningsOf(textOfFile(Buffer.from('# für uns\ndataLogDir=/home/Jürgen\n')))).toEqual([
+      'zoo.cfg, line 4: dataLogDir looks like UTF-8, but is read as ISO 8859-1; write non-ASCII characters as \\uXXXX',
+    ]);
+  });
+
   test('as it comes with Apache ZooKeeper', () => {
     const text =
       '# The length of a tick\ntickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/tmp/zookeeper\nclientPort=2181\n';

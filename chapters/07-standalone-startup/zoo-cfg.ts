@@ -67,7 +67,18 @@ export function readServerConfig(entries: ConfigEntries, surroundings: Surroundi
     settings: [...settings().map(([, setting]) => setting), ...known.settings],
     winners: new Set([...found.values(), ...providers.understood, ...known.winners]),
   };
-  return { config, warnings: [...warnings, ...providers.warnings, ...warningsAbout(entries, allKnown, isMember)] };
+  const aboutKeys = warningsAbout(entries, allKnown, isMember);
+  return { config, warnings: [...warnings, ...providers.warnings, ...aboutKeys, ...encodingWarnings(entries)] };
+}
+
+/** A UTF-8 sequence that was read as ISO 8859-1, such as `Ã¼` for `ü`. */
+const MISREAD_UTF8 = /[\xc2-\xf4][\x80-\xbf]/;
+
+/** Only a warning: the data directory of an existing server may already have the misread name. */
+function encodingWarnings({ lines }: ConfigEntries): string[] {
+  return [...lines.values()]
+    .filter(({ value }) => MISREAD_UTF8.test(value))
+    .map(({ label }) => `${label} looks like UTF-8, but is read as ISO 8859-1; write non-ASCII characters as \\uXXXX`);
 }
 
 type FoundEntries = Found<SettableConfig>['entries'];

@@ -13,7 +13,7 @@ import { fourLetterWord } from '#testing/four-letter-word.node.js';
 const program = fileURLToPath(new URL('../../dist/zoowalk.js', import.meta.url));
 
 function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'zoowalk-test-'));
+  const folder = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }

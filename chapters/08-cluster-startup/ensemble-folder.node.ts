@@ -5,8 +5,10 @@
  *     zoowalk-ensemble/2/data/       with the file myid
  *     zoowalk-ensemble/2/server.log
  */
+
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { propertiesText } from '#07-standalone-startup/properties-text.js';
 import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
 
 export const HOST = '127.0.0.1';
@@ -66,18 +68,12 @@ export function layOut(
       ...httpAddresses(config, index),
       clientPortAddress: HOST,
       clientPort: String(clientPort),
-      // In a file of this form, a backslash stands for itself only when there are two.
-      dataDir: dataDir.replaceAll('\\', '\\\\'),
+      dataDir,
       ...Object.fromEntries(servers),
     };
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'myid'), `${id}\n`);
-    writeFileSync(
-      configFile,
-      Object.entries(lines)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    );
+    writeFileSync(configFile, propertiesText(lines));
     return { id, clientPort, configFile, dataDir, logFile };
   });
 }

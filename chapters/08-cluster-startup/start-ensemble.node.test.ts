@@ -84,7 +84,7 @@ test('fewer than a majority have no leader', async () => {
 });
 
 test('data in a folder that was named are there the next time, for as many members', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'zoowalk-test-'));
+  const dataDir = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   {
     await using zoo = await startEnsemble(3, { ...QUIET, dataDir });

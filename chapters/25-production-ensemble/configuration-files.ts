@@ -11,6 +11,7 @@
  *
  * @apache server.quorum.QuorumPeerConfig#writeDynamicConfig, server.quorum.QuorumPeerConfig#editStaticConfig
  */
+
 import { Buffer } from 'node:buffer';
 import { PropertiesEditor } from 'properties-file/editor';
 import { isWildcard } from '#00-introduction/network-error.js';
@@ -18,6 +19,7 @@ import { replaceFile } from '#00-introduction/replace-file.js';
 import { type Address, type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { textOfFile } from '#07-standalone-startup/config-entries.js';
+import { escapeProperty } from '#07-standalone-startup/properties-text.js';
 import { isQuorumKey } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
@@ -100,7 +102,7 @@ export class ConfigurationFiles implements ConfigurationStore {
       // Of several lines with this key, the last one goes first. Comments stay where they are.
       while (editor.delete(key, { deleteLeadingNodes: false }));
     }
-    const lines = [`dynamicConfigFile=${dynamic.replaceAll('\\', '\\\\')}`, ''];
+    const lines = [`dynamicConfigFile=${escapeProperty(dynamic)}`, ''];
     if (!isInServerLine && clientAddress !== null && !keys.has('clientPort')) {
       if (!isWildcard(clientAddress.host)) lines.unshift(`clientPortAddress=${clientAddress.host}`);
       lines.unshift(`clientPort=${clientAddress.port}`);

@@ -2,10 +2,12 @@
  * Apache ZooKeeper, as Debian installs it, as a child of the test: a zoo.cfg and a data folder of its own under the
  * system's folder for temporary files, a free port, no admin server, every four-letter word allowed.
  */
+
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '#00-introduction/free-port.node.js';
+import { propertiesText } from '#07-standalone-startup/properties-text.js';
 import { GUARD_MS, spawnTied } from '#testing/child-process.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
 import { assertInstalled, javaBinary, peers, zookeeperClassPath } from '#testing/peers.node.js';
@@ -128,8 +130,7 @@ function writeFiles(options: ApacheServerOptions, at: { dataDir: string; configF
   if (options.myId !== undefined) writeFileSync(join(at.dataDir, 'myid'), `${options.myId}\n`);
   if (existsSync(at.configFile)) return;
   const config = { ...apacheDefaults, ...options.config, dataDir: at.dataDir, clientPort: String(at.port) };
-  const lines = Object.entries(config).map(([key, value]) => `${key}=${value}\n`);
-  writeFileSync(at.configFile, lines.join(''));
+  writeFileSync(at.configFile, propertiesText(config));
 }
 
 function javaArguments(options: ApacheServerOptions, configFile: string): string[] {

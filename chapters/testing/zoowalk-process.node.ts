@@ -3,11 +3,13 @@
  * are newer. Where nothing was built, the sources are run. It listens on 127.0.0.1, and every four-letter word is
  * allowed.
  */
+
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { freePort } from '#00-introduction/free-port.node.js';
 import { makeThrowawayFolder, removeThrowawayFolder } from '#00-introduction/throwaway-folder.node.js';
+import { propertiesText } from '#07-standalone-startup/properties-text.js';
 import { GUARD_MS, spawnTied } from '#testing/child-process.node.js';
 
 export interface ZoowalkProcessOptions {
@@ -83,12 +85,7 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
   };
   const { configFile } = options;
   if (configFile !== undefined && !existsSync(configFile)) {
-    writeFileSync(
-      configFile,
-      Object.entries(config)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    );
+    writeFileSync(configFile, propertiesText(config));
   }
   const properties =
     configFile === undefined ? Object.entries(config).map(([key, value]) => `-D${key}=${value}`) : [configFile];
