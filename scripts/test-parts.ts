@@ -87,6 +87,7 @@ export const longTests = {
   'the grader of the labs as a program': [
     'labs/runner/main.node.test.ts',
     'labs/runner/containment.node.test.ts',
+    'labs/runner/portability.node.test.ts',
     'labs/runner/bugs/played-case.node.test.ts',
   ],
 } as const satisfies Record<string, readonly string[]>;

@@ -68,7 +68,8 @@ class Lexer {
 
   constructor(path: string, text: string) {
     this.path = path;
-    this.text = text;
+    // Some Windows editors start a file with a byte order mark.
+    this.text = text.replace(/^\ufeff/, '');
   }
 
   run(): Token[] {

@@ -85,7 +85,7 @@ function check(files: readonly GeneratedFile[], options: JuteOptions, terminal: 
 
 function problemWith(path: string, text: string): string | null {
   if (!existsSync(path)) return 'is missing';
-  return readFileSync(path, 'utf8') === text ? null : 'is not what its .jute file says now';
+  return readFileSync(path, 'utf8').replaceAll('\r\n', '\n') === text ? null : 'is not what its .jute file says now';
 }
 
 function juteFiles(path: string): string[] {

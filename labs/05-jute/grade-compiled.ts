@@ -62,7 +62,7 @@ export function firstDifference(
   got: string,
   expected: string,
 ): { readonly line: number; readonly got: string; readonly expected: string } | null {
-  const [gotLines, expectedLines] = [got.split('\n'), expected.split('\n')];
+  const [gotLines, expectedLines] = [got.split('\n'), expected.split(/\r?\n/)];
   for (let i = 0; i < Math.max(gotLines.length, expectedLines.length); i++) {
     if (gotLines[i] !== expectedLines[i])
       return { line: i + 1, got: from(gotLines, i), expected: from(expectedLines, i) };

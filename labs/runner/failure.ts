@@ -33,12 +33,24 @@ export function failureOf(thrown: unknown, trace: Trace, learnerFile: string | n
 /** The topmost line of the stack that is in the learner's file. */
 export function placeIn(thrown: unknown, learnerFile: string | null): Place | null {
   if (learnerFile === null || !(thrown instanceof Error) || thrown.stack === undefined) return null;
-  for (const line of thrown.stack.split('\n')) {
-    const at = line.lastIndexOf(learnerFile);
-    const match = at < 0 ? null : /^:(\d+):(\d+)/.exec(line.slice(at + learnerFile.length));
+  const file = withSlashes(learnerFile);
+  for (const line of thrown.stack.split('\n').map(withPlainPath)) {
+    const at = line.lastIndexOf(file);
+    const match = at < 0 ? null : /^:(\d+):(\d+)/.exec(line.slice(at + file.length));
     if (match) return { line: Number(match[1]), column: Number(match[2]) };
   }
   return null;
+}
+
+const withSlashes = (text: string): string => text.replaceAll('\\', '/');
+
+/** A stack frame names its file by a path or by a URL, in which spaces and non-ASCII letters are percent-encoded. */
+function withPlainPath(frame: string): string {
+  try {
+    return withSlashes(frame.replace(/file:\/\/\S+/, decodeURIComponent));
+  } catch {
+    return frame;
+  }
 }
 
 /**

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { hasNewStarter, isStarter, reset, startIfNew, update } from './learner-file.node.js';
-import { type Lab, Workspace } from './project.node.js';
+import { type Lab, readText, Workspace } from './project.node.js';
 
 const lab: Lab = {
   number: '11',
@@ -16,7 +16,7 @@ const STARTER = 'one\ntwo\nthree\nfour\nfive\nsix\nseven\n';
 
 let workspace: Workspace;
 const own = (): string => readFileSync(workspace.learnerFile(lab), 'utf8');
-const write = (text: string): void => writeFileSync(workspace.learnerFile(lab), text);
+const write = (text: string | Buffer): void => writeFileSync(workspace.learnerFile(lab), text);
 const setStarter = (text: string): void => {
   mkdirSync(dirname(workspace.starterFile(lab)), { recursive: true });
   writeFileSync(workspace.starterFile(lab), text);
@@ -82,4 +82,34 @@ test('where both have changed the same, the learner decides', () => {
   setStarter(STARTER.replace('two', 'theirs'));
   expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 1 });
   expect(own()).toContain('<<<<<<< yours\nmine\n=======\ntheirs\n>>>>>>> the new starter\n');
+});
+
+const fromWindows = (text: string, encoding: BufferEncoding): Buffer =>
+  Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, encoding);
+
+test.each([
+  ['UTF-8', fromWindows(STARTER, 'utf8')],
+  ['UTF-16LE', fromWindows(STARTER, 'utf16le')],
+  ['UTF-16BE', fromWindows(STARTER, 'utf16le').swap16()],
+])(
+  'the starter saved as %s with a BOM and CRLF is still the starter, and its backup has the same bytes',
+  (_, bytes) => {
+    write(bytes);
+    expect(readText(workspace.learnerFile(lab))).toBe(STARTER);
+    expect(isStarter(workspace, lab)).toBe(true);
+    expect(readFileSync(workspace.path(reset(workspace, lab) as string))).toEqual(bytes);
+  },
+);
+
+test('a BOM does not conflict with an update to the first line', () => {
+  startIfNew(workspace, lab);
+  write(fromWindows(STARTER.replace('six', 'mine'), 'utf8'));
+  setStarter(STARTER.replace('one', 'new'));
+  expect(update(workspace, lab)).toMatchObject({ conflicts: 0 });
+  expect(own()).toBe('new\r\ntwo\r\nthree\r\nfour\r\nfive\r\nmine\r\nseven\r\n');
+});
+
+test('a UTF-16 file is refused with the fix', () => {
+  write(fromWindows(STARTER, 'utf16le'));
+  expect(() => startIfNew(workspace, lab)).toThrow('labs/11-x/x.ts is encoded as UTF-16. Save it as UTF-8');
 });

@@ -1,9 +1,9 @@
 /** The learner's file: how it comes to be, goes back to the start, and takes in a starter that has changed. */
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, relative } from 'node:path';
 import { diff3Merge } from 'node-diff3';
 import { readBase, saveBase } from './progress.node.js';
-import { type Lab, LabError, readText, type Workspace } from './project.node.js';
+import { encodingOf, type Lab, LabError, readText, readWithLineEndings, type Workspace } from './project.node.js';
 
 /** As people write it: `labs/11-session-buckets/expiry-queue.ts`. */
 export const shownPath = (workspace: Workspace, path: string): string =>
@@ -12,11 +12,12 @@ export const shownPath = (workspace: Workspace, path: string): string =>
 /**
  * Puts the starter in its place, unless there is a file of the learner's already.
  * @returns whether it did
- * @throws {LabError} there is one of another name, which would never be looked at
+ * @throws {LabError} there is one of another name, which would never be looked at; or the learner's file is UTF-16
  */
 export function startIfNew(workspace: Workspace, lab: Lab): boolean {
   const path = workspace.learnerFile(lab);
   if (existsSync(path)) {
+    requireUtf8(workspace, lab);
     if (readBase(workspace, lab) === null) saveBase(workspace, lab, readText(workspace.starterFile(lab)));
     return false;
   }
@@ -31,10 +32,17 @@ export function startIfNew(workspace: Workspace, lab: Lab): boolean {
   return true;
 }
 
+/** @throws {LabError} the learner's file is UTF-16, which Node cannot load */
+export function requireUtf8(workspace: Workspace, lab: Lab): void {
+  const path = workspace.learnerFile(lab);
+  if (encodingOf(readFileSync(path)) === 'utf-8') return;
+  throw new LabError(`${shownPath(workspace, path)} is encoded as UTF-16. Save it as UTF-8 and try again.`);
+}
+
 /** Begins anew. @returns where the old file is kept; null when there was none */
 export function reset(workspace: Workspace, lab: Lab): string | null {
   const path = workspace.learnerFile(lab);
-  const backup = existsSync(path) ? keep(workspace, lab, readText(path)) : null;
+  const backup = existsSync(path) ? keep(workspace, lab) : null;
   start(workspace, lab);
   return backup;
 }
@@ -50,7 +58,7 @@ export function update(workspace: Workspace, lab: Lab): UpdateOutcome {
   const base = readBase(workspace, lab) ?? starter;
   if (base === starter) return { kind: 'nothing new' };
   const path = workspace.learnerFile(lab);
-  const own = readText(path);
+  const own = readWithLineEndings(path);
   let conflicts = 0;
   const merged = diff3Merge(linesOf(own), linesOf(base), linesOf(starter)).flatMap((part) => {
     if (part.ok) return part.ok;
@@ -58,7 +66,7 @@ export function update(workspace: Workspace, lab: Lab): UpdateOutcome {
     conflicts++;
     return ['<<<<<<< yours', ...part.conflict.a, '=======', ...part.conflict.b, '>>>>>>> the new starter'];
   });
-  const backup = keep(workspace, lab, own);
+  const backup = keep(workspace, lab);
   writeFileSync(path, merged.join(own.includes('\r\n') ? '\r\n' : '\n'));
   saveBase(workspace, lab, starter);
   return { kind: 'merged', conflicts, backup };
@@ -66,10 +74,7 @@ export function update(workspace: Workspace, lab: Lab): UpdateOutcome {
 
 /** Whether the learner's file is the starter, however an editor ends its lines. */
 export function isStarter(workspace: Workspace, lab: Lab): boolean {
-  const [own, starter] = [workspace.learnerFile(lab), workspace.starterFile(lab)].map((path) =>
-    linesOf(readText(path)),
-  );
-  return own?.join('\n') === starter?.join('\n');
+  return readText(workspace.learnerFile(lab)) === readText(workspace.starterFile(lab));
 }
 
 const linesOf = (text: string): string[] => text.split(/\r?\n/);
@@ -94,12 +99,12 @@ function editorConfig({ condition }: Lab): string {
 }
 
 /** A copy beside the file, under the first name that is free. */
-function keep(workspace: Workspace, lab: Lab, text: string): string {
+function keep(workspace: Workspace, lab: Lab): string {
   const path = workspace.learnerFile(lab);
   for (let number = 1; ; number++) {
     const backup = `${path}.before-${number}`;
     if (existsSync(backup)) continue;
-    writeFileSync(backup, text);
+    copyFileSync(path, backup);
     return shownPath(workspace, backup);
   }
 }

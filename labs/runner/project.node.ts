@@ -9,7 +9,17 @@
  *
  * A workspace is a folder with all of that: the project itself, or a copy of it in which somebody's file is graded.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -105,7 +115,8 @@ export const PROGRESS_FOLDER = '.progress';
  * rest is copied; files of learners stay behind.
  */
 export function copyWorkspace(labs: readonly Lab[], from = project): Workspace & Disposable {
-  const root = mkdtempSync(join(tmpdir(), 'zoowalk-lab-'));
+  // Stack traces name real paths, and the temporary directory of macOS is behind a symbolic link.
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'zoowalk-lab-')));
   const own = new Workspace(from);
   const learnerFiles = new Set(labs.map((lab) => own.learnerFile(lab)));
   for (const name of COPIED) {
@@ -120,8 +131,20 @@ export function copyWorkspace(labs: readonly Lab[], from = project): Workspace &
   });
 }
 
+/** A text file with LF line endings and no byte order mark, however it was saved. */
 export function readText(path: string): string {
-  return readFileSync(path, 'utf8');
+  return readWithLineEndings(path).replaceAll('\r\n', '\n');
+}
+
+export function readWithLineEndings(path: string): string {
+  const bytes = readFileSync(path);
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
+
+/** By the byte order mark. Windows PowerShell writes UTF-16 when output is redirected to a file. */
+export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 export function makeFolder(path: string): void {

@@ -4,7 +4,7 @@
  */
 import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { build, type Plugin } from 'rolldown';
 import { makeThrowawayFolder, removeThrowawayFolder } from '#00-introduction/throwaway-folder.node.js';
@@ -84,7 +84,9 @@ const blame = ({ number, manifest }: Lab, what: string): LabError =>
 
 /** Of an error that names no file of the learner's, everything is told. */
 function doesNotFit(workspace: Workspace, labs: readonly Lab[], error: Error): LabError {
-  const message = error.message.replaceAll(`${workspace.root}/`, '');
-  const lab = labs.find((each) => message.includes(`labs/${each.folder}/`) || message.includes(each.specifier));
+  const message = error.message.replaceAll(`${workspace.root}${sep}`, '');
+  const lab = labs.find(
+    (each) => message.replaceAll(sep, '/').includes(`labs/${each.folder}/`) || message.includes(each.specifier),
+  );
   return lab === undefined ? new LabError(message) : blame(lab, `does not fit into a server:\n\n${message}`);
 }

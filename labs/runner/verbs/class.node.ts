@@ -2,7 +2,7 @@
  * `npm run lab -- class DIR`: grades a folder of submissions, one after the other, each in a process of its own and with
  * its limits. Nothing of a submission can reach the next one, or the teacher's own files.
  */
-import { copyFileSync, statSync, writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CheckRunner } from '../check-runner.node.js';
 import { grade } from '../grade.node.js';
@@ -122,7 +122,7 @@ export async function gradeFile(
   runner?: CheckRunner,
 ): Promise<Graded> {
   if (statSync(path).size > LARGEST_FILE_BYTES) return { result: null, message: 'the file is larger than a megabyte' };
-  copyFileSync(path, workspace.learnerFile(lab));
+  writeFileSync(workspace.learnerFile(lab), readText(path));
   const result = await grade(workspace, lab, { seeds, goesOn: true, ...(runner ? { runner } : {}) });
   return { result, message: messageOf(result) };
 }

@@ -21,7 +21,7 @@ export function diff(lab: Lab, flags: Flags): void {
     return;
   }
   const starter = readText(ownWorkspace.starterFile(lab));
-  const options = { context: 2, stripTrailingCr: true };
+  const options = { context: 2 };
   const patch = createTwoFilesPatch('the starter', name, starter, readText(path), '', '', options);
   say(
     patch

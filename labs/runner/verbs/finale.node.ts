@@ -2,6 +2,7 @@
  * `npm run lab finale`: three servers on all that the learner has written, which other people's clients use, and which have to
  * keep what ZooKeeper promises while the leader is killed. `npm run lab finale serve` lets them stay up.
  */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { blame, STEP_LIMIT_MS } from '../finale/blame.node.js';
 import { courseLines } from '../finale/course-lines.js';
@@ -11,6 +12,7 @@ import { BrokenPromise, type Proof } from '../finale/play.node.js';
 import { playWith } from '../finale/play-with.node.js';
 import { isInZooKeeper, type Piece, serverPicture } from '../finale/server-picture.js';
 import { areOthersHere } from '../finale/writers.node.js';
+import { requireUtf8 } from '../learner-file.node.js';
 import { type Paint, wrap } from '../paint.js';
 import { hasFailed, isProved } from '../progress.node.js';
 import { type Lab, LabError, ownWorkspace, readText } from '../project.node.js';
@@ -61,6 +63,7 @@ function choose(labs: readonly Lab[], flags: FinaleFlags): { taken: readonly Lab
     const path = ownWorkspace.learnerFile(lab);
     return existsSync(path) && unwrittenGaps(readText(path)).length === 0;
   });
+  for (const lab of written) requireUtf8(ownWorkspace, lab);
   const missing = wanted.find((lab) => !written.includes(lab));
   if (missing !== undefined) {
     const number = Number(missing.number);

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { ProgressLine } from '#00-introduction/progress-line.node.js';
 import { CheckRunner } from '../check-runner.node.js';
 import { type GradeOptions, grade } from '../grade.node.js';
-import { hasNewStarter, shownPath, startIfNew } from '../learner-file.node.js';
+import { hasNewStarter, requireUtf8, shownPath, startIfNew } from '../learner-file.node.js';
 import type { Paint } from '../paint.js';
 import { fingerprintOf, readProgress, saveProgress } from '../progress.node.js';
 import { type Lab, LabError, ownWorkspace, readText } from '../project.node.js';
@@ -47,6 +47,7 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
 /** @throws {LabError} it would fail in the checks of another lab, which would be blamed */
 function expectWritten(other: Lab): void {
   const text = readIfThere(ownWorkspace.learnerFile(other));
+  if (text !== '') requireUtf8(ownWorkspace, other);
   if (text !== '' && unwrittenGaps(text).length === 0) return;
   const number = Number(other.number);
   throw new LabError(`Lab ${number} is not written yet, so it can't take part: npm run lab ${number}`);

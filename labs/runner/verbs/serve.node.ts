@@ -37,7 +37,8 @@ export async function runServer(args: readonly string[]): Promise<void> {
     stdio: 'inherit',
   });
   const stop = (signal: NodeJS.Signals): void => {
-    server.kill(signal);
+    // A Windows console signals the server itself, and `kill` there would end it before it closes its files.
+    if (process.platform !== 'win32') server.kill(signal);
     setTimeout(() => server.kill('SIGKILL'), STOP_WITHIN_MS).unref();
   };
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop(signal));
