@@ -192,8 +192,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
     }
     if (this.ended) return;
     if (timeline.isWatched) {
-      const link = { connection: this.number, from: this.peerMachine, to: this.life.name };
-      timeline.emit({ kind: 'data', ...link, bytes: Buffer.from(bytes) });
+      timeline.emitBytes('data', this.number, this.peerMachine, this.life.name, Buffer.from(bytes));
       if (this.isClosed) return;
     }
     this.handler?.data(bytes);
@@ -207,10 +206,8 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
 
   private send(bytes: Buffer): void {
     const { timeline } = this.network;
-    if (timeline.isWatched) {
-      const link = { connection: this.number, from: this.life.name, to: this.peerMachine };
-      timeline.emit({ kind: 'send', ...link, bytes: Buffer.from(bytes) });
-    }
+    if (timeline.isWatched)
+      timeline.emitBytes('send', this.number, this.life.name, this.peerMachine, Buffer.from(bytes));
     this.outgoing.sendBytes(bytes);
   }
 

@@ -3,6 +3,7 @@
  *
  * Also the place where what happens is told to those who listen, since a transcript is a matter of order too.
  */
+import type { Buffer } from 'node:buffer';
 import { type EventOwner, EventQueue, ScheduledEvent } from '#00-introduction/event-queue.js';
 import type { SimulationEvent, SimulationEventDetails } from '#00-introduction/simulation-event.js';
 import type { Timer } from '#00-introduction/world.js';
@@ -19,7 +20,8 @@ export class Timeline {
   private readonly queue = new EventQueue();
   private readonly remembered: ScheduledEvent[] = [];
   private happened = 0;
-  private readonly listeners: ((event: SimulationEvent) => void)[] = [];
+  /** Replaced instead of changed, so that listeners can be added and removed while an event is delivered. */
+  private listeners: readonly ((event: SimulationEvent) => void)[] = [];
 
   /** Milliseconds since the simulation began. */
   get nowMs(): number {
@@ -86,10 +88,10 @@ export class Timeline {
 
   /** @returns stops listening */
   listen(listener: (event: SimulationEvent) => void): () => void {
-    this.listeners.push(listener);
+    this.listeners = [...this.listeners, listener];
     return () => {
       const index = this.listeners.indexOf(listener);
-      if (index !== -1) this.listeners.splice(index, 1);
+      if (index !== -1) this.listeners = this.listeners.toSpliced(index, 1);
     };
   }
 
@@ -99,8 +101,16 @@ export class Timeline {
   }
 
   emit(details: SimulationEventDetails): void {
-    const event: SimulationEvent = { atMs: this.nowMs, ...details };
-    for (const listener of [...this.listeners]) listener(event);
+    this.deliver({ atMs: this.nowMs, ...details });
+  }
+
+  /** `emit` for the two most frequent events, without its object spread, which is slow. */
+  emitBytes(kind: 'send' | 'data', connection: number, from: string, to: string, bytes: Buffer): void {
+    this.deliver({ atMs: this.nowMs, kind, connection, from, to, bytes });
+  }
+
+  private deliver(event: SimulationEvent): void {
+    for (const listener of this.listeners) listener(event);
   }
 
   private add(atMicros: number, what: string, owner: EventOwner | null, run: () => void): Timer {

@@ -38,6 +38,17 @@ const MAX_UNSENT_BYTES = 0x2000_0000;
 /** No string or buffer is longer in the first packets. */
 const FIRST_ELEMENT_BYTES = 0x1000;
 
+/** Thrown again and again: packets arrive in pieces all the time, and capturing a stack trace costs more than reading one. */
+const INCOMPLETE = new ArchiveError('end-of-data', 'the rest has not arrived yet');
+
+/** Reads the bytes that have arrived so far. */
+class ArrivedInput extends BinaryInputArchive {
+  protected override take(bytes: number): number {
+    if (bytes > this.end - this.position) throw INCOMPLETE;
+    return super.take(bytes);
+  }
+}
+
 export class QuorumChannel implements ConnectionHandler {
   /** In monotonic milliseconds. */
   lastHeardMs: number;
@@ -55,7 +66,7 @@ export class QuorumChannel implements ConnectionHandler {
   private memory = Buffer.alloc(0);
   private start = 0;
   private end = 0;
-  private input = new BinaryInputArchive(this.memory, 0, 0, FIRST_ELEMENT_BYTES);
+  private input = new ArrivedInput(this.memory, 0, 0, FIRST_ELEMENT_BYTES);
   private readonly output = new PacketQueue();
   private behindStream: PacketQueue | null = null;
   private transferBytesLeft = 0;
@@ -97,7 +108,7 @@ export class QuorumChannel implements ConnectionHandler {
 
   /** The other side is known now: from here on it may send larger things, up to this size. */
   believe(maxElementBytes: number): void {
-    this.input = new BinaryInputArchive(this.memory, 0, 0, maxElementBytes);
+    this.input = new ArrivedInput(this.memory, 0, 0, maxElementBytes);
   }
 
   get remoteText(): string {

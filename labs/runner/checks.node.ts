@@ -145,8 +145,9 @@ async function resultOf({ text, run }: Check): Promise<CheckResult> {
   printed?.take();
   tell({ event: 'start', id: text.id });
   const { attempt, error, gap } = await run();
+  if (error === null && !request?.isReplay) return { ...text, state: 'passed', failure: null };
   const trace: Trace = { ...attempt.trace(), printed: printed?.take() ?? '' };
-  if (error === null) return { ...text, state: 'passed', failure: null, ...(request?.isReplay ? { trace } : {}) };
+  if (error === null) return { ...text, state: 'passed', failure: null, trace };
   const failure = failureOf(error.thrown, trace, request?.learnerFile ?? null);
   const state = failure.kind === 'unwritten' ? 'unwritten' : 'failed';
   return { ...text, gap: gap ?? text.gap, state, failure };

@@ -130,9 +130,10 @@ export class RealEnsemble implements AsyncDisposable {
       const { electionPort, quorumPort } = other;
       return [{ electionPort, quorumPort: ports.get(`${id} ${other.id}`) ?? quorumPort }];
     };
-    const { entries } = new QuorumTranscript(overheard, OVERHEARD_PORT);
+    const transcript = new QuorumTranscript(overheard, OVERHEARD_PORT);
     let drawn = 0;
     overheard.onEvent(() => {
+      const { entries } = transcript;
       for (const { from, to, text } of entries.slice(drawn))
         if (!text.startsWith('PING')) picture.message(from, to, text);
       drawn = entries.length;

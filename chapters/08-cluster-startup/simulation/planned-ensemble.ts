@@ -124,7 +124,7 @@ export class PlannedEnsemble {
   }
 
   private note(event: ZabEvent): void {
-    this.events.push({ ...event, atMs: this.zoo.simulation.nowMs });
+    this.events.push(Object.assign(event, { atMs: this.zoo.simulation.nowMs }));
     this.checker.note(event);
   }
 

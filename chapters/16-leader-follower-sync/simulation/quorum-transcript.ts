@@ -32,24 +32,34 @@ export interface QuorumEntry {
   readonly text: string;
 }
 
+type Traffic = SimulationEvent & { readonly kind: 'send' | 'data' };
+
 export class QuorumTranscript {
-  /** Oldest first. */
-  readonly entries: readonly QuorumEntry[] = [];
+  private readonly decoded: QuorumEntry[] = [];
+  private readonly undecoded: Traffic[] = [];
+  private readonly ways = new Map<string, Way>();
 
   /** Writes down what is said from now on, on connections that are made from now on. */
   constructor(simulation: Pick<Simulation, 'onEvent'>, quorumPort: number) {
-    const ways = new Map<string, Way>();
     const connections = new Set<number>();
     simulation.onEvent((event) => {
       if (event.kind === 'connect' && event.port === quorumPort) connections.add(event.connection);
-      if ((event.kind !== 'send' && event.kind !== 'data') || !connections.has(event.connection)) return;
-      const { atMs, from, connection, bytes } = event;
-      const key = `${connection} ${from}`;
-      const way = ways.get(key) ?? new Way();
-      ways.set(key, way);
-      if (event.kind === 'data') way.arrived(bytes.length, atMs);
-      else (this.entries as QuorumEntry[]).push(...way.sent(event));
+      if ((event.kind === 'send' || event.kind === 'data') && connections.has(event.connection)) {
+        this.undecoded.push(event);
+      }
     });
+  }
+
+  /** The packets so far, oldest first. They are decoded on demand, because most runs pass and are never displayed. */
+  get entries(): readonly QuorumEntry[] {
+    for (const event of this.undecoded.splice(0)) {
+      const key = `${event.connection} ${event.from}`;
+      const way = this.ways.get(key) ?? new Way();
+      this.ways.set(key, way);
+      if (event.kind === 'data') way.arrived(event.bytes.length, event.atMs);
+      else this.decoded.push(...way.sent(event));
+    }
+    return this.decoded;
   }
 }
 
@@ -65,7 +75,7 @@ class Way {
     const entries: QuorumEntry[] = [];
     for (let packet = this.next(); packet !== null; packet = this.next()) {
       const { type, sizeBytes } = packet;
-      const entry = { kind: 'quorum', atMs, arrivedMs: null, from, to, type, text: packetText(packet) } as const;
+      const entry = { kind: 'quorum', atMs, arrivedMs: null, from, to, type, text: describePacket(packet) } as const;
       this.underWay.sent(entry, sizeBytes);
       entries.push(entry);
     }
@@ -111,6 +121,15 @@ const OF_EPOCHS: readonly number[] = [
 const OF_TRANSACTIONS: readonly number[] = [PacketType.proposal, PacketType.inform];
 /** Session and cxid, then the opcode. */
 const OPCODE_AT = 12;
+
+/** A lab solution may send malformed data, and the transcript of that run must still be readable. */
+function describePacket(packet: QuorumPacket): string {
+  try {
+    return packetText(packet);
+  } catch {
+    return `${packetText({ ...packet, data: null })} (malformed data)`;
+  }
+}
 
 /** `PROPOSAL 0x100000003 setData /payout` */
 export function packetText({ type, zxid, data }: QuorumPacket): string {
