@@ -9,6 +9,7 @@ const GUARD_MS = 180_000;
 export default defineConfig({
   test: {
     include: ['chapters/**/*.test.ts', 'bench/**/*.test.ts', 'scripts/**/*.test.ts', 'labs/runner/**/*.test.ts'],
+    globalSetup: 'chapters/testing/global-setup.node.ts',
     testTimeout: GUARD_MS,
     hookTimeout: GUARD_MS,
     // By default one processor has nothing to do; of two, that is half of them.

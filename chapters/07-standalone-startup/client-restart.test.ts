@@ -18,6 +18,7 @@ import { handshake, openSession } from '#testing/raw-session.node.js';
 import { setData, statOf } from '#testing/requests.js';
 import { describeServerProcesses, type ServerProgram } from '#testing/server-processes.js';
 import { describeWithPeers } from '#testing/servers.js';
+import { zkCliEnvironment } from '#testing/zk-cli.node.js';
 
 /** A server behind a gate, which clients connect to. */
 interface Behind extends AsyncDisposable {
@@ -154,7 +155,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
     test('keeps its session, its ephemeral node and its watch over a restart', async () => {
       await using running = await startBehindGate(server);
-      await using shell = converse(zkCliScript, ['-server', `127.0.0.1:${running.port}`]);
+      await using shell = converse(zkCliScript, ['-server', `127.0.0.1:${running.port}`], zkCliEnvironment());
       await shell.waitFor(/state:SyncConnected type:None/);
       shell.type('create -e /mine before');
       shell.type('get -s -w /mine');

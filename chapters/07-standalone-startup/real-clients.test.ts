@@ -16,7 +16,7 @@ import { openSession } from '#testing/raw-session.node.js';
 import { setData } from '#testing/requests.js';
 import { describeServerProcesses } from '#testing/server-processes.js';
 import { describeWithPeers, startedOnce } from '#testing/servers.js';
-import { runZkCli, runZkCliCommand } from '#testing/zk-cli.node.js';
+import { runZkCli, runZkCliCommand, zkCliEnvironment } from '#testing/zk-cli.node.js';
 
 describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
@@ -176,8 +176,8 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       const file = join(folder, 'jaas.conf');
       const module = 'org.apache.zookeeper.server.auth.DigestLoginModule';
       writeFileSync(file, `Client { ${module} required username="alice" password="secret"; };\n`);
-      const command = [`CLIENT_JVMFLAGS=-Djava.security.auth.login.config=${file}`, zkCliScript];
-      await using client = converse('/usr/bin/env', [...command, '-server', `127.0.0.1:${running.port}`]);
+      const env = zkCliEnvironment({ 'java.security.auth.login.config': file });
+      await using client = converse(zkCliScript, ['-server', `127.0.0.1:${running.port}`], env);
       const states = (await client.waitFor(/state:AuthFailed/)).match(/state:\w+/g);
       expect(states).toEqual(['state:SyncConnected', 'state:AuthFailed']);
       client.type('ls /');

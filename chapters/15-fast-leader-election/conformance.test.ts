@@ -23,7 +23,12 @@ const HOST = '127.0.0.1';
 const sid = (id: number | bigint): ServerId => serverId(BigInt(id));
 
 /** Two voters more, that never come: servers 2 and 3 are no quorum then, and 2 looks on whatever 3 votes for. */
-const TWO_ABSENT = { 'server.5': `${HOST}:1:2`, 'server.6': `${HOST}:3:4` };
+const TWO_ABSENT = {
+  'server.5': `${HOST}:${await freePort()}:${await freePort()}`,
+  'server.6': `${HOST}:${await freePort()}:${await freePort()}`,
+};
+
+const UNUSED_PORT = await freePort();
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -88,7 +93,7 @@ describeServers('a server that is looking', ({ name }) => {
     const looking = await startLooking();
     const listener = await listen(looking.addressOf(1).port);
     // The port is that of nobody.
-    const text = Buffer.from(`${host}:1`);
+    const text = Buffer.from(`${host}:${UNUSED_PORT}`);
     const introduction = Buffer.alloc(20 + text.length);
     introduction.writeBigInt64BE(-65536n, 0);
     introduction.writeBigInt64BE(1n, 8);
@@ -346,7 +351,7 @@ function notification({ leader, ...said }: Said): Buffer {
 }
 
 function introductionWith(wrong: { version?: bigint; lengthBytes?: number; text?: string }): Buffer {
-  const text = Buffer.from(wrong.text ?? `${HOST}:1`);
+  const text = Buffer.from(wrong.text ?? `${HOST}:${UNUSED_PORT}`);
   const bytes = Buffer.alloc(20 + text.length);
   bytes.writeBigInt64BE(wrong.version ?? -65536n, 0);
   bytes.writeBigInt64BE(3n, 8);

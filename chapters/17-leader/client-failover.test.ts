@@ -10,6 +10,7 @@ import { converse } from '#testing/conversation.node.js';
 import { openNodeClient } from '#testing/node-client.node.js';
 import { cClientBinary, peers, systemPython, zkCliScript } from '#testing/peers.node.js';
 import { describeWithPeers } from '#testing/servers.js';
+import { zkCliEnvironment } from '#testing/zk-cli.node.js';
 
 /** The nodes of kazoo, cli_mt, zkCli.sh and node-zookeeper-client: each has made its own. */
 const NODES = ['/kazoo', '/c', '/shell', '/node'] as const;
@@ -31,7 +32,7 @@ describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'clients of others'
     await cClient.waitFor(/name = \/c\n/);
     cClient.type('get /c');
     await cClient.waitFor(/ephemeralOwner.*\n/);
-    await using shell = converse(zkCliScript, ['-server', zoo.connectString]);
+    await using shell = converse(zkCliScript, ['-server', zoo.connectString], zkCliEnvironment());
     await shell.waitFor(/state:SyncConnected type:None/);
     shell.type('create -e /shell before');
     shell.type('get -s -w /shell');

@@ -8,9 +8,9 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { bufferSource } from '#20-data-files/byte-source.js';
 import { sampleLog } from '#20-data-files/sample-log.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { runProgram } from '#testing/child-process.node.js';
 import { runFiles } from '#testing/files-command.node.js';
-import { javaBinary, peers, zookeeperJar } from '#testing/peers.node.js';
+import { runJava } from '#testing/java.node.js';
+import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
 
@@ -25,8 +25,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** What one of Apache's tools prints. */
 async function apache(tool: string, args: readonly string[], stdin = ''): Promise<string> {
   const main = `org.apache.zookeeper.server.${tool}`;
-  const java = ['-Duser.language=en', '-Duser.country=US', '-cp', zookeeperJar, main];
-  return (await runProgram(javaBinary, [...java, ...args], { stdin })).stdout;
+  const java = ['-Duser.language=en', '-Duser.country=US', main];
+  return (await runJava([...java, ...args], { stdin })).stdout;
 }
 
 async function ours(args: readonly string[], answers?: readonly string[]): Promise<string> {

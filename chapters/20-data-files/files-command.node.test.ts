@@ -16,9 +16,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { bufferSource } from '#20-data-files/byte-source.js';
 import { createNode, sampleLog } from '#20-data-files/sample-log.js';
 import { readTxnLog, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
-import { runProgram } from '#testing/child-process.node.js';
 import { runFiles } from '#testing/files-command.node.js';
-import { javaBinary, peers, zookeeperJar } from '#testing/peers.node.js';
+import { runJava } from '#testing/java.node.js';
+import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
 
@@ -278,11 +278,11 @@ describeWithPeers([peers.apacheServer], "beside Apache's TxnLogToolkit", () => {
     const theirs = join(folder, 'theirs');
     copyFileSync(log, theirs);
     const main = 'org.apache.zookeeper.server.persistence.TxnLogToolkit';
-    await runProgram(javaBinary, ['-cp', zookeeperJar, main, '-r', '-y', theirs]);
+    await runJava([main, '-r', '-y', theirs]);
     await runFiles(['log', '-r', '-y', log]);
     const ours = readFileSync(`${log}.fixed`);
     expect(readFileSync(`${theirs}.fixed`).subarray(0, ours.length)).toEqual(ours);
-    const { stdout } = await runProgram(javaBinary, ['-cp', zookeeperJar, main, '-d', `${log}.fixed`]);
+    const { stdout } = await runJava([main, '-d', `${log}.fixed`]);
     expect(stdout).toContain('EOF reached after 27 txns.');
     expect(stdout).not.toContain('CRC ERROR');
   });

@@ -10,6 +10,7 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { startApacheServer } from '#testing/apache-server.node.js';
 import { CertificateAuthority } from '#testing/certificates.node.js';
 import { runProgram } from '#testing/child-process.node.js';
+import { keytool } from '#testing/java.node.js';
 import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
@@ -54,14 +55,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], "TLS, beside Apache's serve
     }
     writeFileSync(at('ca.pem'), authority.cert);
     const trust = ['-importcert', '-noprompt', '-alias', 'ca', '-file', at('ca.pem'), '-storetype', 'JKS'];
-    const result = await runProgram('/usr/bin/keytool', [
-      ...trust,
-      '-keystore',
-      at('trust.jks'),
-      '-storepass',
-      PASSWORD,
-    ]);
-    expect(result.exitCode).toBe(0);
+    await keytool(...trust, '-keystore', at('trust.jks'), '-storepass', PASSWORD);
   });
 
   test('a client has the same name at both servers, and our shell gets in with the configuration of theirs', async () => {

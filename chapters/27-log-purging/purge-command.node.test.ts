@@ -6,7 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startServer } from '#07-standalone-startup/start-server.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type RunResult, runProgram } from '#testing/child-process.node.js';
-import { javaBinary, peers, zookeeperJar } from '#testing/peers.node.js';
+import { runJava } from '#testing/java.node.js';
+import { peers } from '#testing/peers.node.js';
 import { describeWithPeers } from '#testing/servers.js';
 import { programArguments } from '#testing/zoowalk-process.node.js';
 
@@ -79,7 +80,7 @@ describeWithPeers([peers.apacheServer], "beside Apache's PurgeTxnLog", () => {
     const [ours, theirs] = [copyTo(`ours-${count}`), copyTo(`theirs-${count}`)];
     await purge(ours, '-n', count);
     const main = 'org.apache.zookeeper.server.PurgeTxnLog';
-    await runProgram(javaBinary, ['-cp', zookeeperJar, main, join(folder, theirs), '-n', count]);
+    await runJava([main, join(folder, theirs), '-n', count]);
     expect(filesIn(theirs).length).toBeLessThan(filesIn('written').length);
     expect(filesIn(ours)).toEqual(filesIn(theirs));
   });

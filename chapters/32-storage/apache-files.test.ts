@@ -5,7 +5,8 @@ import { runProgram } from '#testing/child-process.node.js';
 import { filesOf, type Name, NO_SNAPSHOTS, type Shown, show, start } from '#testing/either-server.node.js';
 import { writeEveryTxn } from '#testing/every-txn.js';
 import { runFiles } from '#testing/files-command.node.js';
-import { javaBinary, peers, zookeeperJar } from '#testing/peers.node.js';
+import { jvmOptions } from '#testing/java.node.js';
+import { javaBinary, peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import type { ServerProcess } from '#testing/server-processes.js';
 import { describeWithPeers } from '#testing/servers.js';
@@ -73,8 +74,7 @@ async function runOurs(kind: 'log' | 'snapshot', file: string): Promise<readonly
 
 /** @throws {Error} (as a rejection) when it complained */
 async function runApaches(tool: string, ...args: string[]): Promise<string> {
-  const classPath = `${zookeeperJar}:/usr/share/java/slf4j-nop.jar`;
-  const java = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', classPath, `org.apache.zookeeper.server.${tool}`];
+  const java = [...jvmOptions(['/usr/share/java/slf4j-nop.jar']), `org.apache.zookeeper.server.${tool}`];
   const { exitCode, stdout, stderr } = await runProgram(javaBinary, [...java, ...args]);
   const isFine = exitCode === 0 && stderr === '' && !/CRC ERROR|Exception|corrupt/i.test(stdout);
   if (!isFine) throw new Error(`${tool} ${args.join(' ')} ended with ${exitCode}:\n${stdout}\n${stderr}`);

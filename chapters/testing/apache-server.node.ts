@@ -10,6 +10,7 @@ import { freePort } from '#00-introduction/free-port.node.js';
 import { propertiesText } from '#07-standalone-startup/properties-text.js';
 import { GUARD_MS, spawnTied } from '#testing/child-process.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
+import { jvmOptions } from '#testing/java.node.js';
 import { assertInstalled, javaBinary, peers, zookeeperClassPath } from '#testing/peers.node.js';
 
 export interface ApacheServerOptions {
@@ -133,6 +134,8 @@ function writeFiles(options: ApacheServerOptions, at: { dataDir: string; configF
   writeFileSync(at.configFile, propertiesText(config));
 }
 
+const LOGGER_JAR = '/usr/share/java/slf4j-simple.jar';
+
 function javaArguments(options: ApacheServerOptions, configFile: string): string[] {
   const properties: Record<string, string> = {
     'org.slf4j.simpleLogger.defaultLogLevel': options.logLevel ?? 'error',
@@ -142,10 +145,10 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
   };
   return [
     `-Xmx${options.heapMb ?? 256}m`,
-    ...(options.javaOptions ?? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']),
+    ...(options.javaOptions
+      ? [...options.javaOptions, '-cp', `${zookeeperClassPath}:${LOGGER_JAR}`]
+      : jvmOptions([LOGGER_JAR])),
     ...Object.entries(properties).map(([key, value]) => `-D${key}=${value}`),
-    '-cp',
-    `${zookeeperClassPath}:/usr/share/java/slf4j-simple.jar`,
     // Runs a standalone server too, when its configuration has no ensemble.
     'org.apache.zookeeper.server.quorum.QuorumPeerMain',
     configFile,
@@ -155,7 +158,8 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
 /** A server that is asked before its database is there (3.8.0) fails inside and leaves the connection open, unanswered. */
 const UNANSWERED_MS = 250;
 
-/** Asks again and again; a refused connection costs nothing, so the pause between two questions is short. */
+const POLL_INTERVAL_MS = 40;
+
 async function waitUntilReady(port: number, ready: 'serving' | 'running', ended: () => boolean): Promise<void> {
   const endsAt = performance.now() + GUARD_MS;
   while (performance.now() < endsAt) {
@@ -165,7 +169,7 @@ async function waitUntilReady(port: number, ready: 'serving' | 'running', ended:
     if (ready === 'serving' ? answer.includes('Mode: ') : answer === 'imok') {
       if (!ended()) return;
     }
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
   throw new Error(`no answer in ${GUARD_MS} ms`);
 }

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeThrowawayFolder, removeThrowawayFolder } from '#00-introduction/throwaway-folder.node.js';
 import { type Conversation, converse } from '#testing/conversation.node.js';
+import { jvmOptions } from '#testing/java.node.js';
 import { assertInstalled, curatorDiscoveryJar, curatorRecipesJar, javaBinary, peers } from '#testing/peers.node.js';
 
 /**
@@ -17,8 +18,8 @@ export function converseWithCurator(servers: number | string, body: string): Con
   const file = join(folder, 'Program.java');
   writeFileSync(file, source(typeof servers === 'number' ? `127.0.0.1:${servers}` : servers, body));
   // The jar's manifest names the others, all but a logger.
-  const classPath = [curatorRecipesJar, curatorDiscoveryJar, '/usr/share/java/slf4j-nop.jar'].join(':');
-  const conversation = converse(javaBinary, ['-XX:TieredStopAtLevel=1', '-cp', classPath, file]);
+  const jars = [curatorRecipesJar, curatorDiscoveryJar, '/usr/share/java/slf4j-nop.jar'];
+  const conversation = converse(javaBinary, [...jvmOptions(jars), file]);
   return {
     ...conversation,
     [Symbol.asyncDispose]: async () => {

@@ -1,7 +1,8 @@
 /** Apache's shell, zkCli.sh, run against any server: a script on its standard input, or one command. */
 import { type RunResult, runProgram } from '#testing/child-process.node.js';
 import { type Conversation, converse } from '#testing/conversation.node.js';
-import { assertInstalled, peers, zkCliScript, zookeeperClassPath } from '#testing/peers.node.js';
+import { jvmOptions } from '#testing/java.node.js';
+import { assertInstalled, peers, zkCliScript } from '#testing/peers.node.js';
 
 export interface ZkCliOptions {
   readonly host?: string;
@@ -34,24 +35,25 @@ export function runZkCliCommand(options: ZkCliOptions, ...command: string[]): Pr
  */
 export function converseWithZkCli(servers: string): Conversation {
   assertInstalled(peers.zkCli);
-  return converse(zkCliScript, ['-server', servers, '-waitforconnection'], environment());
+  return converse(zkCliScript, ['-server', servers, '-waitforconnection'], zkCliEnvironment());
 }
 
 async function run(options: ZkCliOptions, command: readonly string[], stdin: string): Promise<RunResult> {
   assertInstalled(peers.zkCli);
   const { host = '127.0.0.1', port, properties } = options;
   const args = ['-server', `${host}:${port}`, '-waitforconnection', ...(options.options ?? []), ...command];
-  const result = await runProgram(zkCliScript, args, { stdin, env: environment(properties) });
+  const result = await runProgram(zkCliScript, args, { stdin, env: zkCliEnvironment(properties) });
   // The package comes without a logger, and the library complains about that.
   return { ...result, stderr: result.stderr.replaceAll(/^SLF4J: .*\n/gm, '') };
 }
 
-function environment(properties: Readonly<Record<string, string>> = {}): { readonly CLIENT_JVMFLAGS: string } {
+/** The environment for zkCli.sh. @param properties system properties, without `-D` */
+export function zkCliEnvironment(properties: Readonly<Record<string, string>> = {}): {
+  readonly CLIENT_JVMFLAGS: string;
+} {
   const flags = [
-    '-cp',
-    `/etc/zookeeper/conf:${zookeeperClassPath}`,
-    '-XX:+UseSerialGC',
-    '-XX:TieredStopAtLevel=1',
+    // The script splits its flags at spaces, so it cannot use a class archive whose path contains one.
+    ...jvmOptions(['/etc/zookeeper/conf']).filter((option) => !/\s/.test(option)),
     ...Object.entries(properties).map(([key, value]) => `-D${key}=${value}`),
   ];
   return { CLIENT_JVMFLAGS: flags.join(' ') };

@@ -10,6 +10,7 @@ import { KeyStoreError } from '#00-introduction/tls/stored-keys.js';
 import { subjectOf } from '#00-introduction/tls/x500-name.js';
 import { CertificateAuthority } from '#testing/certificates.node.js';
 import { runProgram } from '#testing/child-process.node.js';
+import { keytool } from '#testing/java.node.js';
 import { peers } from '#testing/peers.node.js';
 import { describeWithPeers } from '#testing/servers.js';
 
@@ -44,10 +45,6 @@ describe('a file in PEM', () => {
 });
 
 describeWithPeers([peers.apacheServer], 'a key store of Java', () => {
-  const keytool = async (...args: readonly string[]): Promise<void> => {
-    const { exitCode, stdout, stderr } = await runProgram('/usr/bin/keytool', args);
-    if (exitCode !== 0) throw new Error(`keytool ${args[0]}: ${stdout}${stderr}`);
-  };
   const TYPES = ['PKCS12', 'JKS'] as const;
   beforeAll(async () => {
     writeFileSync(at('ca.pem'), authority.cert);
