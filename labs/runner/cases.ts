@@ -17,6 +17,15 @@ export type Expectation =
   | { readonly kind: 'full marks' }
   | { readonly kind: 'caught'; readonly by: string; readonly message: string; readonly gap: string };
 
+/**
+ * The simulated checks that a case needs; null for all. A wrong answer needs only the one that is said to catch it, but
+ * must pass all of them to reach the benchmark.
+ */
+export function simulationsFor(expectation: Expectation): readonly string[] | null {
+  if (expectation.kind !== 'caught' || expectation.by.startsWith('b')) return null;
+  return expectation.by.startsWith('s') ? [expectation.by] : [];
+}
+
 /** @returns what is not so; null when all is */
 export function complaint(expectation: Expectation, result: GradeResult): string | null {
   if (result.obstacle !== null) return `${result.obstacle.title}: ${result.obstacle.details.join(' ')}`;

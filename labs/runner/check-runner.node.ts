@@ -6,14 +6,23 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type CheckProgram, programFromSources } from './check-program.node.js';
 import type { Lab, Workspace } from './project.node.js';
 import type { CheckResult, Obstacle, Place } from './result.js';
 import type { MutantFate, RunEvent, RunRequest, StuckEvent, StuckStory } from './run-request.js';
 import { TypesProcess } from './types-process.node.js';
 import { MEMORY_LIMIT_MB, type Reason, Watchdog } from './watchdog.node.js';
 
+export interface RunnerOptions {
+  /** Default: the sources. */
+  readonly program?: CheckProgram;
+  /** A type checker shared between runners; the caller ends it. */
+  readonly types?: TypesProcess;
+}
+
 export interface RunOptions {
   readonly only?: readonly string[] | null;
+  readonly simulations?: readonly string[] | null;
   readonly seeds?: readonly number[] | null;
   readonly isReplay?: boolean;
   /** Simulated checks run though unit checks fail. */
@@ -62,24 +71,29 @@ export class CheckRunner {
   private ready: CheckProcess | null = null;
   private running: CheckProcess | null = null;
   private runs = 0;
-  private types: TypesProcess | null = null;
+  private readonly program: CheckProgram;
+  private readonly sharedTypes: TypesProcess | undefined;
+  private ownTypes: TypesProcess | null = null;
 
   /** @param conditions of other labs whose learner's files run as well */
-  constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
+  constructor(workspace: Workspace, lab: Lab, conditions: readonly string[], options: RunnerOptions = {}) {
     this.workspace = workspace;
     this.lab = lab;
     this.conditions = [...new Set([lab.condition, ...conditions])];
+    this.program = options.program ?? programFromSources(workspace, lab, this.conditions);
+    this.sharedTypes = options.types;
   }
 
   /** Starts the process for the next run, so that it begins at once. */
   prepare(): void {
-    this.ready ??= new CheckProcess(this.workspace, this.conditions);
+    this.ready ??= new CheckProcess(this.workspace, this.program);
   }
 
   /** To be called while the checks run, or before. @returns null when everything is in order */
   checkTypes(): Promise<Obstacle | null> {
-    this.types ??= new TypesProcess(this.workspace, this.lab, this.conditions);
-    return this.types.check();
+    if (this.sharedTypes) return this.sharedTypes.check(this.lab, this.conditions);
+    this.ownTypes ??= new TypesProcess(this.workspace);
+    return this.ownTypes.check(this.lab, this.conditions);
   }
 
   /** Ends the run that goes on, if there is one. */
@@ -98,12 +112,12 @@ export class CheckRunner {
   }
 
   /** Tries mutants that are in the learner's file, up to the first that has to be ended. */
-  async tryMutants(mutants: readonly string[]): Promise<MutantRun> {
+  async tryMutants(mutants: readonly string[], simulations: RunRequest['simulations']): Promise<MutantRun> {
     const fates = new Map<string, MutantFate>();
     let trouble: string | null = null;
     let modules: readonly string[] = [];
     let current = '';
-    await this.runProcess({ mutants }, (event) => {
+    await this.runProcess({ mutants, simulations }, (event) => {
       if (event.event === 'unloadable') trouble = event.summary;
       if (event.event === 'modules') modules = event.paths;
       if (event.event === 'mutant') current = event.id;
@@ -120,7 +134,9 @@ export class CheckRunner {
     this.ready = null;
     this.running = process;
     const request = this.newRequest(options);
-    const watchdog = new Watchdog(process.pid, request, onEvent);
+    const watchdog = new Watchdog(process.pid, request, (event) =>
+      onEvent(event.event === 'modules' ? { ...event, paths: this.program.sourcesOf(event.paths) } : event),
+    );
     watchdog.start();
     await process.run(request);
     watchdog.stop();
@@ -134,20 +150,27 @@ export class CheckRunner {
   close(): void {
     this.endRun();
     this.ready?.end();
-    this.types?.end();
+    this.ownTypes?.end();
     rmSync(this.folder, { recursive: true, force: true });
   }
 
   private newRequest(options: Partial<RunRequest>): RunRequest {
-    const { only = null, seeds = null, isReplay = false, goesOn = false, mutants = null } = options;
+    const { only = null, simulations = null, seeds = null, isReplay = false, goesOn = false, mutants = null } = options;
     this.runs++;
     const eventsFile = join(this.folder, `events-${this.runs}.jsonl`);
     const stuckFile = join(this.folder, `stuck-${this.runs}`);
     writeFileSync(eventsFile, '');
-    const gradeFile = this.workspace.labFile(this.lab, 'grade.test.ts');
-    const learnerFile = this.workspace.learnerFile(this.lab);
-    const referenceFile = this.workspace.referenceFile(this.lab);
-    return { eventsFile, stuckFile, gradeFile, learnerFile, referenceFile, only, seeds, isReplay, goesOn, mutants };
+    return {
+      ...this.program.currentFiles(),
+      eventsFile,
+      stuckFile,
+      only,
+      simulations,
+      seeds,
+      isReplay,
+      goesOn,
+      mutants,
+    };
   }
 }
 
@@ -160,11 +183,10 @@ class CheckProcess {
   private readonly child: ChildProcess;
   private readonly ended: Promise<void>;
 
-  constructor(workspace: Workspace, conditions: readonly string[]) {
-    const flags = conditions.map((condition) => `--conditions=${condition}`);
-    this.child = fork(workspace.path('labs', 'runner', 'check-child.node.ts'), {
+  constructor(workspace: Workspace, { entryPoint, execArgv }: CheckProgram) {
+    this.child = fork(entryPoint, {
       cwd: workspace.root,
-      execArgv: [...flags, `--max-old-space-size=${MEMORY_LIMIT_MB}`, '--import', 'tsx'],
+      execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`, ...execArgv],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
     this.ended = new Promise((resolve, reject) => {

@@ -127,11 +127,15 @@ function register(layer: Layer, options: CheckOptions, run: (id: string) => Prom
   checks.push({ text: { id, layer, gap, name, invariant, points }, run: () => run(id) });
 }
 
+/** The checks without the simulations that the request leaves out. */
+export const selectedChecks = (): Check[] =>
+  checks.filter(({ text }) => text.layer !== 'simulation' || (request?.simulations?.includes(text.id) ?? true));
+
 /** Runs what the request asks for, and tells of it. */
 export async function runChecks(): Promise<void> {
   for (const { text } of checks) tell({ event: 'check', check: { ...text, state: 'not run', failure: null } });
   let hasFailed = false;
-  for (const check of checks) {
+  for (const check of selectedChecks()) {
     const { id, layer } = check.text;
     const comesTooEarly = layer !== 'unit' && hasFailed && !request?.goesOn;
     if (request?.only ? !request.only.includes(id) : comesTooEarly) continue;

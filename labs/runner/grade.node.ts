@@ -19,6 +19,8 @@ export interface GradeOptions {
   readonly also?: readonly Lab[];
   /** Only these checks; then there is no sum. */
   readonly only?: readonly string[] | null;
+  /** Only these of the simulated checks. */
+  readonly simulations?: readonly string[] | null;
   readonly seeds?: readonly number[] | null;
   readonly isReplay?: boolean;
   /** Go on after a layer that fails. */
@@ -112,12 +114,12 @@ class Grading {
   }
 
   private async runChecks(runner: CheckRunner): Promise<CheckRun> {
-    const { only = null, seeds = null, isReplay = false, goesOn = false, onCheck } = this.options;
+    const { only = null, simulations = null, seeds = null, isReplay = false, goesOn = false, onCheck } = this.options;
     const onSimulation = (checks: readonly CheckResult[]): void => {
       this.checks = [...checks];
       this.tellFirstWord();
     };
-    const options = { seeds, isReplay, goesOn, onSimulation, ...(onCheck ? { onCheck } : {}) };
+    const options = { simulations, seeds, isReplay, goesOn, onSimulation, ...(onCheck ? { onCheck } : {}) };
     let run = await runner.run({ only, ...options });
     for (let ended = 1; goesOn && ended <= MOST_ENDED; ended++) {
       const rest = run.checks.filter(({ id, state }) => state === 'not run' && (only?.includes(id) ?? true));

@@ -2,7 +2,7 @@
  * Runs the checks on an answer that has mutants in it: Stryker has written all of them into one text, and one at a time
  * is switched on. Only the checks that reach its place are run, until one notices it.
  */
-import { type Check, checks } from './checks.node.js';
+import { type Check, selectedChecks } from './checks.node.js';
 import { tell } from './events.node.js';
 import type { MutantFate } from './run-request.js';
 
@@ -34,22 +34,26 @@ export async function tryMutants(ids: readonly string[], load: () => Promise<unk
   const [first] = ids;
   if (first !== undefined && ids.length === 1) return tryAlone(first, load);
   await load();
+  const checks = selectedChecks();
   const atLoad = new Set(Object.keys(board.mutantCoverage?.static ?? {}));
   for (const check of checks) {
     board.currentTestId = check.text.id;
     await expectToPass(check);
   }
   delete board.currentTestId;
+  let isAnyNoticed = false;
   for (const id of ids) {
     if (atLoad.has(id)) {
       tell({ event: 'mutant', id, fate: 'at load' });
       continue;
     }
     tell({ event: 'mutant', id, fate: 'begun' });
-    tell({ event: 'mutant', id, fate: (await isNoticed(id)) ? 'noticed' : 'survived' });
+    const noticed = await isNoticed(id, checks);
+    isAnyNoticed ||= noticed;
+    tell({ event: 'mutant', id, fate: noticed ? 'noticed' : 'survived' });
   }
   // One that has spoilt something for those after it would make them look noticed.
-  for (const check of checks) await expectToPass(check);
+  if (isAnyNoticed) for (const check of checks) await expectToPass(check);
 }
 
 async function tryAlone(id: string, load: () => Promise<unknown>): Promise<void> {
@@ -58,14 +62,14 @@ async function tryAlone(id: string, load: () => Promise<unknown>): Promise<void>
   let fate: MutantFate = 'survived';
   try {
     await load();
-    for (const check of checks) await expectToPass(check);
+    for (const check of selectedChecks()) await expectToPass(check);
   } catch {
     fate = 'noticed';
   }
   tell({ event: 'mutant', id, fate });
 }
 
-async function isNoticed(id: string): Promise<boolean> {
+async function isNoticed(id: string, checks: readonly Check[]): Promise<boolean> {
   board.activeMutant = id;
   try {
     for (const check of checks) {

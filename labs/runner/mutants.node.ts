@@ -6,6 +6,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
+import { bundleChecks } from './check-bundle.node.js';
 import { CheckRunner } from './check-runner.node.js';
 import { findGaps } from './gaps.js';
 import { type Lab, LabError, ownWorkspace, readText, type Workspace } from './project.node.js';
@@ -69,13 +70,15 @@ async function mutate(
   const own = workspace.learnerFile(lab);
   const { text, mutants } = await withMutants(own, reference);
   writeFileSync(own, text);
-  const runner = new CheckRunner(workspace, lab, []);
-  try {
+  const program = await bundleChecks(workspace, lab, []);
+  const runner = new CheckRunner(workspace, lab, [], { program });
+  const loaded = new Set<string>();
+
+  const survivorsOf = async (tried: readonly Mutant[], simulations: readonly string[] | null): Promise<Mutant[]> => {
     const survivors = new Set<string>();
-    const loaded = new Set<string>();
-    const batches = [mutants.map(({ id }) => id)];
+    const batches = tried.length > 0 ? [tried.map(({ id }) => id)] : [];
     for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) {
-      const { fates, trouble, modules } = await runner.tryMutants(batch);
+      const { fates, trouble, modules } = await runner.tryMutants(batch, simulations);
       if (trouble !== null || fates.size === 0) {
         throw new LabError(`Lab ${lab.number}: the mutants can't be tried: ${trouble ?? 'the process has ended'}`);
       }
@@ -86,7 +89,12 @@ async function mutate(
       }
       if (fates.size < batch.length) batches.push(batch.slice(fates.size));
     }
-    const left = mutants.filter(({ id }) => survivors.has(id));
+    return tried.filter(({ id }) => survivors.has(id));
+  };
+
+  try {
+    // Simulations are expensive, so only the mutants that survive the other checks face them.
+    const left = await survivorsOf(await survivorsOf(mutants, []), null);
     const score = {
       caught: mutants.length - left.length,
       all: mutants.length,

@@ -14,6 +14,8 @@ export interface RunRequest {
   readonly referenceFile: string;
   /** Run only these checks. */
   readonly only: readonly string[] | null;
+  /** Run only these of the simulated checks, and the other layers as usual; null for all of them. */
+  readonly simulations: readonly string[] | null;
   /** Seeds of the simulated runs; null for those of the checks themselves. */
   readonly seeds: readonly number[] | null;
   /** Show the run whether it passes or not, and signs of life too. */

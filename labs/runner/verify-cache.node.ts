@@ -14,7 +14,7 @@ interface Entry {
 }
 
 export class VerifyCache {
-  private readonly path = join(project, 'node_modules', '.cache', 'zoowalk-labs.json');
+  private readonly path = join(project, '.scratch', 'labs-verify.json');
   private readonly entries: Record<string, Entry>;
   private readonly hashes = new Map<string, string>();
   private readonly tools: string;

@@ -6,11 +6,13 @@ import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { applyPatch } from 'diff';
 import { rightAnswers, wrongAnswers } from './answers.node.js';
-import { type Case, complaint } from './cases.js';
+import { type Case, complaint, simulationsFor } from './cases.js';
+import { bundleChecks } from './check-bundle.node.js';
 import { CheckRunner } from './check-runner.node.js';
 import { starterOf } from './gaps.js';
 import { grade } from './grade.node.js';
 import { type Lab, ownWorkspace, readText, type Workspace } from './project.node.js';
+import type { TypesProcess } from './types-process.node.js';
 import type { VerifyCache } from './verify-cache.node.js';
 
 export interface Verdict {
@@ -26,30 +28,31 @@ export async function verifyLab(
   workspace: Workspace,
   lab: Lab,
   cache: VerifyCache,
+  types: TypesProcess,
   onVerdict: (verdict: Verdict) => void,
-): Promise<Verdict[]> {
-  const verdicts: Verdict[] = [];
-  const say = (verdict: Verdict): void => {
-    verdicts.push(verdict);
-    onVerdict(verdict);
-  };
-  for (const each of standing(lab)) say({ ...each, isFromCache: false, seconds: 0 });
-  const runner = new CheckRunner(workspace, lab, []);
+): Promise<void> {
+  for (const each of standing(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
+  const cases = casesOf(lab);
+  const program = await bundleChecks(
+    workspace,
+    lab,
+    cases.map(({ text }) => text),
+  );
+  const bundled = new CheckRunner(workspace, lab, [], { program, types });
+  const fromSources = new CheckRunner(workspace, lab, [], { types });
   try {
-    for (const each of casesOf(lab)) {
-      let verdict = await verdictOn(each, workspace, lab, runner, cache);
-      if (verdict.complaint !== null) {
-        // A machine with too much to do may have kept a check waiting for too long.
-        verdict = await verdictOn(each, workspace, lab, runner, cache);
-        verdict = { ...verdict, name: `${verdict.name}, tried again` };
-      }
-      say(verdict);
+    for (const each of cases) {
+      // Our answer is graded exactly as a learner's file is.
+      const runner = each.name === OUR_ANSWER ? fromSources : bundled;
+      onVerdict(await verdictOn(each, workspace, lab, runner, cache));
     }
   } finally {
-    runner.close();
+    bundled.close();
+    fromSources.close();
   }
-  return verdicts;
 }
+
+const OUR_ANSWER = 'answer.patch';
 
 async function verdictOn(
   each: Case,
@@ -65,7 +68,7 @@ async function verdictOn(
     return { name: each.name, complaint: null, isFromCache: true, seconds: seconds() };
   }
   writeFileSync(workspace.learnerFile(lab), each.text);
-  const result = await grade(workspace, lab, { runner });
+  const result = await grade(workspace, lab, { runner, simulations: simulationsFor(each.expectation) });
   const found = complaint(each.expectation, result);
   // Without its modules nobody would know what it depends on: they are missing when its process had to be ended.
   if (found === null && result.modules.length > 0) {
@@ -95,7 +98,7 @@ function casesOf(lab: Lab): Case[] {
       const text = starterOf(path, reference, (id) => ids.indexOf(id) > index);
       return { name: `gaps up to ${upTo}`, text, expectation: { kind: 'on the way', upTo } };
     }),
-    { name: 'answer.patch', text: answer === false ? '' : answer, expectation: fullMarks },
+    { name: OUR_ANSWER, text: answer === false ? '' : answer, expectation: fullMarks },
     ...rightAnswers(ownWorkspace, lab).map(
       ({ name, text }): Case => ({ name: `right ${name}`, text, expectation: fullMarks }),
     ),

@@ -1,0 +1,68 @@
+/**
+ * A lab's checks and the chapters they use, bundled once so that many known answers can be graded quickly. The answer
+ * stays outside the bundle, and each run compiles only that one file.
+ */
+import { writeFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { build } from 'rolldown';
+import { transformSync } from 'rolldown/utils';
+import type { CheckProgram } from './check-program.node.js';
+import { type Lab, LabError, makeFolder, readText, type Workspace } from './project.node.js';
+
+const TARGET = 'node20';
+
+/**
+ * @param workspace a copy of the project; the bundle is written into it
+ * @param answers every text that will be graded: the chapters they import become entry points
+ */
+export async function bundleChecks(workspace: Workspace, lab: Lab, answers: readonly string[]): Promise<CheckProgram> {
+  // As deep as labs/NN-name, so that a check finds its data files relative to `import.meta.dirname`.
+  const folder = workspace.path('bundles', lab.folder);
+  const reference = readText(workspace.referenceFile(lab));
+  const imported = [reference, ...answers].flatMap((text) => [...text.matchAll(/ from '#([^']+)\.js'/g)]);
+  const { output } = await build({
+    input: {
+      child: workspace.path('labs', 'runner', 'check-child.node.ts'),
+      grade: workspace.labFile(lab, 'grade.test.ts'),
+      ...Object.fromEntries(imported.map(([, name]) => [name, workspace.path('chapters', `${name}.ts`)])),
+    },
+    cwd: workspace.root,
+    platform: 'node',
+    external: (specifier) => specifier === lab.specifier || isPackage(specifier),
+    transform: { target: TARGET },
+    logLevel: 'silent',
+    output: { dir: folder, format: 'esm' },
+  });
+  // `#01-data-model/paths.js` now resolves to that chapter's entry point, and the lab's specifier to the answer.
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type: 'module', imports: { '#*': './*' } }));
+  const files = {
+    gradeFile: join(folder, 'grade.js'),
+    learnerFile: join(folder, lab.specifier.slice(1)),
+    referenceFile: join(folder, 'reference.js'),
+  };
+  makeFolder(dirname(files.learnerFile));
+  compile(workspace.referenceFile(lab), files.referenceFile);
+
+  const sources = new Map([[files.learnerFile, [workspace.learnerFile(lab)]]]);
+  for (const chunk of output) {
+    if (chunk.type === 'chunk') sources.set(join(folder, chunk.fileName), chunk.moduleIds.filter(isAbsolute));
+  }
+  return {
+    entryPoint: join(folder, 'child.js'),
+    execArgv: [],
+    currentFiles: () => {
+      compile(workspace.learnerFile(lab), files.learnerFile);
+      return files;
+    },
+    sourcesOf: (loadedFiles) => loadedFiles.flatMap((path) => sources.get(path) ?? []).map((path) => resolve(path)),
+  };
+}
+
+const isPackage = (specifier: string): boolean => !/^[#.\0]/.test(specifier) && !isAbsolute(specifier);
+
+/** @throws {LabError} the source has a syntax error */
+function compile(sourcePath: string, targetPath: string): void {
+  const { code, errors } = transformSync(sourcePath, readText(sourcePath), { target: TARGET });
+  if (errors.length > 0) throw new LabError(`${sourcePath} does not compile: ${errors[0]?.message}`);
+  writeFileSync(targetPath, code);
+}
