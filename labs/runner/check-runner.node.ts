@@ -16,8 +16,8 @@ import { MEMORY_LIMIT_MB, type Reason, Watchdog } from './watchdog.node.js';
 export interface RunnerOptions {
   /** Default: the sources. */
   readonly program?: CheckProgram;
-  /** A type checker shared between runners; the caller ends it. */
-  readonly types?: TypesProcess;
+  /** Checks the types of the learner's file. Default: a process of the runner's own does. */
+  readonly checkTypes?: () => Promise<Obstacle | null>;
 }
 
 export interface RunOptions {
@@ -72,8 +72,8 @@ export class CheckRunner {
   private running: CheckProcess | null = null;
   private runs = 0;
   private readonly program: CheckProgram;
-  private readonly sharedTypes: TypesProcess | undefined;
-  private ownTypes: TypesProcess | null = null;
+  private readonly options: RunnerOptions;
+  private types: TypesProcess | null = null;
 
   /** @param conditions of other labs whose learner's files run as well */
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[], options: RunnerOptions = {}) {
@@ -81,7 +81,7 @@ export class CheckRunner {
     this.lab = lab;
     this.conditions = [...new Set([lab.condition, ...conditions])];
     this.program = options.program ?? programFromSources(workspace, lab, this.conditions);
-    this.sharedTypes = options.types;
+    this.options = options;
   }
 
   /** Starts the process for the next run, so that it begins at once. */
@@ -91,9 +91,9 @@ export class CheckRunner {
 
   /** To be called while the checks run, or before. @returns null when everything is in order */
   checkTypes(): Promise<Obstacle | null> {
-    if (this.sharedTypes) return this.sharedTypes.check(this.lab, this.conditions);
-    this.ownTypes ??= new TypesProcess(this.workspace);
-    return this.ownTypes.check(this.lab, this.conditions);
+    if (this.options.checkTypes) return this.options.checkTypes();
+    this.types ??= new TypesProcess(this.workspace, this.lab, this.conditions);
+    return this.types.check();
   }
 
   /** Ends the run that goes on, if there is one. */
@@ -150,7 +150,7 @@ export class CheckRunner {
   close(): void {
     this.endRun();
     this.ready?.end();
-    this.ownTypes?.end();
+    this.types?.end();
     rmSync(this.folder, { recursive: true, force: true });
   }
 

@@ -19,10 +19,11 @@ const knownFiles = new Map<string, ts.SourceFile>();
 /** @returns null when everything is in order */
 export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly string[]): Obstacle | null {
   const learnerFile = workspace.learnerFile(lab);
-  const refused = refusedImports(workspace, lab);
+  const text = readFileSync(learnerFile, 'utf8');
+  const refused = refusedImports(workspace, lab, text);
   if (refused !== null) return refused;
   // At once, without all that the file imports.
-  const { diagnostics = [] } = ts.transpileModule(readFileSync(learnerFile, 'utf8'), {
+  const { diagnostics = [] } = ts.transpileModule(text, {
     fileName: learnerFile,
     reportDiagnostics: true,
   });
@@ -42,7 +43,7 @@ export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly 
   return hidden.length === 0 ? null : notExported(hidden);
 }
 
-function rememberingHost(options: ts.CompilerOptions): ts.CompilerHost {
+export function rememberingHost(options: ts.CompilerOptions): ts.CompilerHost {
   const host = ts.createCompilerHost(options);
   const read = host.getSourceFile;
   host.getSourceFile = (path, ...rest) => {
@@ -74,13 +75,13 @@ function notExported(names: readonly string[]): Obstacle {
 /**
  * What is left of the project's rules for a file that is being written: a name that is not used yet is no mistake.
  */
-function optionsOf(workspace: Workspace): ts.CompilerOptions {
+export function optionsOf(workspace: Workspace): ts.CompilerOptions {
   const { config } = ts.readConfigFile(workspace.path('tsconfig.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent({ ...config, include: [], files: [] }, ts.sys, workspace.root);
   return { ...options, noUnusedLocals: false, noUnusedParameters: false };
 }
 
-function diagnosticsOf(program: ts.Program, path: string): ts.Diagnostic[] {
+export function diagnosticsOf(program: ts.Program, path: string): ts.Diagnostic[] {
   const source = program.getSourceFile(path);
   if (source === undefined) return [];
   const syntactic = program.getSyntacticDiagnostics(source);
@@ -136,9 +137,7 @@ function filesThatImport(workspace: Workspace, lab: Lab): string[] {
  * A learner's file may import what any file of a chapter may: chapters by their names, and the packages that the
  * reference uses. Everything else would be a way around the task.
  */
-function refusedImports(workspace: Workspace, lab: Lab): Obstacle | null {
-  const learnerFile = workspace.learnerFile(lab);
-  const text = readFileSync(learnerFile, 'utf8');
+export function refusedImports(workspace: Workspace, lab: Lab, text: string): Obstacle | null {
   const allowed = new Set([...importsOf(readFileSync(workspace.referenceFile(lab), 'utf8')), 'node:buffer']);
   const refused = importsOf(text).filter((name) => {
     return !allowed.has(name) && !/^#\d\d-[\w-]+\/(?:[\w-]+\/)*(?!.*\.node\.js$)[\w.-]+\.js$/.test(name);

@@ -2,7 +2,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { type Lab, LabError, type Workspace } from './project.node.js';
 import type { Obstacle } from './result.js';
-import type { TypesAnswer, TypesRequest } from './types-child.node.js';
+import type { TypesAnswer } from './types-child.node.js';
 
 interface Waiting {
   readonly resolve: (obstacle: Obstacle | null) => void;
@@ -14,9 +14,9 @@ export class TypesProcess {
   /** It answers one after the other. */
   private readonly waiting: Waiting[] = [];
 
-  constructor(workspace: Workspace) {
+  constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
     const program = workspace.path('labs', 'runner', 'types-child.node.ts');
-    this.child = fork(program, [workspace.root], {
+    this.child = fork(program, [workspace.root, lab.folder, ...conditions], {
       cwd: workspace.root,
       execArgv: ['--import', 'tsx'],
     });
@@ -27,8 +27,8 @@ export class TypesProcess {
   }
 
   /** @returns null when everything is in order */
-  check(lab: Lab, conditions: readonly string[]): Promise<Obstacle | null> {
-    this.child.send({ lab, conditions } satisfies TypesRequest);
+  check(): Promise<Obstacle | null> {
+    this.child.send('check');
     return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
   }
 

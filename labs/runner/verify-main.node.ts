@@ -10,7 +10,6 @@ import { Command, CommanderError } from 'commander';
 import { GapError } from './gaps.js';
 import { verifyMutants } from './mutants.node.js';
 import { allLabs, copyWorkspace, type Lab, LabError, labNamed } from './project.node.js';
-import { TypesProcess } from './types-process.node.js';
 import { type Verdict, verifyLab } from './verify.node.js';
 import { VerifyCache } from './verify-cache.node.js';
 
@@ -42,8 +41,6 @@ async function verify(
 ): Promise<boolean> {
   using workspace = copyWorkspace(labs);
   const cache = new VerifyCache(usesCache);
-  // One type checker for all labs: it parses each chapter only once.
-  const types = new TypesProcess(workspace);
   const all: Verdict[] = [];
   const bad: string[] = [];
   const waiting = [...chosen];
@@ -58,11 +55,11 @@ async function verify(
         // Whoever stops this goes on from here the next time.
         cache.save();
       };
-      await verifyLab(workspace, lab, cache, types, say);
+      await verifyLab(workspace, lab, cache, say);
       if (withMutants) say(await verifyMutants(workspace, lab, cache));
     }
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, verifySome)).finally(() => types.end());
+  await Promise.all(Array.from({ length: availableParallelism() }, verifySome));
   const known = all.filter(({ isFromCache }) => isFromCache).length;
   if (bad.length > 0) console.log(`\n${bad.join('\n')}`);
   console.log(

@@ -5,14 +5,16 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { applyPatch } from 'diff';
+import { dropInAnswers } from './answer-types.node.js';
 import { rightAnswers, wrongAnswers } from './answers.node.js';
 import { type Case, complaint, simulationsFor } from './cases.js';
 import { bundleChecks } from './check-bundle.node.js';
-import { CheckRunner } from './check-runner.node.js';
+import { CheckRunner, type RunnerOptions } from './check-runner.node.js';
 import { starterOf } from './gaps.js';
 import { grade } from './grade.node.js';
 import { type Lab, ownWorkspace, readText, type Workspace } from './project.node.js';
-import type { TypesProcess } from './types-process.node.js';
+import type { Obstacle } from './result.js';
+import { checkTypes } from './types-layer.node.js';
 import type { VerifyCache } from './verify-cache.node.js';
 
 export interface Verdict {
@@ -28,29 +30,33 @@ export async function verifyLab(
   workspace: Workspace,
   lab: Lab,
   cache: VerifyCache,
-  types: TypesProcess,
   onVerdict: (verdict: Verdict) => void,
 ): Promise<void> {
   for (const each of standing(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
-  const cases = casesOf(lab);
-  const program = await bundleChecks(
-    workspace,
-    lab,
-    cases.map(({ text }) => text),
-  );
-  const bundled = new CheckRunner(workspace, lab, [], { program, types });
-  const fromSources = new CheckRunner(workspace, lab, [], { types });
-  try {
-    for (const each of cases) {
-      // Our answer is graded exactly as a learner's file is.
-      const runner = each.name === OUR_ANSWER ? fromSources : bundled;
-      onVerdict(await verdictOn(each, workspace, lab, runner, cache));
-    }
-  } finally {
-    bundled.close();
-    fromSources.close();
+  const cases: Case[] = [];
+  for (const each of casesOf(lab)) {
+    if (cache.get(cacheKey(lab, each), each.text) === undefined) cases.push(each);
+    else onVerdict({ name: each.name, complaint: null, isFromCache: true, seconds: 0 });
+  }
+  if (cases.length === 0) return;
+
+  const texts = cases.map(({ text }) => text);
+  const program = await bundleChecks(workspace, lab, texts);
+  const dropIns = dropInAnswers(workspace, lab, texts);
+  const fullCheck = async (): Promise<Obstacle | null> => checkTypes(workspace, lab, []);
+  for (const each of cases) {
+    // Our answer takes no shortcut: it is graded as a learner's file is.
+    const options: RunnerOptions =
+      each.name === OUR_ANSWER
+        ? { checkTypes: fullCheck }
+        : { program, checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
+    const runner = new CheckRunner(workspace, lab, [], options);
+    onVerdict(await verdictOn(each, workspace, lab, runner, cache).finally(() => runner.close()));
   }
 }
+
+const cacheKey = (lab: Lab, { name, expectation }: Case): string =>
+  `${lab.folder} ${name} ${JSON.stringify(expectation)}`;
 
 const OUR_ANSWER = 'answer.patch';
 
@@ -62,20 +68,15 @@ async function verdictOn(
   cache: VerifyCache,
 ): Promise<Verdict> {
   const startedMs = performance.now();
-  const seconds = (): number => (performance.now() - startedMs) / 1000;
-  const key = `${lab.folder} ${each.name} ${JSON.stringify(each.expectation)}`;
-  if (cache.get(key, each.text) !== undefined) {
-    return { name: each.name, complaint: null, isFromCache: true, seconds: seconds() };
-  }
   writeFileSync(workspace.learnerFile(lab), each.text);
   const result = await grade(workspace, lab, { runner, simulations: simulationsFor(each.expectation) });
   const found = complaint(each.expectation, result);
   // Without its modules nobody would know what it depends on: they are missing when its process had to be ended.
   if (found === null && result.modules.length > 0) {
     const lasting = ['lab.ts', 'grade.test.ts', 'grade.bench.ts'].map((name) => `labs/${lab.folder}/${name}`);
-    cache.set(key, each.text, [...sourcesOf(workspace, lab, result.modules), ...lasting], true);
+    cache.set(cacheKey(lab, each), each.text, [...sourcesOf(workspace, lab, result.modules), ...lasting], true);
   }
-  return { name: each.name, complaint: found, isFromCache: false, seconds: seconds() };
+  return { name: each.name, complaint: found, isFromCache: false, seconds: (performance.now() - startedMs) / 1000 };
 }
 
 /** @returns the files that something was run with, by their path in the project; the learner's own left out */
