@@ -5,7 +5,6 @@ const outcome = {
   passed: 5,
   skipped: 4,
   failures: ['a.test.ts > sums up\nError: 3', 'a.test.ts > the file'],
-  secondTries: [],
 };
 
 test('a part counts as one', () => {

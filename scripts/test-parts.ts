@@ -11,6 +11,8 @@ export interface TestPart {
   readonly args: readonly string[];
   /** Whether it takes minutes. */
   readonly isLong?: boolean;
+  /** Static checks start no servers and do not depend on each other, so they run in parallel. */
+  readonly isStatic?: boolean;
 }
 
 /** The part whose tests are counted one by one; each other part counts as one. */
@@ -92,18 +94,12 @@ export const longTests = {
   ],
 } as const satisfies Record<string, readonly string[]>;
 
-/** The part that proves the labs: all of them, or those that are named behind its arguments. */
+/** The part that verifies the labs. */
 export const ANSWERS = 'answers';
 
-/**
- * Many tests run programs of others on a machine with too much to do, and some of those have races of their own. Whatever
- * passed only then is printed at the end, to be mended.
- */
-const TRY_AGAIN = '--retry=1';
-
 export const testParts: readonly TestPart[] = [
-  { name: 'style', proves: 'format and lint (Biome)', command: 'biome', args: ['check', '.'] },
-  { name: 'types', proves: 'types (tsc)', command: 'tsc', args: ['-p', '.'] },
+  { name: 'style', proves: 'format and lint (Biome)', command: 'biome', args: ['check', '.'], isStatic: true },
+  { name: 'types', proves: 'types (tsc)', command: 'tsc', args: ['-p', '.'], isStatic: true },
   {
     name: 'floors',
     proves: 'who imports whom (dependency-cruiser)',
@@ -118,26 +114,30 @@ export const testParts: readonly TestPart[] = [
       'scripts',
       'labs/runner',
     ],
+    isStatic: true,
   },
   {
     name: 'jute',
     proves: 'the generated records are those of the .jute files',
     command: 'npm',
     args: ['run', '--silent', 'jute', '--', '--check'],
+    isStatic: true,
   },
   {
     name: 'labs',
     proves: 'starters, answer patches and imports are those of the @lab tags',
     command: 'npm',
     args: ['run', '--silent', 'labs:generate', '--', '--check'],
+    isStatic: true,
   },
   {
     name: 'build',
     proves: 'dist/ can be made; tests start its programs, which takes a tenth of the time that the sources take',
     command: 'npm',
     args: ['run', '--silent', 'build'],
+    isStatic: true,
   },
-  { name: VITEST, proves: 'all tests', command: 'vitest', args: ['run', TRY_AGAIN] },
+  { name: VITEST, proves: 'all tests', command: 'vitest', args: ['run'] },
   {
     name: 'faults',
     proves: 'real servers survive each kind of fault once (npm run faults)',
@@ -147,16 +147,23 @@ export const testParts: readonly TestPart[] = [
   },
   {
     name: ANSWERS,
-    proves: 'starters fail, right answers pass, wrong ones and mutants are caught (labs:verify)',
+    proves: 'in every lab, the starter fails, right answers pass and wrong ones are caught (labs:verify)',
     command: 'npm',
     args: ['run', '--silent', 'labs:verify', '--'],
+    isLong: true,
+  },
+  {
+    name: 'bugs',
+    proves: 'every case of npm run bug shows its symptom (bugs:verify)',
+    command: 'npm',
+    args: ['run', '--silent', 'bugs:verify'],
     isLong: true,
   },
   {
     name: 'site',
     proves: 'the site: types, build, and its tests in a browser',
     command: 'tsx',
-    args: ['scripts/site.node.ts', 'test', TRY_AGAIN],
+    args: ['scripts/site.node.ts', 'test'],
     isLong: true,
   },
 ];

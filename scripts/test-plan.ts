@@ -1,5 +1,4 @@
 /** What a call of `npm test` or `npm run test:all` runs, and what it leaves to another one. */
-import type { TodaysLabs } from '../labs/runner/todays-labs.node.js';
 import { ANSWERS, longTests, type TestPart, testParts, VITEST } from './test-parts.js';
 
 export interface TestPlan {
@@ -38,18 +37,13 @@ export function quickPlan(isBesidePeers: boolean): TestPlan {
   };
 }
 
-export function wholePlan({ proved, left }: TodaysLabs): TestPlan {
-  const numbersOf = (labs: TodaysLabs['left']): string[] => labs.map(({ number }) => number);
-  const withLabs = (part: TestPart): TestPart => ({ ...part, args: [...part.args, ...numbersOf(proved)] });
+/** The same checks on every run: nothing depends on the date, the git history or a cache. */
+export function wholePlan(): TestPlan {
   return {
-    parts: testParts.map((part) => (part.name === ANSWERS ? withLabs(part) : part)),
+    parts: testParts.map((part) =>
+      part.name === ANSWERS ? { ...part, args: [...part.args, '--no-cache', '--no-mutants'] } : part,
+    ),
     isBesidePeers: true,
-    leftOut:
-      left.length === 0
-        ? null
-        : {
-            what: ['the proof of labs that have not changed, and have their turn on another day'],
-            command: `npm run labs:verify -- ${numbersOf(left).join(' ')}`,
-          },
+    leftOut: { what: ["mutation testing of the labs' checks"], command: 'npm run labs:verify' },
   };
 }

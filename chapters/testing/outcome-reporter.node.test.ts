@@ -10,24 +10,21 @@ const sample = `
     test('answers', () => {});
     test('stops', () => {});
   });
-  let tries = 0;
-  test('passes at last', { retry: 1 }, () => expect(++tries).toBe(2));
   test('forgets a promise', async () => {
     void Promise.reject(new Error('of nobody'));
     await new Promise(setImmediate);
   });
 `;
 
-test('tells of failed tests, failed hooks, errors of no test, and second tries: where, and what was said', async () => {
+test('reports failed tests, failed hooks and errors outside any test, with their locations and messages', async () => {
   const { outcome } = await runVitestOn(sample, {});
   expect(outcome).toEqual({
-    passed: 3,
+    passed: 2,
     skipped: 2,
     failures: [
       expect.stringMatching(/^.*sample\.test\.ts > fails\n.*expected 1 to be 2/),
       expect.stringMatching(/^.*sample\.test\.ts > a server\n.*does not start/),
       expect.stringMatching(/^outside of all tests\n.*of nobody/),
     ],
-    secondTries: [expect.stringMatching(/^.*sample\.test\.ts > passes at last\n.*expected 1 to be 2/)],
   });
 });

@@ -15,8 +15,6 @@ export interface VitestOutcome {
   readonly skipped: number;
   /** For each test, hook or file that failed: where it stands, then its errors. */
   readonly failures: readonly string[];
-  /** The same for each test that passed only when it was tried again. */
-  readonly secondTries: readonly string[];
 }
 
 export default class OutcomeReporter implements Reporter {
@@ -37,9 +35,6 @@ export default class OutcomeReporter implements Reporter {
       passed: inState('passed').length,
       skipped: inState('skipped').length + inState('pending').length,
       failures,
-      secondTries: tests
-        .filter((test) => test.diagnostic()?.flaky)
-        .map((test) => failure(`${fileOf(test)} > ${test.fullName}`, test.result().errors)),
     };
     mkdirSync(dirname(outcomeFile), { recursive: true });
     writeFileSync(outcomeFile, `${JSON.stringify(outcome, null, 1)}\n`);

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type CheckRun, CheckRunner, type RunOptions } from '../check-runner.node.js';
+import { type CheckRun, CheckRunner, type RunnerOptions, type RunOptions } from '../check-runner.node.js';
 import { type Check, checks } from '../checks.node.js';
 import { copyWorkspace, type Lab, makeFolder, ownWorkspace, readText, type Workspace } from '../project.node.js';
 import type { Desk, OpenCase } from './desk.node.js';
@@ -17,7 +17,9 @@ export const runCase = (
   open: Pick<OpenCase, 'lab' | 'answer'>,
   text: string,
   seeds: readonly number[] | null,
-): Promise<CheckRun> => runChecks(copy, open, text, { only: [open.answer.caughtBy], seeds, isReplay: seeds !== null });
+  runnerOptions: RunnerOptions = {},
+): Promise<CheckRun> =>
+  runChecks(copy, open, text, { only: [open.answer.caughtBy], seeds, isReplay: seeds !== null }, runnerOptions);
 
 /** What must hold, and which of that does not. The checks say so; none of them runs for it. */
 export async function promisesOf({
@@ -55,9 +57,10 @@ async function runChecks(
   { lab }: Pick<OpenCase, 'lab'>,
   text: string,
   options: RunOptions,
+  runnerOptions: RunnerOptions,
 ): Promise<CheckRun> {
   writeFileSync(copy.learnerFile(lab), text);
-  const runner = new CheckRunner(copy, lab, []);
+  const runner = new CheckRunner(copy, lab, [], runnerOptions);
   try {
     return await runner.run(options);
   } finally {

@@ -2,6 +2,7 @@
  * Proves that learners are shown what a case is about: `npm run bugs:verify`, or `npm run bugs:verify -- 3 7` for some. The
  * runs that catch the wrong file have to end as its answer says, with a picture, and the right file has to pass them.
  */
+import { bundleChecks } from '../check-bundle.node.js';
 import { allLabs, copyWorkspace, ownWorkspace } from '../project.node.js';
 import { promisesOf, runCase } from './case-runs.node.js';
 import { CASES } from './cases.js';
@@ -12,8 +13,9 @@ using copy = copyWorkspace(labs);
 
 /** @returns null when all is as it should be */
 async function complaintOf(open: OpenCase): Promise<string | null> {
+  const program = await bundleChecks(copy, open.lab, [open.wrong]);
   const checkOf = async (text: string, seeds: readonly number[] | null) =>
-    (await runCase(copy, open, text, seeds)).checks.find(({ id }) => id === open.answer.caughtBy);
+    (await runCase(copy, open, text, seeds, { program })).checks.find(({ id }) => id === open.answer.caughtBy);
   const failure = (await checkOf(open.wrong, null))?.failure ?? null;
   if (failure === null) return 'no run shows it';
   if (!failure.summary.includes(open.answer.message)) return `the run says something else: ${failure.summary}`;
