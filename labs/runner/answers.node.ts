@@ -30,7 +30,7 @@ export interface Answer {
 export interface WrongAnswer extends Answer {
   readonly misconception: string;
   readonly gap: string;
-  /** The check that fails first: `s2`. */
+  /** A check that it fails: `s2`. */
   readonly caughtBy: string;
   /** Words that are in what the check says. */
   readonly message: string;
