@@ -15,19 +15,32 @@ let nextPort = LOWEST_PORT + Math.floor(Math.random() * (FIRST_EPHEMERAL_PORT - 
  *
  * The port is below the ephemeral range. Otherwise an outgoing connection could take it; a client that polls for the server
  * could even connect to itself.
+ * @param offsets for a program that derives other ports from this one: the ports at these distances are reserved too
  */
-export async function freePort(): Promise<number> {
+export async function freePort(offsets: readonly number[] = []): Promise<number> {
   for (;;) {
     const port = nextPort;
     nextPort = port + 1 < FIRST_EPHEMERAL_PORT ? port + 1 : LOWEST_PORT;
-    const reservation = await reserve(port);
-    if (reservation === null) continue;
-    if (await isFree(port)) {
-      setTimeout(() => reservation.close(), RESERVATION_MS).unref();
-      return port;
-    }
-    reservation.close();
+    if (await reserveAll([...new Set([0, ...offsets])].map((offset) => port + offset))) return port;
   }
+}
+
+/** Reserves all of the ports or none. */
+async function reserveAll(ports: readonly number[]): Promise<boolean> {
+  const locks: Socket[] = [];
+  const release = (): void => {
+    for (const socket of locks) socket.close();
+  };
+  for (const port of ports) {
+    const socket = port < FIRST_EPHEMERAL_PORT ? await lock(port) : null;
+    if (socket !== null) locks.push(socket);
+    if (socket === null || !(await isFree(port))) {
+      release();
+      return false;
+    }
+  }
+  setTimeout(release, RESERVATION_MS).unref();
+  return true;
 }
 
 /**
@@ -35,10 +48,15 @@ export async function freePort(): Promise<number> {
  * system releases it when the process exits.
  * @returns null if the port is already reserved
  */
-function reserve(port: number): Promise<Socket | null> {
-  return new Promise((resolve) => {
+function lock(port: number): Promise<Socket | null> {
+  return new Promise((resolve, reject) => {
     const socket = createSocket('udp4').unref();
-    socket.once('error', () => socket.close(() => resolve(null)));
+    socket.once('error', (error: NodeJS.ErrnoException) => {
+      socket.close();
+      // Windows reports the ranges that it has excluded as EACCES.
+      if (error.code === 'EADDRINUSE' || error.code === 'EACCES') resolve(null);
+      else reject(error);
+    });
     socket.bind({ port, address: HOST, exclusive: true }, () => resolve(socket));
   });
 }

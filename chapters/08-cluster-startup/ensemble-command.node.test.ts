@@ -12,6 +12,9 @@ import { fourLetterWord } from '#testing/four-letter-word.node.js';
 
 const program = fileURLToPath(new URL('../../dist/zoowalk.js', import.meta.url));
 
+/** The client, quorum, election and admin ports of three servers, relative to `--port`. */
+const PORT_OFFSETS = [0, 707, 1707, 2707].flatMap((offset) => [offset, offset + 1, offset + 2]);
+
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
@@ -20,7 +23,7 @@ function newFolder(): string {
 
 /** The command without a terminal, with what it has printed. */
 async function startCommand() {
-  const port = await freePort();
+  const port = await freePort(PORT_OFFSETS);
   const child = spawnTied(process.execPath, [program, 'ensemble', '--port', String(port)], {
     stdio: ['pipe', 'pipe', 'inherit'],
     cwd: newFolder(),
@@ -28,6 +31,10 @@ async function startCommand() {
   const lines: string[] = [];
   if (child.stdout) createInterface({ input: child.stdout }).on('line', (line) => lines.push(line));
   const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
+  onTestFinished(async () => {
+    child.kill('SIGINT');
+    await ended;
+  });
   const says = (line: RegExp): Promise<string> => {
     const from = lines.length;
     const found = () => lines.slice(from).find((one) => line.test(one));

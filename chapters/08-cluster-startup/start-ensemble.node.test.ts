@@ -108,14 +108,8 @@ test('what can not be started says why', async () => {
   await expect(start(3, { config: { tickTime: 'soon' } })).rejects.toThrow(/member \d has not started: .*tickTime/);
 });
 
-async function firstOfTwoPorts(): Promise<number> {
-  let [first, second] = [await freePort(), await freePort()];
-  while (second !== first + 1) [first, second] = [second, await freePort()];
-  return first;
-}
-
 test('each member answers by HTTP at ports of its own, from those that are named', async () => {
-  const [first, admin] = [await firstOfTwoPorts(), await firstOfTwoPorts()];
+  const [first, admin] = [await freePort([1]), await freePort([1])];
   const config = {
     'admin.serverPort': admin,
     'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
