@@ -4,9 +4,10 @@
  * In a checkout of the project whose sources are newer than that bundle, or for a lab, the bundle runs the sources in
  * its place, in the same process.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { hasSourceNewerThan } from '#00-introduction/source-age.node.js';
 import * as program from '#07-standalone-startup/main.node.js';
 
 const self = fileURLToPath(import.meta.url);
@@ -32,15 +33,6 @@ async function programToRun(): Promise<typeof program> {
 /** Whether Node was started with a condition such as `lab-15`, which puts the learner's file in the place of ours. */
 function isForLab(): boolean {
   return /(?:--conditions|-C)[= ]lab-/.test(`${process.execArgv.join(' ')} ${process.env.NODE_OPTIONS ?? ''}`);
-}
-
-/** By hand, since Node's own recursive `readdir` takes several times as long, and this is on the way to every start. */
-function hasSourceNewerThan(folder: string, builtMs: number): boolean {
-  return readdirSync(folder, { withFileTypes: true }).some((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return hasSourceNewerThan(path, builtMs);
-    return entry.name.endsWith('.ts') && !entry.name.endsWith('.test.ts') && statSync(path).mtimeMs > builtMs;
-  });
 }
 
 function versionOfPackage(): string {
