@@ -12,7 +12,9 @@ import { peers } from '#testing/peers.node.js';
 import { describeWithPeers } from '#testing/servers.js';
 
 const KILLS = 7;
-const SETTINGS = { tickTime: '200', initLimit: '30', syncLimit: '15', maxSessionTimeout: '20000' };
+/** More than the 500 proposals that a leader keeps in memory for a DIFF. */
+const LONG_ABSENCE_WRITES = 600;
+const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };
 
 describeWithPeers([peers.apacheServer], 'members that are killed while clients write', () => {
   test.each<{ makers: readonly Maker[] }>([
@@ -32,8 +34,8 @@ describeWithPeers([peers.apacheServer], 'members that are killed while clients w
       const victim = kill % 2 === 0 ? leader : (ids.filter((id) => id !== leader)[kill % (ids.length - 1)] as number);
       await zoo.kill(victim);
       if (kill % 3 === 2) rmSync(zoo.member(victim).dataDir, { recursive: true });
-      await load.writes(100);
-      await start(victim);
+      await load.writes(kill % 3 === 1 ? LONG_ABSENCE_WRITES : 100);
+      await load.pauseWhile(start(victim));
       leader = await zoo.allServe();
     }
     // A snapshot that Apache's server took during writes may be a transaction ahead of its digest, which is counted once,

@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { freePort } from '#00-introduction/free-port.node.js';
 import { EnsembleUnderTest, eventually, type Maker } from '#testing/apache-ensemble.node.js';
+import { GUARD_MS } from '#testing/child-process.node.js';
 import { EnsembleLoad } from '#testing/ensemble-load.node.js';
 import { treeOfAll } from '#testing/ensemble-trees.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
@@ -13,7 +14,9 @@ import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
 
-const SETTINGS = { tickTime: '200', initLimit: '30', syncLimit: '15', maxSessionTimeout: '20000' };
+const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };
+/** More than the 500 proposals that a leader keeps in memory for a DIFF. */
+const LONG_ABSENCE_WRITES = 600;
 const VOTERS = [1, 2, 3];
 const OBSERVERS = [4, 5];
 
@@ -38,14 +41,14 @@ async function survives(
     await load.writes(100);
     await zoo.kill(id);
     if (id === 5) rmSync(zoo.member(id).dataDir, { recursive: true });
-    await load.writes(100);
-    await start(id);
+    await load.writes(id === 4 ? LONG_ABSENCE_WRITES : 100);
+    await load.pauseWhile(start(id));
     leader = await zoo.allServe();
   }
   const acknowledged = await load.stop();
   const tree = await treeOfAll(zoo);
   expect(acknowledged.filter((path) => !(path in tree))).toEqual([]);
-  for (const id of OBSERVERS) expect(await zoo.modeOf(id)).toBe('observer');
+  for (const id of OBSERVERS) expect(await zoo.modeOf(id, GUARD_MS)).toBe('observer');
 }
 
 describeWithPeers([peers.apacheServer], 'observers of the other maker', () => {

@@ -26,7 +26,7 @@ describeWithPeers([peers.apacheServer], 'an ensemble of Apache', () => {
       for (const id of [...ids.filter((other) => other !== first), first]) {
         await load.writes(50);
         await zoo.stop(id);
-        await zoo.start(id, maker);
+        await load.pauseWhile(zoo.start(id, maker));
         const leader = await zoo.allServe();
         await eventually('two follow', async () => (await followersInStep(zoo, leader)) === '2');
       }

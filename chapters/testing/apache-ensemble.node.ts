@@ -34,6 +34,9 @@ const HOST = '127.0.0.1';
 /** Short, so that a leader without followers gives up soon. */
 const TIMES = { tickTime: '500', initLimit: '6', syncLimit: '4' };
 
+/** Limits for tests that do not wait for a timeout: with these, a busy machine does not cause an extra election. */
+export const GENEROUS_LIMITS = { initLimit: '30', syncLimit: '30', maxSessionTimeout: '40000' } as const;
+
 /** Whose server a member is. */
 export type Maker = 'ours' | 'apache';
 
@@ -221,9 +224,12 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return ids[modes.indexOf('leader')] as number;
   }
 
-  /** What `srvr` says that the member is: leader, follower, observer; null when it does not serve. */
-  async modeOf(id: number): Promise<string | null> {
-    const answer = await fourLetterWord(this.member(id).clientPort, 'srvr', HOST, 1000).catch(() => '');
+  /**
+   * What `srvr` says that the member is: leader, follower, observer; null when it does not serve.
+   * @param timeoutMs the default suits polling. A test that asks only once needs longer, since a busy server answers late
+   */
+  async modeOf(id: number, timeoutMs = 1000): Promise<string | null> {
+    const answer = await fourLetterWord(this.member(id).clientPort, 'srvr', HOST, timeoutMs).catch(() => '');
     return /^Mode: (\w+)$/m.exec(answer)?.[1] ?? null;
   }
 

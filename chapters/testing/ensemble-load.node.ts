@@ -21,6 +21,7 @@ export class EnsembleLoad {
   private readonly client: ZooKeeper;
   private readonly writers: Promise<unknown>;
   private waiting: { readonly until: number; readonly resolve: () => void }[] = [];
+  private resumed: Promise<unknown> = Promise.resolve();
   private isOver = false;
   private count = 0;
 
@@ -53,6 +54,15 @@ export class EnsembleLoad {
   }
 
   /**
+   * Pauses the writers while a server process boots. Those writes would only compete with it for the CPU, and their number
+   * would depend on the machine. The writers resume as the server begins its election, so it still synchronizes under load.
+   */
+  async pauseWhile(booting: Promise<unknown>): Promise<void> {
+    this.resumed = booting.catch(() => {});
+    await booting;
+  }
+
+  /**
    * @returns the nodes that have to be there, in the order of their acknowledgement
    * @throws {Error} (as a rejection) a write has failed, or the session did not outlive what happened
    */
@@ -66,6 +76,7 @@ export class EnsembleLoad {
 
   private async write(): Promise<void> {
     while (!this.isOver) {
+      await this.resumed;
       const path = `${this.root}/${this.count++}`;
       try {
         await this.client.create(path, path);
