@@ -4,6 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { GUARD_MS } from '#testing/child-process.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
 import { proves } from '#testing/proves.js';
 import { ConnectionClosedError, connectRaw, framed, type RawConnection } from '#testing/raw-connection.node.js';
@@ -302,13 +303,15 @@ describeServers('a client that breaks the protocol', (server) => {
   });
 
   test('many of them at once leave the server as it was', async () => {
-    const before = Number(/Connections: (\d+)/.exec(await fourLetterWord(running.port, 'srvr'))?.[1]);
+    const connections = async (): Promise<number> =>
+      Number(/Connections: (\d+)/.exec(await fourLetterWord(running.port, 'srvr'))?.[1]);
+    // The bystander and the query itself, once the server has noticed that the earlier tests' clients are gone.
+    await expect.poll(connections, { timeout: GUARD_MS }).toBe(2);
     for (let i = 0; i < 20; i++) {
       const connection = await connectRaw(running.port);
       connection.sendBytes(i % 2 === 0 ? bytes('7fffffff') : connect('0000'));
       await connection.closed;
     }
-    const after = Number(/Connections: (\d+)/.exec(await fourLetterWord(running.port, 'srvr'))?.[1]);
-    expect(after).toBe(before);
+    expect(await connections()).toBe(2);
   });
 });

@@ -117,6 +117,8 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
         'create /watched v1',
         'get -w /watched',
         'set /watched v2',
+        // Waits for the event to be printed. `ls` prints in pieces, and the event could land between them.
+        'sync /watched',
         'ls -w /watched',
         'create /watched/later x',
         'stat -w /watched/later',
@@ -134,7 +136,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
         'NodeCreated path:/watched/deep',
         'NodeDataChanged path:/watched/deep',
       ]);
-      expect(printed.slice(0, 2)).toEqual(['v1', '[]']);
+      expect(printed.slice(0, 3)).toEqual(['v1', 'Sync is OK', '[]']);
       expect(printed.at(-1)).toBe('Sync is OK');
       proves('WM-2', 'WM-4', 'OP-10', 'OP-29');
     });

@@ -19,7 +19,7 @@ afterEach(async () => {
 
 /** The lines of three servers, on ports that are free. */
 async function threeServers(): Promise<Record<string, string>> {
-  const config: Record<string, string> = { tickTime: '500', initLimit: '10', syncLimit: '4' };
+  const config: Record<string, string> = { tickTime: '500', initLimit: '30', syncLimit: '30' };
   for (const id of [1, 2, 3]) config[`server.${id}`] = `127.0.0.1:${await freePort()}:${await freePort()}`;
   return config;
 }

@@ -1,7 +1,7 @@
 /** Real server processes whose server lines have host names, while DNS fails, hangs or changes. */
 import { describe, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
 import { FakeDns } from '#testing/fake-dns.node.js';
 import { programArguments, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
 
@@ -9,7 +9,7 @@ const namesAt = (answer: string, ...ids: number[]): Record<string, string> =>
   Object.fromEntries(ids.map((id) => [`zoo${id}.test`, answer]));
 
 async function planWithNames(ids: readonly number[]): Promise<EnsembleUnderTest> {
-  const zoo = await EnsembleUnderTest.plan(ids);
+  const zoo = await EnsembleUnderTest.plan(ids, [], GENEROUS_LIMITS);
   for (const member of zoo.members.values()) Object.assign(member, { host: `zoo${member.id}.test` });
   return zoo;
 }

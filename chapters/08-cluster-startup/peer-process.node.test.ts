@@ -17,7 +17,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** The lines of so many servers, on ports that are free. */
 async function ensembleOf(count: number): Promise<Record<string, string>> {
-  const config: Record<string, string> = { tickTime: '200', initLimit: '25', syncLimit: '10' };
+  const config: Record<string, string> = { tickTime: '200', initLimit: '75', syncLimit: '75' };
   for (let id = 1; id <= count; id++) config[`server.${id}`] = `127.0.0.1:${await freePort()}:${await freePort()}`;
   return config;
 }

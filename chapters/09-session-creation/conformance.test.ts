@@ -161,7 +161,9 @@ describeServers('going on with a session', (server) => {
 });
 
 describeServers('the end of a session', (server) => {
-  const running = startedOnce(server, { config: { tickTime: '100' } });
+  const running = startedOnce(server, { config: { tickTime: '100', maxSessionTimeout: '40000' } });
+  /** Long enough that a busy machine finishes a test's setup before the session expires. */
+  const SHORT = { timeoutMs: 3000 };
 
   test('what was asked for before closeSession is done and answered before it', async () => {
     using session = await openSession(running.port);
@@ -176,8 +178,8 @@ describeServers('the end of a session', (server) => {
   });
 
   test('closeSession is answered, then the connection ends, and the ephemeral nodes are gone', async () => {
-    using watching = await openSession(running.port, { timeoutMs: 2000 });
-    using closing = await openSession(running.port, { timeoutMs: 2000 });
+    using watching = await openSession(running.port);
+    using closing = await openSession(running.port);
     await createNode(closing, '/mine', { flags: 1 });
     const { err, zxid: closedAt } = await closing.call('closeSession', null);
     expect(err).toBe(0);
@@ -196,12 +198,11 @@ describeServers('the end of a session', (server) => {
   });
 
   test('a session that says nothing expires: its connection ends, its ephemeral nodes go, their watchers hear of it', async () => {
-    using watching = await openSession(running.port, { timeoutMs: 2000 });
-    using silent = await openSession(running.port, { timeoutMs: 1000 });
+    using watching = await openSession(running.port);
+    using silent = await openSession(running.port, SHORT);
     await createNode(silent, '/silent', { flags: 1 });
     expect(await exists(watching, '/silent', true)).not.toBeNull();
-    const pinging = keepAlive(() => watching.send('ping', null));
-    const event = await watching.nextNotification().finally(() => clearInterval(pinging));
+    const event = await watching.nextNotification();
     expect(event).toMatchObject({ type: 2, state: 3, path: '/silent' });
     await silent.connection.closed;
     using connection = await connectRaw(running.port);
@@ -210,20 +211,19 @@ describeServers('the end of a session', (server) => {
   });
 
   test('a session whose connection broke expires too', async () => {
-    using watching = await openSession(running.port, { timeoutMs: 2000 });
-    using broken = await openSession(running.port, { timeoutMs: 1000 });
+    using watching = await openSession(running.port);
+    using broken = await openSession(running.port, SHORT);
     await createNode(broken, '/broken', { flags: 1 });
-    broken.connection.destroy();
     await exists(watching, '/broken', true);
-    const pinging = keepAlive(() => watching.send('ping', null));
-    const event = await watching.nextNotification().finally(() => clearInterval(pinging));
+    broken.connection.destroy();
+    const event = await watching.nextNotification();
     expect(event).toMatchObject({ type: 2, path: '/broken' });
     proves('SE-04');
   });
 
   test('pings and other requests keep a session alive beyond its time-out', async () => {
-    using other = await openSession(running.port, { timeoutMs: 1000 });
-    using pinging = await openSession(running.port, { timeoutMs: 1000 });
+    using other = await openSession(running.port, SHORT);
+    using pinging = await openSession(running.port, SHORT);
     await createNode(pinging, '/alive', { flags: 1 });
     // The other session falls silent and expires: more than a time-out has gone by when its connection ends.
     const timer = keepAlive(() => pinging.send('ping', null));

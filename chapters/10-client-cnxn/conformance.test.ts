@@ -13,10 +13,12 @@ import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import { connect as connectOnNode } from '#10-client-cnxn/connect.node.js';
 import type { WatchedEvent } from '#10-client-cnxn/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { type ApacheServer, startApacheServer } from '#testing/apache-server.node.js';
+import { startApacheServer } from '#testing/apache-server.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
+import { openGate } from '#testing/gate.node.js';
 import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
+import { openSession } from '#testing/raw-session.node.js';
 import { describeServers, describeWithPeers, startedOnce } from '#testing/servers.js';
 
 const world = realWorld({ log: { info() {}, warn() {}, error() {} } });
@@ -375,14 +377,16 @@ describeServers('a session', (server) => {
   });
 
   test('lives on without requests: the client pings', async () => {
-    const zk = await open(at(), { sessionTimeoutMs: 2000 });
-    const idle = await open(at(), { sessionTimeoutMs: 2000 });
+    const idle = await open(at(), { sessionTimeoutMs: 4000 });
     const events = new Events();
     idle.setDefaultWatcher(events.watcher);
     await idle.create('/idle', '', { mode: CreateMode.ephemeral });
-    // The other session reads until the server's clock says that many time-outs have gone by.
-    const started = (await zk.createWithStat('/clock')).stat.mtime;
-    while ((await zk.setData('/clock', '')).mtime < started + 5000) await zk.sync();
+    // Sessions that send no pings expire one after another, so two and a half timeouts pass on the server's clock.
+    for (const timeoutMs of [4000, 4000, 2000]) {
+      using silent = await openSession(running.port, { timeoutMs });
+      await silent.connection.closed;
+    }
+    const zk = await open(at());
     expect(await zk.exists('/idle')).toMatchObject({ ephemeralOwner: idle.sessionId });
     expect(events.seen).toEqual([]);
     proves('PI-1', 'CL-06');
@@ -471,12 +475,13 @@ describeServers('who the client is', (server) => {
 
 describeWithPeers([peers.apacheServer], 'a server that is killed and comes back [apache]', () => {
   test('keeps the session, the ephemeral node, and the watches', async () => {
-    const port = await freePort();
-    let apache: ApacheServer = await startApacheServer({ port });
+    const apache = await startApacheServer();
     onTestFinished(() => apache[Symbol.asyncDispose]());
-    const dataDir = apache.dataDir;
+    // Apache 3.8.0 never answers a client that connects while it starts, so the gate holds the client back until then.
+    const gate = await openGate(apache.port);
+    onTestFinished(() => gate[Symbol.asyncDispose]());
     const events = new Events();
-    const zk = await open(`127.0.0.1:${port}`, { watcher: events.watcher });
+    const zk = await open(`127.0.0.1:${gate.port}`, { watcher: events.watcher });
     const { sessionId } = zk;
     const fired = new Events();
     const about = (event: WatchedEvent) => {
@@ -488,13 +493,16 @@ describeWithPeers([peers.apacheServer], 'a server that is killed and comes back 
     await zk.getChildren('/', { watch: about });
 
     await apache.kill();
+    gate.shut();
     await events.first(2);
     expect(events.seen).toEqual(['SyncConnected', 'Disconnected']);
     const lost = codeOf(zk.getData('/kept'));
     expect(await lost).toBe(ErrorCode.ConnectionLoss);
 
     const back = events.next('SyncConnected');
-    apache = await startApacheServer({ port, dataDir });
+    const restarted = await startApacheServer({ dataDir: apache.dataDir });
+    onTestFinished(() => restarted[Symbol.asyncDispose]());
+    gate.open(restarted.port);
     await back;
     expect(zk.sessionId).toBe(sessionId);
     expect((await zk.exists('/kept'))?.ephemeralOwner).toBe(sessionId);
@@ -502,7 +510,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed and comes back 
     await zk.create('/later');
     await zk.sync();
     expect(fired.seen).toEqual(['NodeDataChanged /kept', 'NodeCreated /later', 'NodeChildrenChanged /']);
-    expect(await fourLetterWord(port, 'wchs')).toContain('Total watches:0');
+    expect(await fourLetterWord(restarted.port, 'wchs')).toContain('Total watches:0');
     proves('CL-07', 'CL-08', 'CL-10', 'HS-7');
   });
 

@@ -5,7 +5,7 @@ import { ErrorCode, type KeeperException } from '#06-network-protocol/error-code
 import { Stage } from '#10-client-cnxn/client-stage.js';
 import { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { EnsembleUnderTest, eventually } from '#testing/apache-ensemble.node.js';
+import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
 import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
@@ -55,11 +55,10 @@ describe('of several servers', () => {
 
 describeWithPeers([peers.apacheServer], 'an ensemble [apache]', () => {
   test('whose member dies: session, ephemeral node and watches go on with another one', async () => {
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
-    for (const id of [1, 2, 3]) await zoo.startApache(id);
+    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], GENEROUS_LIMITS);
+    await Promise.all([1, 2, 3].map((id) => zoo.startApache(id)));
+    await zoo.allServe();
     const members = [...zoo.members.values()];
-    const modes = () => Promise.all(members.map(({ id }) => zoo.modeOf(id)));
-    await eventually('all serve', async () => !(await modes()).includes(null));
     const servers = members.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join();
 
     const connectedTo: number[] = [];
@@ -90,7 +89,7 @@ describeWithPeers([peers.apacheServer], 'an ensemble [apache]', () => {
   });
 
   test('of which one is left: it can be read from, and is left for others that can write', async () => {
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { localSessionsEnabled: 'true' });
+    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, localSessionsEnabled: 'true' });
     const properties = { 'readonlymode.enabled': 'true' };
     await zoo.startApache(1, { properties });
     const log = { info() {}, warn() {}, error() {} };

@@ -54,11 +54,11 @@ test.each([
 test('a program that has closed its server still hears what becomes of its requests and of its session', async () => {
   const program = programOf(
     'closed.mjs',
-    `const server = await startServer({ config: { tickTime: 50 }, quiet: true });
+    `const server = await startServer({ config: { tickTime: 200 }, quiet: true });
     let expire;
     const expired = new Promise((resolve) => { expire = resolve; });
     const client = await connect(server.connectString, {
-      sessionTimeoutMs: 500,
+      sessionTimeoutMs: 3000,
       watcher({ state }) { if (state === 'Expired') expire(state); },
     });
     await server.close();

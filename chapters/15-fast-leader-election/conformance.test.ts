@@ -40,7 +40,7 @@ describeServers('a server that is looking', ({ name }) => {
   async function startLooking(properties: Record<string, string> = {}): Promise<Looking> {
     const ports = new Map<number, { readonly quorum: number; readonly election: number }>();
     for (const id of [1, 2, 3, 4]) ports.set(id, { quorum: await freePort(), election: await freePort() });
-    const config: Record<string, string> = { tickTime: '500', initLimit: '20', syncLimit: '4', ...properties };
+    const config: Record<string, string> = { tickTime: '500', initLimit: '20', syncLimit: '20', ...properties };
     for (const [id, { quorum, election }] of ports) {
       config[`server.${id}`] = `${HOST}:${quorum}:${election}:${id === 4 ? 'observer' : 'participant'}`;
     }

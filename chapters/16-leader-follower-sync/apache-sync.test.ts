@@ -45,8 +45,8 @@ describeWithPeers([peers.apacheServer], 'a member that was away', () => {
   test.each(CASES)('is brought up to date: $leads leads, $learns learns', async ({ leads, learns, said }) => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], {
       tickTime: '300',
-      initLimit: '20',
-      syncLimit: '10',
+      initLimit: '40',
+      syncLimit: '40',
       maxSessionTimeout: `${LASTING.timeoutMs}`,
     });
     let leader = 0;

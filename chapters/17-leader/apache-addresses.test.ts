@@ -6,6 +6,7 @@ import {
   type EnsembleMember,
   EnsembleUnderTest,
   eventually,
+  GENEROUS_LIMITS,
   type Maker,
   type MemberPorts,
 } from '#testing/apache-ensemble.node.js';
@@ -56,7 +57,7 @@ describeWithPeers([peers.apacheServer], 'members with two addresses each', () =>
     { makers: ['apache', 'ours', 'apache'] },
     { makers: ['apache', 'ours', 'ours'] },
   ])('find each other through the network that is left: $makers', async ({ makers }) => {
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], MULTI_ADDRESS);
+    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, ...MULTI_ADDRESS });
     await using one = await OneNetwork.among(zoo.members.values());
     await using other = await OneNetwork.among(zoo.members.values());
     zoo.portsFor = (_, { id }) => [one, other].flatMap(({ ports }) => ports.get(id) ?? []);

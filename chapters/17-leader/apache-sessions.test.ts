@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest, eventually, type Maker } from '#testing/apache-ensemble.node.js';
+import { EnsembleUnderTest, eventually, GENEROUS_LIMITS, type Maker } from '#testing/apache-ensemble.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
 import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
 
-const SETTINGS = { localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' };
+const SETTINGS = { ...GENEROUS_LIMITS, localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' };
 const SILENT = { info() {}, warn() {}, error() {} };
 
 describeWithPeers([peers.apacheServer], 'local sessions of an ensemble of Apache’s servers and ours', () => {

@@ -17,7 +17,7 @@ const NODES = ['/kazoo', '/c', '/shell', '/node'] as const;
 
 describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'clients of others', () => {
   test('go on with their sessions while every member is killed once', async () => {
-    await using zoo = await startEnsemble(3, { config: { tickTime: 500 } });
+    await using zoo = await startEnsemble(3, { config: { tickTime: 500, maxSessionTimeout: 40_000 } });
     const us = await connect(zoo.connectString, { sessionTimeoutMs: 20_000 });
     const stats = async (): Promise<Stat[]> => {
       await us.sync('/'); // the nodes were made on other members
@@ -42,6 +42,8 @@ describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'clients of others'
     const event = new Promise<string>((resolve) => {
       void node.get('/node', (seen) => resolve(String(seen)));
     });
+    // Replies come in order, so the watch is set once this one arrives.
+    await node.exists('/node');
 
     const before = await stats();
     expect(new Set(before.map(({ ephemeralOwner }) => ephemeralOwner)).size).toBe(NODES.length);

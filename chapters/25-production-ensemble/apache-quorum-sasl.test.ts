@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
 import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
@@ -22,6 +22,7 @@ describeWithPeers([peers.apacheServer], "SASL between Apache's servers and ours"
 QuorumLearner { ${MODULE} required username="zoo" password="secret"; };\n`,
     );
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], {
+      ...GENEROUS_LIMITS,
       ...properties,
       'quorum.auth.enableSasl': 'true',
       'quorum.auth.learnerRequireSasl': 'true',

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
 import { CertificateAuthority } from '#testing/certificates.node.js';
 import { peers } from '#testing/peers.node.js';
 import { proves } from '#testing/proves.js';
@@ -20,6 +20,7 @@ describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours",
     writeFileSync(join(folder, 'own.pem'), key + cert);
     writeFileSync(join(folder, 'ca.pem'), authority.cert);
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], {
+      ...GENEROUS_LIMITS,
       sslQuorum: 'true',
       'ssl.quorum.keyStore.location': join(folder, 'own.pem'),
       'ssl.quorum.trustStore.location': join(folder, 'ca.pem'),

@@ -7,6 +7,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { Reconfiguration } from '#10-client-cnxn/request-arguments.js';
 import { EnsembleUnderTest, eventually, type Maker } from '#testing/apache-ensemble.node.js';
+import { GUARD_MS } from '#testing/child-process.node.js';
 import { EnsembleLoad } from '#testing/ensemble-load.node.js';
 import { treeOfAll } from '#testing/ensemble-trees.node.js';
 import { peers } from '#testing/peers.node.js';
@@ -17,7 +18,7 @@ import { runZkCliCommand } from '#testing/zk-cli.node.js';
 const SETTINGS = {
   tickTime: '300',
   initLimit: '30',
-  syncLimit: '15',
+  syncLimit: '30',
   maxSessionTimeout: '60000',
   reconfigEnabled: 'true',
   skipACL: 'yes',
@@ -69,11 +70,11 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'an ensemble of two makers'
 
       // The leader goes, and stays as one that follows.
       expect(await change({ leaving: [3] })).not.toContain('server.3=');
-      expect(await zoo.modeOf(3)).toBe('follower');
+      expect(await zoo.modeOf(3, GUARD_MS)).toBe('follower');
       expect(await change({ joining: [zoo.lineOf(3), zoo.lineOf(1, 'observer')] })).toContain(
         zoo.lineOf(1, 'observer'),
       );
-      expect(await zoo.modeOf(1)).toBe('observer');
+      expect(await zoo.modeOf(1, GUARD_MS)).toBe('observer');
       const last = await change({ joining: [zoo.lineOf(1)] });
 
       const acknowledged = await load.stop();

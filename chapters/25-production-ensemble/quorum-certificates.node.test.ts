@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { makeThrowawayFolder, removeThrowawayFolder } from '#00-introduction/throwaway-folder.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest, eventually } from '#testing/apache-ensemble.node.js';
+import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
 import { CertificateAuthority } from '#testing/certificates.node.js';
 import { runProgram } from '#testing/child-process.node.js';
 
@@ -37,7 +37,7 @@ test('with the recipe of the TLS page, servers form an ensemble and a client cer
   const [, commands = ''] = /```sh\n([\s\S]*?)```/.exec(page) ?? [];
   const [, lines = ''] = /```ini\n([\s\S]*?)```/.exec(page) ?? [];
   expect(await runProgram('bash', ['-e'], { stdin: commands, cwd: folder })).toMatchObject({ exitCode: 0 });
-  await using zoo = await EnsembleUnderTest.plan([1, 2], [99], {}, [99]);
+  await using zoo = await EnsembleUnderTest.plan([1, 2], [99], GENEROUS_LIMITS, [99]);
   configure(zoo, (id) => {
     const own = lines.replace('zoo1', id === 99 ? 'w1' : `zoo${id}`).replaceAll(/=(?=.*\.pem)/g, `=${folder}/`);
     return Object.fromEntries(own.split('\n').flatMap((line) => (line === '' ? [] : [line.split('=')])));
@@ -50,7 +50,7 @@ test('with the recipe of the TLS page, servers form an ensemble and a client cer
 });
 
 test.skipIf(process.platform !== 'linux')('a server is admitted only while it is in the configuration', async () => {
-  const settings = { sslQuorum: 'true', reconfigEnabled: 'true', skipACL: 'yes' };
+  const settings = { ...GENEROUS_LIMITS, sslQuorum: 'true', reconfigEnabled: 'true', skipACL: 'yes' };
   await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], settings, [3]);
   const hostOf = (id: number): string => (id === 3 ? '127.0.0.3' : '127.0.0.1');
   const moved = (line: string): string => line.replace('127.0.0.1', hostOf(3));

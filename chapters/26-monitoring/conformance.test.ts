@@ -20,7 +20,7 @@ describeServers('the words', (server) => {
 
   /** Ends the session, so that the next test begins without it. */
   async function withSession(run: (session: RawSession) => Promise<void>): Promise<void> {
-    using session = await openSession(running.port);
+    using session = await openSession(running.port, { timeoutMs: 10_000 });
     await run(session);
     await session.close();
   }

@@ -17,6 +17,7 @@ import { SessionTracker } from '#11-session-buckets/session-tracker.js';
 import { Latencies } from '#12-request-processors/latencies.js';
 import { ServerStats } from '#12-request-processors/server-stats.js';
 import { fourLetterWords } from '#26-monitoring/words.js';
+import { eventually } from '#testing/apache-ensemble.node.js';
 import { startApacheServer } from '#testing/apache-server.node.js';
 import { GUARD_MS } from '#testing/child-process.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
@@ -309,6 +310,10 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
     await using running = await start();
     using session = await openSession(running.port);
     await createNode(session, '/same');
+    // Apache's server counts a reply only after it has sent it.
+    await eventually('both replies are counted', async () =>
+      (await fourLetterWord(running.port, 'stat')).includes('sent=2)'),
+    );
     const answers: Partial<Answers> = {};
     for (const word of words) answers[word] = await fourLetterWord(running.port, word);
     return answers as Answers;

@@ -8,7 +8,7 @@ import { Perms } from '#06-network-protocol/acls.js';
 import { startServer } from '#07-standalone-startup/start-server.node.js';
 import { startEnsemble } from '#08-cluster-startup/start-ensemble.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
 import { chapterText } from '#testing/chapter-text.node.js';
 import { runProgram } from '#testing/child-process.node.js';
 import { programArguments, startZoowalkProcess } from '#testing/zoowalk-process.node.js';
@@ -129,7 +129,7 @@ test('a backup by HTTP holds no half of a multi and opens no protected node, whi
 });
 
 test('the data of a standalone server that joins two empty ones is set aside, and can be recovered', async () => {
-  await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
+  await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], GENEROUS_LIMITS);
   const { dataDir } = zoo.member(1);
   {
     await using standalone = await startZoowalkProcess({ dataDir });

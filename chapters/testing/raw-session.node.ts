@@ -13,6 +13,12 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { type OperationName, operations, type RequestOf, type ResponseOf } from '#testing/operations.js';
 import { connectRaw, type RawConnection } from '#testing/raw-connection.node.js';
 
+/**
+ * The most that a server grants with a tick of two seconds. A raw session sends no pings, and an abandoned one that expires
+ * takes a zxid in the middle of a later test.
+ */
+const DEFAULT_TIMEOUT_MS = 40_000;
+
 export interface SessionOptions {
   /** What the client asks for, in milliseconds. */
   readonly timeoutMs?: number;
@@ -63,7 +69,7 @@ export async function handshake(connection: RawConnection, options: SessionOptio
   ConnectRequest.write(archive, {
     protocolVersion: 0,
     lastZxidSeen: options.lastZxidSeen ?? NO_ZXID,
-    timeOut: options.timeoutMs ?? 10_000,
+    timeOut: options.timeoutMs ?? DEFAULT_TIMEOUT_MS,
     sessionId: options.sessionId ?? NO_SESSION,
     passwd: options.password ?? Buffer.alloc(16),
     readOnly: options.readOnly ?? false,

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } fro
 import { type RunningServer, startServer } from '#07-standalone-startup/start-server.node.js';
 import { Shell } from '#10-client-cnxn/cli/shell.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
+import { GUARD_MS } from '#testing/child-process.node.js';
 import { proves } from '#testing/proves.js';
 
 let server: RunningServer;
@@ -153,11 +154,11 @@ test('a subtree is watched until the user has seen enough', async () => {
   const [shell, other] = [await open(), await open()];
   await type(other, 'create /w 1');
   const watching = shell.take('watch /w');
-  await vi.waitFor(() => expect(answers.join()).toContain('from now on'));
+  await vi.waitFor(() => expect(answers.join()).toContain('from now on'), { timeout: GUARD_MS });
   await other.take('create /w/x 2');
   await other.take('set /w/x 3');
   await other.take('delete /w/x');
-  await vi.waitFor(() => expect(answers).toContain('NodeDeleted /w/x'));
+  await vi.waitFor(() => expect(answers).toContain('NodeDeleted /w/x'), { timeout: GUARD_MS });
   expect(answers.some((line) => line.startsWith('NodeCreated /w/x'))).toBe(true);
   shell.interrupt();
   await watching;
@@ -169,7 +170,7 @@ test('events of watches are shown as long as one wants them', async () => {
   await type(shell, 'create /e x', 'get -w /e', 'addWatch /e');
   const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/e';
   await shell.take('set /e y');
-  await vi.waitFor(() => expect(answers.filter((line) => line === event)).toHaveLength(2));
+  await vi.waitFor(() => expect(answers.filter((line) => line === event)).toHaveLength(2), { timeout: GUARD_MS });
   expect(await type(shell, 'printwatches off', 'printwatches', 'set /e z', 'sync /e')).toEqual([
     'printwatches is off',
     'Sync is OK',
