@@ -2,12 +2,14 @@
  * The project's own rules (biome.json, the .grit files, .dependency-cruiser.mjs) against a small project that breaks
  * each of them once: a rule that never fires looks just like code that is in order.
  */
+
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { GUARD_MS, runProgram } from '#testing/child-process.node.js';
+import { commandLine } from './programs.node.js';
 
 const project = fileURLToPath(new URL('..', import.meta.url));
 const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-lint-'));
@@ -16,7 +18,7 @@ const RULES = ['biome.json', '.gitignore', '.dependency-cruiser.mjs', 'package.j
 
 beforeAll(() => {
   for (const name of RULES) cpSync(join(project, name), join(scratch, name), { recursive: true });
-  symlinkSync(join(project, 'node_modules'), join(scratch, 'node_modules'));
+  symlinkSync(join(project, 'node_modules'), join(scratch, 'node_modules'), 'junction');
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -26,8 +28,7 @@ function write(path: string, text: string): void {
 }
 
 /** A tool of node_modules, run in the scratch project. */
-const run = (tool: string, ...args: string[]) =>
-  runProgram(join(project, 'node_modules/.bin', tool), args, { cwd: scratch });
+const run = (tool: string, ...args: string[]) => runProgram(...commandLine(tool, args), { cwd: scratch });
 
 /** Which file imports which, and the rule that forbids it; null for an import that is in order. */
 const IMPORTS: readonly [from: string, to: string, rule: string | null][] = [

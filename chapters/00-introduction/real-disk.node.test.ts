@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { RealDisk } from '#00-introduction/real-disk.node.js';
 import { DiskError } from '#00-introduction/world.js';
+import { isLinux } from '#testing/platform.node.js';
 import { thrownBy } from '#testing/thrown-by.js';
 
 const disk = new RealDisk();
@@ -148,6 +149,9 @@ describe('errors', () => {
     for (const promise of [file.write(Buffer.from('x'), 0), file.sync()]) {
       await expect(promise).rejects.toMatchObject({ name: 'DiskError', code: 'EBADF', path: join(folder, 'file') });
     }
+  });
+
+  test.skipIf(!isLinux)('of a full disk are ENOSPC', async () => {
     const device = disk.open('/dev/full', 'write');
     await expect(device.write(Buffer.from('x'), 0)).rejects.toMatchObject({ code: 'ENOSPC', path: '/dev/full' });
     expect(errorOf(() => device.writeNow(Buffer.from('x'), 0)).message).toContain('no space left on device');

@@ -5,6 +5,7 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { RealLog } from '#00-introduction/real-log.node.js';
 import { RealNetwork } from '#00-introduction/real-network.node.js';
 import { type Connection, type ConnectionHandler, type Listener, NetworkError } from '#00-introduction/world.js';
+import { isLinux } from '#testing/platform.node.js';
 
 type Tell = (error: Error | null, found: readonly { address: string; family: number }[]) => void;
 
@@ -103,29 +104,32 @@ test('a name with two addresses is listened on by that of IPv4, where Java looks
   expect(address.host).toBe('127.0.0.1');
 });
 
-test('a name with several addresses leads to each of them in the end, and is looked up each time', async () => {
-  let lookups = 0;
-  const found = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 }));
-  const lookup = vi.spyOn(callbackDns, 'lookup').mockImplementation(((_: string, __: unknown, tell: Tell) => {
-    lookups++;
-    tell(null, [...found, { address: '::1', family: 6 }]);
-  }) as never);
-  onTestFinished(() => lookup.mockRestore());
-  const reached = new Set<string>();
-  const listener = await listen((connection) => {
-    reached.add(connection.local.host);
-    connection.destroy();
-  }, '');
-  let attempts = 0;
-  while (reached.size < found.length) {
-    attempts++;
-    const recorder = new Recorder();
-    network.connect({ host: 'three.test', port: listener.address.port }, recorder);
-    await recorder.has('closed');
-  }
-  expect([...reached].sort()).toEqual(found.map(({ address }) => address));
-  expect(lookups).toBe(attempts);
-});
+test.skipIf(!isLinux)(
+  'a name with several addresses leads to each of them in the end, and is looked up each time',
+  async () => {
+    let lookups = 0;
+    const found = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 }));
+    const lookup = vi.spyOn(callbackDns, 'lookup').mockImplementation(((_: string, __: unknown, tell: Tell) => {
+      lookups++;
+      tell(null, [...found, { address: '::1', family: 6 }]);
+    }) as never);
+    onTestFinished(() => lookup.mockRestore());
+    const reached = new Set<string>();
+    const listener = await listen((connection) => {
+      reached.add(connection.local.host);
+      connection.destroy();
+    }, '');
+    let attempts = 0;
+    while (reached.size < found.length) {
+      attempts++;
+      const recorder = new Recorder();
+      network.connect({ host: 'three.test', port: listener.address.port }, recorder);
+      await recorder.has('closed');
+    }
+    expect([...reached].sort()).toEqual(found.map(({ address }) => address));
+    expect(lookups).toBe(attempts);
+  },
+);
 
 test('a name that has been resolved once can be listened on and connected to while DNS fails or hangs', async () => {
   let answer = (tell: Tell): void => tell(null, [{ address: '127.0.0.1', family: 4 }]);

@@ -1,4 +1,5 @@
 /** What a program may expect of a World, whichever it got. */
+
 import { Buffer } from 'node:buffer';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -8,6 +9,7 @@ import { RealLog } from '#00-introduction/real-log.node.js';
 import { realWorld } from '#00-introduction/real-world.node.js';
 import { Simulation } from '#00-introduction/simulation.js';
 import { type Address, type Connection, DiskError, type DiskFile, type World } from '#00-introduction/world.js';
+import { isLinux } from '#testing/platform.node.js';
 
 interface Place {
   readonly world: World;
@@ -285,7 +287,8 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     expect(() => file.sizeBytes()).toThrow(DiskError);
   });
 
-  test('failures of the disk have the same codes and words', () => {
+  // The simulator has the error codes of Linux.
+  test.skipIf(!isLinux)('failures of the disk have the same codes and words', () => {
     const place = makePlace();
     const { world, folder } = place;
     const { disk } = world;

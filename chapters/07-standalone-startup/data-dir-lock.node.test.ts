@@ -1,16 +1,17 @@
 /** Who may start on a data folder, and what the folder is for others meanwhile. */
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { hostname, tmpdir } from 'node:os';
-import { join } from 'node:path';
+
+import { cpSync, existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { realWorld } from '#00-introduction/real-world.node.js';
 import { type StartServerOptions, startServer } from '#07-standalone-startup/start-server.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
+import { diskPath, temporaryDirectory } from '#testing/platform.node.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-lock-'));
+  folder = temporaryDirectory('zoowalk-lock-');
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -20,7 +21,7 @@ const inUse = (path: string, pid: number): string =>
 
 describe('a second server', () => {
   test('does not start, however long the path is', async () => {
-    const dataDir = join(folder, 'x'.repeat(200));
+    const dataDir = diskPath(folder, 'x'.repeat(200));
     {
       await using _ = await start({ dataDir });
       await expect(start({ dataDir })).rejects.toThrow(inUse(dataDir, process.pid));
@@ -30,25 +31,27 @@ describe('a second server', () => {
   });
 
   test('does not start on the logs of another one, nor on its folder under another name', async () => {
-    const dataLogDir = join(folder, 'logs');
-    await using _ = await start({ dataDir: join(folder, 'one'), config: { dataLogDir } });
-    const sameLogs = start({ dataDir: join(folder, 'two'), config: { dataLogDir } });
+    const dataLogDir = diskPath(folder, 'logs');
+    await using _ = await start({ dataDir: diskPath(folder, 'one'), config: { dataLogDir } });
+    const sameLogs = start({ dataDir: diskPath(folder, 'two'), config: { dataLogDir } });
     await expect(sameLogs).rejects.toThrow(inUse(dataLogDir, process.pid));
-    expect(existsSync(join(folder, 'two'))).toBe(false);
-    symlinkSync(join(folder, 'one'), join(folder, 'link'));
-    await expect(start({ dataDir: join(folder, 'link') })).rejects.toThrow(inUse(join(folder, 'link'), process.pid));
+    expect(existsSync(diskPath(folder, 'two'))).toBe(false);
+    symlinkSync(diskPath(folder, 'one'), diskPath(folder, 'link'), 'junction');
+    await expect(start({ dataDir: diskPath(folder, 'link') })).rejects.toThrow(
+      inUse(diskPath(folder, 'link'), process.pid),
+    );
   });
 
   test('one server may have two names for its folder', async () => {
-    symlinkSync(folder, join(folder, 'link'));
-    await using server = await start({ dataDir: folder, config: { dataLogDir: join(folder, 'link') } });
+    symlinkSync(folder, diskPath(folder, 'link'), 'junction');
+    await using server = await start({ dataDir: folder, config: { dataLogDir: diskPath(folder, 'link') } });
     expect(server.dataDir).toBe(folder);
   });
 
   test.each(['a new folder', "a killed server's folder"])(
     'of five that start at once on %s, one runs',
     async (kind) => {
-      const dataDir = join(folder, 'data');
+      const dataDir = diskPath(folder, 'data');
       if (kind !== 'a new folder') await (await startZoowalkProcess({ dataDir })).kill('SIGKILL');
       const starts = await Promise.allSettled(Array.from({ length: 5 }, () => startZoowalkProcess({ dataDir })));
       const running = starts.filter((one) => one.status === 'fulfilled').map(({ value }) => value);
@@ -87,7 +90,7 @@ test('where a folder has no lock, a server starts all the same, and says so', as
 
 describe('a data folder', () => {
   test('has plain files only, and can be copied, while a server runs and when it was killed', async () => {
-    const dataDir = join(folder, 'data');
+    const dataDir = diskPath(folder, 'data');
     await using server = await startZoowalkProcess({ dataDir });
     const client = await connect(`127.0.0.1:${server.port}`);
     await client.create('/copied');
@@ -95,8 +98,8 @@ describe('a data folder', () => {
     for (const name of ['running', 'killed']) {
       const entries = readdirSync(dataDir, { withFileTypes: true, recursive: true });
       expect(entries.filter((entry) => !entry.isFile() && !entry.isDirectory())).toEqual([]);
-      cpSync(dataDir, join(folder, name), { recursive: true });
-      await using copy = await start({ dataDir: join(folder, name) });
+      cpSync(dataDir, diskPath(folder, name), { recursive: true });
+      await using copy = await start({ dataDir: diskPath(folder, name) });
       const reader = await connect(copy.connectString);
       expect(await reader.exists('/copied')).not.toBeNull();
       await reader.close();
@@ -105,7 +108,7 @@ describe('a data folder', () => {
   });
 
   test('loses the socket that an earlier version left', async () => {
-    writeFileSync(join(folder, 'zoowalk.sock'), '');
+    writeFileSync(diskPath(folder, 'zoowalk.sock'), '');
     await using _ = await start({ dataDir: folder });
     expect(readdirSync(folder)).toEqual(['version-2']);
   });

@@ -1,19 +1,21 @@
 /** The command. How it is packed is in packaging.test.ts. */
+
 import type { ChildProcess } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { hostname, tmpdir } from 'node:os';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { GUARD_MS, type RunResult, runProgram, spawnTied } from '#testing/child-process.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
+import { diskPath, endingAfter, isWindows, temporaryDirectory } from '#testing/platform.node.js';
 import { programArguments } from '#testing/zoowalk-process.node.js';
 
 const args = programArguments();
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-main-'));
+  folder = temporaryDirectory('zoowalk Jürgen 测试 ');
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -55,31 +57,27 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
       '-D',
       '4lw.commands.whitelist=ruok',
     );
-    expect(greeting).toContain(`Data: ${join(folder, 'zoowalk-data')}\n`);
+    expect(greeting).toContain(`Data: ${diskPath(folder, 'zoowalk-data')}\n`);
     expect(greeting).toContain(`Try:  npx zoowalk cli -server localhost:${port}\n`);
     expect(greeting.split('\n').filter((line) => line.length > 80 && !line.startsWith('Data:'))).toEqual([]);
     expect(await fourLetterWord(port, 'ruok')).toBe('imok');
     expect(readFileSync(join(folder, 'zoowalk-data/.gitignore'), 'utf8')).toBe('*\n');
     child.kill('SIGTERM');
-    expect(await exitCode).toBe(0);
+    expect(await exitCode).toBe(endingAfter('SIGTERM').exitCode);
   });
 
   test('with a zoo.cfg, which is read as ISO 8859-1', async () => {
     const file = join(folder, 'zoo.cfg');
-    writeFileSync(
-      file,
-      `dataDir=${join(folder, 'd\\u00e4t\xe4')}\nclientPort=0\nclientPortAddress=127.0.0.1\n`,
-      'latin1',
-    );
+    writeFileSync(file, `dataDir=d\\u00e4t\xe4\nclientPort=0\nclientPortAddress=127.0.0.1\n`, 'latin1');
     const { child, greeting, exitCode } = await startZoowalk(file);
     expect(greeting).toContain('Serving ZooKeeper clients on 127.0.0.1:');
     expect(existsSync(join(folder, 'dätä'))).toBe(true);
     expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);
     child.kill('SIGINT');
-    expect(await exitCode).toBe(0);
+    expect(await exitCode).toBe(endingAfter('SIGINT').exitCode);
   });
 
-  test('takes two signals at once for one, as npm sends them', async () => {
+  test.skipIf(isWindows)('takes two signals at once for one, as npm sends them', async () => {
     const { child, exitCode } = await startZoowalk('-DclientPort=0');
     // Two of the same kind might reach the process as one.
     child.kill('SIGINT');
@@ -93,17 +91,17 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
     expect(second).toEqual({
       exitCode: 3,
       stdout: '',
-      stderr: `${join(folder, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that one, or choose another dataDir\n`,
+      stderr: `${diskPath(folder, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that one, or choose another dataDir\n`,
     });
     first.child.kill('SIGKILL');
     await first.exitCode;
     const third = await startZoowalk('-DclientPort=0');
     third.child.kill('SIGTERM');
-    expect(await third.exitCode).toBe(0);
+    expect(await third.exitCode).toBe(endingAfter('SIGTERM').exitCode);
     expect(readdirSync(join(folder, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'version-2']);
   });
 
-  test('outlives the terminal that it was not started from', async () => {
+  test.skipIf(isWindows)('outlives the terminal that it was not started from', async () => {
     const { child, exitCode } = await startZoowalk('-DclientPort=0');
     child.kill('SIGHUP');
     child.kill('SIGTERM');
@@ -128,7 +126,7 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
       { level: 'info', message: expect.stringMatching(/^Serving ZooKeeper clients on /) },
     ]);
     child.kill('SIGTERM');
-    expect(await exitCode).toBe(0);
+    expect(await exitCode).toBe(endingAfter('SIGTERM').exitCode);
     const refused = await zoowalk('server', '--log-format=json', '-DtickTime=x');
     expect(refused).toMatchObject({ exitCode: 2, stdout: '' });
     expect(JSON.parse(refused.stderr)).toMatchObject({ level: 'error', message: expect.stringContaining('tickTime') });
@@ -143,7 +141,7 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
 
 describe('what goes wrong is one line, and an exit code', { timeout: GUARD_MS }, () => {
   test.each<[args: string[], exitCode: number, message: RegExp]>([
-    [['server', 'nowhere.cfg'], 2, /^cannot read \S+nowhere\.cfg: no such file or directory \(ENOENT\)\n$/],
+    [['server', 'nowhere.cfg'], 2, /^cannot read .+nowhere\.cfg: no such file or directory \(ENOENT\)\n$/],
     [['server', '-DtickTime=x'], 2, /^-DtickTime is "x", but must be a whole number from 1 to 107374182\n$/],
     [
       ['server', '-D', '=x'],
@@ -156,9 +154,9 @@ describe('what goes wrong is one line, and an exit code', { timeout: GUARD_MS },
     [
       ['server', '-DclientPort=0', '-Dzookeeper.datadir.autocreate=false'],
       3,
-      /^\S+\/zoowalk-data\S* does not exist, and zookeeper\.datadir\.autocreate=false forbids to make it; make it, or allow it\n$/,
+      /^.+\/zoowalk-data\S* does not exist, and zookeeper\.datadir\.autocreate=false forbids to make it; make it, or allow it\n$/,
     ],
-    [['server', '-DclientPort=0', '-DdataDir=file/data'], 3, /^cannot list \S+\/file: not a directory \(ENOTDIR\)\n$/],
+    [['server', '-DclientPort=0', '-DdataDir=file/data'], 3, /^cannot list .+\/file: not a directory \(ENOTDIR\)\n$/],
   ])('%j', async (own, exitCode, message) => {
     writeFileSync(join(folder, 'file'), '');
     const result = await zoowalk(...own);

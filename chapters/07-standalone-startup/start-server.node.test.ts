@@ -1,5 +1,4 @@
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -10,12 +9,13 @@ import { type StartServerOptions, startServer } from '#07-standalone-startup/sta
 import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { spawnTied } from '#testing/child-process.node.js';
+import { diskPath, isWindows, temporaryDirectory } from '#testing/platform.node.js';
 
 /** Where temporary files go, so that only those of this test are there. */
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'start-server-'));
-  vi.stubEnv('TMPDIR', folder);
+  folder = temporaryDirectory('start-server-');
+  for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, folder);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -57,7 +57,7 @@ test('two servers do not meet', async () => {
 });
 
 test('a data folder that the caller names is kept, and read again', async () => {
-  const dataDir = join(folder, 'data');
+  const dataDir = diskPath(folder, 'data');
   {
     await using server = await startServer({ dataDir, quiet: true });
     expect(server.dataDir).toBe(dataDir);
@@ -120,7 +120,7 @@ describe('what a test does to it', () => {
 
 test("a packed snapshot of Apache's server is read", async () => {
   const golden = new URL('../20-data-files/golden/', import.meta.url);
-  const dataDir = join(folder, 'data');
+  const dataDir = diskPath(folder, 'data');
   mkdirSync(join(dataDir, 'version-2'), { recursive: true });
   for (const name of ['log.1', 'snapshot.1b.gz']) copyFileSync(new URL(name, golden), join(dataDir, 'version-2', name));
   const config = { extendedTypesEnabled: 'true' };
@@ -131,7 +131,7 @@ test("a packed snapshot of Apache's server is read", async () => {
 });
 
 test('two servers in one folder are one too many', async () => {
-  const dataDir = join(folder, 'data');
+  const dataDir = diskPath(folder, 'data');
   {
     await using _ = await startServer({ dataDir, quiet: true });
     await expect(startServer({ dataDir, quiet: true })).rejects.toThrow(`${dataDir} is in use by another server`);
@@ -197,7 +197,7 @@ test('its options go before its keys of zoo.cfg', async () => {
   expect(server.dataDir).toBe(folder);
 });
 
-describe('a program that is told to stop', () => {
+describe.skipIf(isWindows)('a program that is told to stop', () => {
   const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
   const source = new URL('./start-server.node.ts', import.meta.url).href;
 

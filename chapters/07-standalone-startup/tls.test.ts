@@ -14,6 +14,7 @@ import { clientNetworks } from '#08-cluster-startup/secure-networks.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { CertificateAuthority, type Certified } from '#testing/certificates.node.js';
 import { runProgram } from '#testing/child-process.node.js';
+import { isWindows } from '#testing/platform.node.js';
 import { proves } from '#testing/proves.js';
 import { programArguments } from '#testing/zoowalk-process.node.js';
 
@@ -91,7 +92,8 @@ describe('a client with TLS', () => {
     proves('TS-02');
   });
 
-  test('gets the new certificate of a server that goes on', async () => {
+  // Creating a symbolic link to a file is a privilege on Windows.
+  test.skipIf(isWindows)('gets the new certificate of a server that goes on', async () => {
     const keyStore = file('renewed.pem', pemOf(new CertificateAuthority('CN=old').issue('CN=zoo1')));
     await using server = await start({ 'ssl.keyStore.location': keyStore, 'client.certReload': true });
     const before = await connect(`127.0.0.1:${server.securePort}`, {
@@ -176,7 +178,7 @@ describe('a server does not start', () => {
   });
 });
 
-test('the page about it has commands that work', async () => {
+test.skipIf(isWindows)('the page about it has commands that work', async () => {
   const page = readFileSync(new URL('../../site/tls.md', import.meta.url), 'utf8');
   const blocks = [...page.matchAll(/```(\w+)\n([\s\S]*?)```/g)];
   const [commands = '', zooCfg = '', clientCfg = ''] = blocks

@@ -9,6 +9,7 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { eventually } from '#testing/apache-ensemble.node.js';
 import { runProgram, spawnTied } from '#testing/child-process.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
+import { endingAfter, isWindows } from '#testing/platform.node.js';
 
 const program = fileURLToPath(new URL('../../dist/zoowalk.js', import.meta.url));
 
@@ -47,7 +48,7 @@ async function startCommand() {
   return { port, child, lines, ended, says };
 }
 
-test('without a terminal it prints changes, obeys lines, and leaves nothing behind', async () => {
+test('without a terminal it prints changes, obeys lines, and leaves nothing behind', async ({ skip }) => {
   const { port, child, lines, ended, says } = await startCommand();
   const page = says(/^Look: /);
   const leader = /^server (\d): leader, epoch 1$/.exec(await says(/leader, epoch 1/))?.[1];
@@ -68,7 +69,8 @@ test('without a terminal it prints changes, obeys lines, and leaves nothing behi
   await client.create('/a');
   await client.close();
   child.kill('SIGINT');
-  expect(await ended).toBe(0);
+  expect(await ended).toBe(endingAfter('SIGINT').exitCode);
+  skip(isWindows, 'SIGINT kills the process at once, as in the next test');
   for (const offset of [0, 1, 2]) expect(await isRefused(port + offset)).toBe(true);
 });
 

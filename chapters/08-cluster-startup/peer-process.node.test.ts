@@ -1,4 +1,5 @@
 /** Peers as processes of their own, as their users run them. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { freePort } from '#00-introduction/free-port.node.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
+import { endingAfter } from '#testing/platform.node.js';
 import { proves } from '#testing/proves.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
 
@@ -50,7 +52,7 @@ describe('three processes', () => {
       await newFollower.logged(/serving clients as follower, in epoch 2/);
 
       const endings = await Promise.all(others.map((server) => server.kill('SIGTERM')));
-      expect(endings).toEqual(others.map(() => ({ exitCode: 0, signal: null })));
+      expect(endings).toEqual(others.map(() => endingAfter('SIGTERM')));
     } finally {
       await Promise.all([one, two, three].map((server) => server[Symbol.asyncDispose]()));
     }
@@ -62,14 +64,14 @@ describe('one process', () => {
     await using server = await start(await ensembleOf(3), 2);
     await server.logged(/no leader yet; asking again/);
     expect(await fourLetterWord(server.port, 'srvr')).toMatch(/^This ZooKeeper instance is not currently serving/);
-    expect(await server.kill('SIGTERM')).toEqual({ exitCode: 0, signal: null });
+    expect(await server.kill('SIGTERM')).toEqual(endingAfter('SIGTERM'));
   });
 
   test('as the only member of its ensemble leads', async () => {
     await using server = await start({ ...(await ensembleOf(1)), standaloneEnabled: 'false' }, 1);
     expect(server.logText()).toContain('Server 1, beside no others, looks for a leader.\n');
     await server.logged(/serving clients as the leader/);
-    expect(await server.kill('SIGINT')).toEqual({ exitCode: 0, signal: null });
+    expect(await server.kill('SIGINT')).toEqual(endingAfter('SIGINT'));
   });
 
   test('whose port for votes is taken tries three times, then ends with 14', async () => {
@@ -101,7 +103,7 @@ describe('one process', () => {
     );
     await using other = await start({ ...config, quorumListenOnAllIPs: 'true' }, 1);
     await other.logged(/no leader yet; asking again/);
-    expect(await other.kill('SIGTERM')).toEqual({ exitCode: 0, signal: null });
+    expect(await other.kill('SIGTERM')).toEqual(endingAfter('SIGTERM'));
     proves('CF-39', 'QC-13');
   });
 

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '#00-introduction/free-port.node.js';
 import { CreateMode } from '#06-network-protocol/create-mode.js';
@@ -9,6 +7,7 @@ import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
 import { type RunningEnsemble, startEnsemble } from '#08-cluster-startup/start-ensemble.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { temporaryDirectory } from '#testing/platform.node.js';
 import { proves } from '#testing/proves.js';
 
 const QUIET = { config: { tickTime: 500 } };
@@ -84,7 +83,7 @@ test('fewer than a majority have no leader', async () => {
 });
 
 test('data in a folder that was named are there the next time, for as many members', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
+  const dataDir = temporaryDirectory('zoowalk Jürgen 测试 ');
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   {
     await using zoo = await startEnsemble(3, { ...QUIET, dataDir });

@@ -1,7 +1,7 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
+
 import { Buffer } from 'node:buffer';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -13,6 +13,7 @@ import { dumpLog } from '#20-data-files/dump-log.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { chapterText } from '#testing/chapter-text.node.js';
 import { runFiles } from '#testing/files-command.node.js';
+import { temporaryDirectory } from '#testing/platform.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const FOLDER = '/data/version-2';
@@ -52,7 +53,7 @@ const SESSION = sessionId(0x19b76daa7d00000n);
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
+  folder = temporaryDirectory('zoowalk-files-');
   mkdirSync(join(folder, 'version-2'));
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));

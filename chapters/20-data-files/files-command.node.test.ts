@@ -1,24 +1,17 @@
 /** `zoowalk files`, on files of Apache's server; its mended logs are read by Apache's tool. */
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { escapeProperty } from '#07-standalone-startup/properties-text.js';
 import { bufferSource } from '#20-data-files/byte-source.js';
 import { createNode, sampleLog } from '#20-data-files/sample-log.js';
 import { readTxnLog, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
 import { runFiles } from '#testing/files-command.node.js';
 import { runJava } from '#testing/java.node.js';
 import { peers } from '#testing/peers.node.js';
+import { temporaryDirectory } from '#testing/platform.node.js';
 import { proves } from '#testing/proves.js';
 import { describeWithPeers } from '#testing/servers.js';
 
@@ -27,7 +20,7 @@ const golden = (name: string): string => fileURLToPath(new URL(`golden/${name}`,
 let folder: string;
 let log: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
+  folder = temporaryDirectory('zoowalk-files-');
   log = join(folder, 'log.1');
   copyFileSync(golden('log.1'), log);
 });
@@ -208,7 +201,7 @@ describe('zoowalk files check', () => {
     copied('log.1');
     const config = join(folder, 'zoo.cfg');
     for (const isTrusting of [true, false]) {
-      writeFileSync(config, `dataDir=${folder}\nsnapshot.trust.empty=${isTrusting}\n`);
+      writeFileSync(config, `dataDir=${escapeProperty(folder)}\nsnapshot.trust.empty=${isTrusting}\n`);
       expect((await runFiles(['check', config])).status).toBe(isTrusting ? 0 : 1);
     }
   });

@@ -1,21 +1,14 @@
 /** `zoowalk files mend`, on files of Apache's server. */
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { escapeProperty } from '#07-standalone-startup/properties-text.js';
 import { startApacheServer } from '#testing/apache-server.node.js';
 import { runFiles } from '#testing/files-command.node.js';
 import { peers } from '#testing/peers.node.js';
+import { diskPath, temporaryDirectory } from '#testing/platform.node.js';
 import { openSession } from '#testing/raw-session.node.js';
 import { describeWithPeers } from '#testing/servers.js';
 
@@ -25,7 +18,7 @@ let folder: string;
 let data: string;
 let into: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
+  folder = temporaryDirectory('zoowalk Jürgen 测试 ');
   [data, into] = [join(folder, 'data'), join(folder, 'into')];
   mkdirSync(join(data, 'version-2'), { recursive: true });
   for (const name of ['snapshot.0', 'log.1']) {
@@ -59,10 +52,10 @@ test('makes a folder that a server starts with, and leaves the old one as it is'
 test('says the same without writing, also as JSON, and by a zoo.cfg', async () => {
   damageLog();
   const config = join(folder, 'zoo.cfg');
-  writeFileSync(config, `dataDir=${data}\nclientPort=2181\n`);
+  writeFileSync(config, `dataDir=${escapeProperty(data)}\nclientPort=2181\n`);
   const { out } = await runFiles(['mend', config, '--dry-run', '--json', '--into', into]);
   expect(JSON.parse(out[0] ?? '')).toMatchObject({
-    first: { file: join(data, 'version-2', 'snapshot.0'), isWhole: true },
+    first: { file: diskPath(data, 'version-2', 'snapshot.0'), isWhole: true },
     completeZxid: '0x8',
     missing: [{ from: '0x9', to: '0x9' }],
     beyond: { transactions: 18, from: '0xa', to: '0x1b', isTaken: false },

@@ -1,4 +1,5 @@
 /** What lies beside a zoo.cfg after changes of the ensemble, and what a server begins with that finds it. */
+
 import { Buffer } from 'node:buffer';
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,6 +12,7 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { ConfigurationFiles } from '#25-production-ensemble/configuration-files.js';
+import { isWindows } from '#testing/platform.node.js';
 import { proves } from '#testing/proves.js';
 
 const THREE = 'server.1=zoo1:2888:3888\nserver.2=zoo2:2888:3888\nserver.3=zoo3:2888:3888';
@@ -183,12 +185,15 @@ test('a list that can’t be written counts for nothing, unless it only has anot
   expect(server.read().quorum.allMembers.size).toBe(3);
 });
 
-test('a zoo.cfg that others may not read stays so, and so does its copy: there may be passwords in it', () => {
-  const folder = mkdtempSync(`${tmpdir()}/zoowalk-conf-`);
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const zooCfg = `${folder}/zoo.cfg`;
-  writeFileSync(zooCfg, OWN_LIST, { mode: 0o600 });
-  const owner = { id: serverId(1n), zooCfg, inForce: configuration('0', 1, 2, 3), clientAddress: null };
-  new ConfigurationFiles(realWorld(), owner).keepInForce(configuration('100000000', 1, 2, 3));
-  expect([zooCfg, `${zooCfg}.bak`].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600]);
-});
+test.skipIf(isWindows)(
+  'a zoo.cfg that others may not read stays so, and so does its copy: there may be passwords in it',
+  () => {
+    const folder = mkdtempSync(`${tmpdir()}/zoowalk-conf-`);
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const zooCfg = `${folder}/zoo.cfg`;
+    writeFileSync(zooCfg, OWN_LIST, { mode: 0o600 });
+    const owner = { id: serverId(1n), zooCfg, inForce: configuration('0', 1, 2, 3), clientAddress: null };
+    new ConfigurationFiles(realWorld(), owner).keepInForce(configuration('100000000', 1, 2, 3));
+    expect([zooCfg, `${zooCfg}.bak`].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600]);
+  },
+);

@@ -1,8 +1,10 @@
 /** `zoowalk purge`, on a folder that a server has written; beside Apache's tool, on a copy of it. */
+
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { escapeProperty } from '#07-standalone-startup/properties-text.js';
 import { startServer } from '#07-standalone-startup/start-server.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type RunResult, runProgram } from '#testing/child-process.node.js';
@@ -41,7 +43,7 @@ function copyTo(name: string): string {
 describe('zoowalk purge', () => {
   test('says what would go, removes it, and leaves what a start needs', async () => {
     const data = copyTo('data');
-    writeFileSync(join(folder, 'zoo.cfg'), `dataDir=${join(folder, data)}\nsecureClientPort=2182\n`);
+    writeFileSync(join(folder, 'zoo.cfg'), `dataDir=${escapeProperty(join(folder, data))}\nsecureClientPort=2182\n`);
     const planned = await purge('zoo.cfg', '--dry-run');
     expect(filesIn(data)).toEqual(filesIn('written'));
     const { stdout, exitCode } = await purge('zoo.cfg');

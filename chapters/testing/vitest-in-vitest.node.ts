@@ -1,6 +1,6 @@
 /** Runs vitest on the text of one test file, to see how a test or a reporter of ours behaves when tests fail. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '#testing/child-process.node.js';
 import type { FactsReport } from '#testing/coverage-reporter.node.js';
@@ -26,7 +26,7 @@ export async function runVitestOn(testFile: string, env: Readonly<Record<string,
     const config = join(folder, 'vitest.config.ts');
     writeFileSync(
       config,
-      `export default ${JSON.stringify({ root: project, test: { include: [`${folder}/*.test.ts`] } })};`,
+      `export default ${JSON.stringify({ root: project, test: { include: [`.scratch/${basename(folder)}/*.test.ts`] } })};`,
     );
     writeFileSync(join(folder, 'sample.test.ts'), testFile);
     const factsFile = join(folder, 'facts.json');

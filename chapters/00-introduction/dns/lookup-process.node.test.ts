@@ -11,7 +11,7 @@ const log = { info() {}, warn() {}, error() {} };
 /** Child processes that start during this test get the fake. */
 function installFakeDns(): void {
   const fake = new FakeDns({ 'healthy.test': '127.0.0.2', 'hanging.test': 'hang', 'crash.test': 'crash' });
-  vi.stubEnv('NODE_OPTIONS', fake.flag);
+  vi.stubEnv('NODE_OPTIONS', JSON.stringify(fake.flag));
   onTestFinished(() => {
     vi.unstubAllEnvs();
     fake[Symbol.dispose]();
