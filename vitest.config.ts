@@ -1,4 +1,6 @@
-import { defineConfig } from 'vitest/config';
+import { availableParallelism } from 'node:os';
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration, type TestUserConfig } from 'vitest/config';
+import { isolatedTestFiles, LongFirstSequencer, TEST_DIRECTORIES } from './scripts/test-files.node.js';
 
 /**
  * No deadline that a slow machine could miss: only there so that a hang is reported. The guards within a test, which know
@@ -6,13 +8,37 @@ import { defineConfig } from 'vitest/config';
  */
 const GUARD_MS = 180_000;
 
+/** Vitest does not pass `--exclude` on to projects. */
+const inheritCliExclude: Plugin = {
+  name: 'inherit-cli-exclude',
+  configureVitest({ vitest, project }) {
+    project.config.exclude.push(...((vitest.config as TestUserConfig).cliExclude ?? []));
+  },
+};
+
+function project(test: NonNullable<TestProjectInlineConfiguration['test']>): TestProjectInlineConfiguration {
+  return {
+    plugins: [inheritCliExclude],
+    test: { setupFiles: 'chapters/testing/file-setup.node.ts', testTimeout: GUARD_MS, hookTimeout: GUARD_MS, ...test },
+  };
+}
+
+const isolated = isolatedTestFiles(import.meta.dirname);
+
 export default defineConfig({
   test: {
-    include: ['chapters/**/*.test.ts', 'bench/**/*.test.ts', 'scripts/**/*.test.ts', 'labs/runner/**/*.test.ts'],
     globalSetup: 'chapters/testing/global-setup.node.ts',
-    testTimeout: GUARD_MS,
-    hookTimeout: GUARD_MS,
-    // By default one processor has nothing to do; of two, that is half of them.
-    maxWorkers: '100%',
+    // Many files spend most of their time waiting for other processes, so one worker per core would leave cores idle.
+    maxWorkers: availableParallelism() + 1,
+    sequence: { sequencer: LongFirstSequencer },
+    projects: [
+      project({ name: 'isolated', include: isolated }),
+      project({
+        name: 'shared',
+        include: TEST_DIRECTORIES.map((directory) => `${directory}/**/*.test.ts`),
+        exclude: isolated,
+        isolate: false,
+      }),
+    ],
   },
 });

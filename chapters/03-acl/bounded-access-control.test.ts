@@ -73,7 +73,7 @@ describe('a permission check', () => {
           }
         }
       }),
-      { seed: 3, numRuns: 400 },
+      { numRuns: 400 },
     );
   });
 

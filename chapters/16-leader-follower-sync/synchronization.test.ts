@@ -68,7 +68,7 @@ describe('a learner is brought up to date', () => {
           expect(textOf(followed(made, learner, leader))).toBe(textOf(leader));
         },
       ),
-      { seed: 1, numRuns: 2000 },
+      { numRuns: 2000 },
     );
     expect(kinds.size).toBe(3);
   });

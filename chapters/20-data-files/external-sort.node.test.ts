@@ -13,7 +13,6 @@ test('any texts come out as from a sort in memory, wherever the runs end, and a 
       expect([...sort]).toEqual(expected);
       expect([...sort]).toEqual(expected);
     }),
-    { seed: 1 },
   );
 });
 

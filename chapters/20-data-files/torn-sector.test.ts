@@ -68,7 +68,7 @@ describe('a corrupt byte is not mistaken for a torn sector', () => {
           expect(() => endOf(bytes), `byte ${at}`).toThrow(TxnLogError);
         }
       }),
-      { seed: 20, numRuns: 15 },
+      { numRuns: 15 },
     );
   });
 });

@@ -52,7 +52,7 @@ test('bytes leave in order and unchanged, whenever the socket fills up and drain
     expect(queue.sizeBytes).toBe(0);
     expect(Buffer.concat(received).equals(Buffer.concat(sent))).toBe(true);
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  fc.assert(property, { numRuns: 60 });
 });
 
 test('small packets that wait for the socket are packed into full chunks', () => {

@@ -46,7 +46,7 @@ test('a backup holds exactly the state at its zxid, whatever is written while it
       expect(restored).toMatchObject({ replayed: 0, isWhole: true, digestsCompared: 1, digestMismatches: 0 });
       expect(database.tree.observers.size).toBe(0);
     }),
-    { numRuns: 30, seed: 1 },
+    { numRuns: 30 },
   );
 });
 

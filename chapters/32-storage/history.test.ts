@@ -62,7 +62,7 @@ test('the limit counts exactly the missing transactions, across log files and ep
       expect(text(history(logFiles(...logs), from, last, missingBytes))).toEqual(text(wanted.map(logged)));
       expect(history(logFiles(...logs), from, last, missingBytes - 1)).toBeNull();
     }),
-    { seed: 32, numRuns: 60 },
+    { numRuns: 60 },
   );
 });
 

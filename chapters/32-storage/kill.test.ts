@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, watch, writeFileSync } from
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { RealRandom } from '#00-introduction/real-random.node.js';
+import { testSeed } from '#testing/test-seed.node.js';
 import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { startApacheServer } from '#testing/apache-server.node.js';
@@ -37,13 +37,6 @@ const CONFIG = { snapCount: '60', 'autopurge.purgeInterval': '1' };
 const start = (): Promise<ZoowalkProcess> => startZoowalkProcess({ dataDir, config: CONFIG });
 
 const filesOf = (isOne: (name: string) => unknown): string[] => readdirSync(join(dataDir, 'version-2')).filter(isOne);
-
-/** Random, and the same again with ZOOWALK_SEED. */
-function drawSeed(): SeededRandom {
-  const seed = process.env.ZOOWALK_SEED ?? new RealRandom().integer(2 ** 32);
-  console.log(`kill.test.ts: the same numbers again with ZOOWALK_SEED=${seed}`);
-  return new SeededRandom(seed);
-}
 
 async function openWriters(port: number): Promise<PipelinedWriter[]> {
   using session = await openSession(port);
@@ -107,7 +100,7 @@ describe('a server that is killed', () => {
   test.each(FOLDERS)(
     `${ROUNDS} times, while it writes logs and snapshots, keeps what it acknowledged (%i)`,
     async () => {
-      const random = drawSeed();
+      const random = new SeededRandom(testSeed);
       const writers: PipelinedWriter[] = [];
       const logs = new Set<string>();
       const snapshots = new Set<string>();
@@ -135,7 +128,7 @@ describe('a server that is killed', () => {
 
 describeWithPeers([peers.apacheServer], 'what is left of killed servers', () => {
   test("is read by Apache's server", async () => {
-    const random = drawSeed();
+    const random = new SeededRandom(testSeed);
     const writers: PipelinedWriter[] = [];
     for (let round = 1; round <= 3; round++) {
       await using server = await start();

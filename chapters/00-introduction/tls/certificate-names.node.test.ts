@@ -45,5 +45,5 @@ test('no punctuation in a SAN makes it match another host or break a log line', 
     const names = namesOf([name]);
     return !names.includes('zoo1') && !String(names).includes('\n');
   };
-  fc.assert(fc.property(san, holds), { seed: 1, numRuns: 200 });
+  fc.assert(fc.property(san, holds), { numRuns: 200 });
 });

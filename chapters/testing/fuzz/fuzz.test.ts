@@ -10,6 +10,7 @@ import { runGuarded } from '#testing/fuzz/guarded-run.node.js';
 import { chunksOf, formatInput, parseInput } from '#testing/fuzz/input-bytes.js';
 import { mutate } from '#testing/fuzz/mutate.js';
 import { fuzzReport } from '#testing/fuzz/report.js';
+import { testSeed } from '#testing/test-seed.node.js';
 
 const thread = new URL('./thread.node.ts', import.meta.url);
 const badTargets = new URL('./bad-targets.node.ts', import.meta.url);
@@ -25,11 +26,11 @@ describe('changed bytes', () => {
   ];
   for (const { target, inputs } of targets) {
     test(`${inputs} of them are borne by the ${target}`, async (context) => {
-      const result = await runGuarded(thread, { target, inputs, seed: 1, input: null });
+      const result = await runGuarded(thread, { target, inputs, seed: testSeed, input: null });
       if (result.kind === 'failure') expect.fail(result.message);
       expect(result.report.inputs).toBe(inputs);
       expect(result.report.outcomes.size, 'more than one way to go').toBeGreaterThan(3);
-      context.annotate(fuzzReport(target, 1, result.report, 1000));
+      context.annotate(fuzzReport(target, testSeed, result.report, 1000));
     });
   }
 });
