@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SeededRandom } from '#00-introduction/seeded-random.js';
@@ -13,7 +14,7 @@ const someSteps = fc.array(aStep, { minLength: 1000, maxLength: 4000, size: 'max
 /** To make thousands of steps fewer, one at a time, takes minutes: the seed tells as much. */
 const RUNS = { numRuns: 15, endOnFailure: true };
 
-/** Ours beside a `Map`: they have to agree about everything, the order included. */
+/** Ours beside a `Map`: they have to agree about everything. `expect` is too slow for the million comparisons here. */
 class Twins {
   readonly ours = new PathMap<object>();
   readonly model = new Map<string, object>();
@@ -21,7 +22,7 @@ class Twins {
   do({ key, isDelete }: { key: number; isDelete: boolean }): void {
     const path = pathOf(key);
     if (isDelete) {
-      expect(this.ours.delete(path)).toBe(this.model.delete(path));
+      assert.equal(this.ours.delete(path), this.model.delete(path));
     } else {
       const value = { key };
       this.ours.set(path, value);
@@ -31,9 +32,9 @@ class Twins {
   }
 
   compare(path: string): void {
-    expect(this.ours.get(path)).toBe(this.model.get(path));
-    expect(this.ours.has(path)).toBe(this.model.has(path));
-    expect(this.ours.size).toBe(this.model.size);
+    assert.equal(this.ours.get(path), this.model.get(path));
+    assert.equal(this.ours.has(path), this.model.has(path));
+    assert.equal(this.ours.size, this.model.size);
   }
 }
 

@@ -1,5 +1,8 @@
 /** What a server has in memory and on its disk, to be shown: to a learner beside a transcript, or in a test's message. */
+
+import type { Buffer } from 'node:buffer';
 import type { SimulatedDisk } from '#00-introduction/simulated-disk.js';
+import type { SparseBytes } from '#00-introduction/sparse-bytes.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Stat } from '#05-jute/records/data.js';
 import { bufferSource } from '#20-data-files/byte-source.js';
@@ -34,21 +37,33 @@ export function shownNodes(tree: DataTree): ShownNode[] {
   return nodes;
 }
 
+/** A scenario shows every file in every frame, and few of them change in between. A power cut replaces the key. */
+const shownByContent = new WeakMap<SparseBytes, { readonly changeCount: number; readonly shown: ShownFile }>();
+
 /** The logs and snapshots in a folder as programs see them, by name; other files are left out. */
 export function shownFiles(disk: SimulatedDisk, directory: string): ShownFile[] {
   return disk.names.list(directory).flatMap((name) => {
     const path = `${directory}/${name}`;
-    const bytes = disk.currentBytes(path);
+    const file = disk.names.get(path);
     const dump = parseLogName(name) ? dumpLogLines : parseSnapshotName(name) ? dumpSnapshot : null;
-    if (bytes === null || dump === null) return [];
-    const lines: string[] = [];
-    try {
-      dump(bufferSource(path, bytes), (line) => lines.push(line));
-    } catch (error) {
-      lines.push(error instanceof Error ? error.message : String(error));
-    }
-    return [{ path, sizeBytes: bytes.length, lines }];
+    if (file === undefined || file === 'directory' || dump === null) return [];
+    const { content, changeCount } = file;
+    const known = shownByContent.get(content);
+    if (known?.changeCount === changeCount && known.shown.path === path) return [known.shown];
+    const shown = showFile(path, disk.currentBytes(path) as Buffer, dump);
+    shownByContent.set(content, { changeCount, shown });
+    return [shown];
   });
+}
+
+function showFile(path: string, bytes: Buffer, dump: typeof dumpLogLines): ShownFile {
+  const lines: string[] = [];
+  try {
+    dump(bufferSource(path, bytes), (line) => lines.push(line));
+  } catch (error) {
+    lines.push(error instanceof Error ? error.message : String(error));
+  }
+  return { path, sizeBytes: bytes.length, lines };
 }
 
 function dumpLogLines(...[source, print]: Parameters<typeof dumpSnapshot>): void {

@@ -7,7 +7,6 @@ import { mkdtempSync, readdirSync, rmSync, statSync, watch, writeFileSync } from
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { testSeed } from '#testing/test-seed.node.js';
 import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { startApacheServer } from '#testing/apache-server.node.js';
@@ -17,6 +16,7 @@ import { openSession } from '#testing/raw-session.node.js';
 import { createNode } from '#testing/requests.js';
 import type { ServerProcess } from '#testing/server-processes.js';
 import { describeWithPeers } from '#testing/servers.js';
+import { testSeed } from '#testing/test-seed.node.js';
 import { readTree } from '#testing/tree-image.js';
 import { type Ending, startZoowalkProcess, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
 

@@ -5,17 +5,19 @@ import type { FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
 import { type GuardedResult, Progress, type ThreadData } from '#testing/fuzz/guarded-run.node.js';
 import { formatInput, parseInput } from '#testing/fuzz/input-bytes.js';
 
+type Targets = Readonly<Record<string, () => FuzzTarget | Promise<FuzzTarget>>>;
+
 /** @param targets by their names */
-export function fuzzInThread(targets: Readonly<Record<string, () => FuzzTarget>>): void {
+export function fuzzInThread(targets: Targets): void {
   void run(targets, workerData as ThreadData).then((result) => parentPort?.postMessage(result));
 }
 
 async function run(
-  targets: Readonly<Record<string, () => FuzzTarget>>,
+  targets: Targets,
   { target: name, seed, inputs, input, shared }: ThreadData,
 ): Promise<GuardedResult> {
   const progress = new Progress(shared);
-  const target = targets[name]?.();
+  const target = await targets[name]?.();
   if (!target) return { kind: 'failure', message: `there is no target ${name}` };
   try {
     if (input !== null) {

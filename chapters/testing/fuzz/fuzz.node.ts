@@ -53,9 +53,8 @@ export async function fuzz(target: FuzzTarget, { seed, inputs, begins }: FuzzOpt
     }
   };
 
-  /** Those of the inputs that reach the blocks, found by halving. They are run again for that. */
+  /** Those of the inputs that reach the blocks, found by halving. They are run again for that, right after a `take`. */
   const reaching = async (blocks: Set<string>, among: readonly FuzzInput[]): Promise<FuzzInput[]> => {
-    coverage.take();
     for (const input of among) await run(input);
     const reached = [...coverage.take()].filter((block) => blocks.has(block));
     if (reached.length === 0) return [];

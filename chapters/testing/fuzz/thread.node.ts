@@ -1,21 +1,18 @@
 /** The thread of `runGuarded`, with all that reads bytes of a stranger. */
 import { readFileSync } from 'node:fs';
-import { ClientTarget } from '#testing/fuzz/client-target.js';
-import { DecoderTarget } from '#testing/fuzz/decoder-target.js';
-import { LogTarget, PackedTarget, SnapshotTarget } from '#testing/fuzz/disk-targets.js';
 import { fuzzInThread } from '#testing/fuzz/fuzz-in-thread.node.js';
-import type { FuzzTarget } from '#testing/fuzz/fuzz-target.js';
-import { ServerTarget } from '#testing/fuzz/server-target.js';
 
 const golden = (name: string) => readFileSync(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
 
-const targets: Readonly<Record<string, () => FuzzTarget>> = {
-  server: () => new ServerTarget(),
-  client: () => new ClientTarget(),
-  decoder: () => new DecoderTarget(),
-  log: () => new LogTarget(golden('log.1')),
-  snapshot: () => new SnapshotTarget(golden('snapshot.1b')),
-  packed: () => new PackedTarget({ gz: golden('snapshot.1b.gz'), snappy: golden('snapshot.1b.snappy') }),
-};
+const diskTargets = () => import('#testing/fuzz/disk-targets.js');
 
-fuzzInThread(targets);
+// Only the chosen target is loaded, because the cost of reading the coverage grows with the amount of loaded code.
+fuzzInThread({
+  server: async () => new (await import('#testing/fuzz/server-target.js')).ServerTarget(),
+  client: async () => new (await import('#testing/fuzz/client-target.js')).ClientTarget(),
+  decoder: async () => new (await import('#testing/fuzz/decoder-target.js')).DecoderTarget(),
+  log: async () => new (await diskTargets()).LogTarget(golden('log.1')),
+  snapshot: async () => new (await diskTargets()).SnapshotTarget(golden('snapshot.1b')),
+  packed: async () =>
+    new (await diskTargets()).PackedTarget({ gz: golden('snapshot.1b.gz'), snappy: golden('snapshot.1b.snappy') }),
+});
