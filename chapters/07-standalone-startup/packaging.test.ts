@@ -99,6 +99,8 @@ test('npx zoowalk server serves, and stops when npx is ended', async () => {
     void exited.then(() => reject(new Error(`it ended:\n${printed}`)));
   });
   const socket = connect(port, '127.0.0.1');
+  // A server that stops before it has accepted the connection resets it.
+  socket.on('error', () => {});
   const closed = new Promise((resolve) => socket.once('close', resolve));
   await new Promise((resolve) => socket.once('connect', resolve));
   expect(readdirSync(join(packed.consumer, 'zoowalk-data'))).toContain('version-2');

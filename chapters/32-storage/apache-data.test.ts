@@ -11,7 +11,15 @@ import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { recover } from '#32-storage/recovery.js';
 import { startApacheServer } from '#testing/apache-server.node.js';
-import { filesOf, type Name, NO_SNAPSHOTS, SNAP_COUNT, show, start } from '#testing/either-server.node.js';
+import {
+  filesOf,
+  type Name,
+  NO_SNAPSHOTS,
+  SNAP_COUNT,
+  show,
+  start,
+  untilSnapshotIsWritten,
+} from '#testing/either-server.node.js';
 import { writeEveryTxn } from '#testing/every-txn.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
 import { peers } from '#testing/peers.node.js';
@@ -68,6 +76,7 @@ describeWithPeers([peers.apacheServer], 'a data folder', () => {
       using session = await openSession(server.port);
       expect(await sequential(session)).toBe(`/queue/n-000000000${round}`);
       const before = await show(server.port);
+      await untilSnapshotIsWritten(server);
       await server.kill(signal);
       digests += expectDigestsToMatch(dataDir);
 

@@ -2,7 +2,15 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { runProgram } from '#testing/child-process.node.js';
-import { filesOf, type Name, NO_SNAPSHOTS, type Shown, show, start } from '#testing/either-server.node.js';
+import {
+  filesOf,
+  type Name,
+  NO_SNAPSHOTS,
+  type Shown,
+  show,
+  start,
+  untilSnapshotIsWritten,
+} from '#testing/either-server.node.js';
 import { writeEveryTxn } from '#testing/every-txn.js';
 import { runFiles } from '#testing/files-command.node.js';
 import { jvmOptions } from '#testing/java.node.js';
@@ -24,6 +32,7 @@ describeWithPeers([peers.apacheServer], 'the tools of both', () => {
       await folder.kill('SIGKILL');
       await using again = await start(writer, folder.dataDir, 150);
       (await writeEveryTxn(again.port, '/second', 40))[Symbol.dispose]();
+      await untilSnapshotIsWritten(again);
       await again.kill('SIGTERM');
       logs = filesOf(folder.dataDir, parseLogName);
       snapshots = filesOf(folder.dataDir, parseSnapshotName);

@@ -1,6 +1,7 @@
 /** Apache's server or ours on a data folder, and all that it shows of it. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '#testing/apache-ensemble.node.js';
 import { startApacheServer } from '#testing/apache-server.node.js';
 import { becomeOwner } from '#testing/every-txn.js';
 import { fourLetterWord } from '#testing/four-letter-word.node.js';
@@ -30,6 +31,23 @@ export const SNAP_COUNT = 40;
  * to fetch acls", and not start (ZOOKEEPER-4846). Ours starts.
  */
 export const NO_SNAPSHOTS = 100_000;
+
+/**
+ * Waits until an idle server has finished its snapshot. Apache's server writes one in the background, under its final name, so
+ * even SIGTERM can leave half a file. Ours renames the file when it is complete.
+ */
+export function untilSnapshotIsWritten({ pid }: ServerProcess): Promise<void> {
+  const nameOf = (thread: string): string => {
+    try {
+      return readFileSync(`/proc/${pid}/task/${thread}/comm`, 'utf8');
+    } catch {
+      return ''; // The thread has just ended.
+    }
+  };
+  // The sync thread starts the snapshot thread, which has its parent's name until it runs.
+  const isWriter = (thread: string): boolean => /^(SyncThread|Snapshot Thread)/.test(nameOf(thread));
+  return eventually('the snapshot is written', () => readdirSync(`/proc/${pid}/task`).filter(isWriter).length <= 1);
+}
 
 /** What a server shows of its data. */
 export interface Shown {
