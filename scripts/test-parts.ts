@@ -58,6 +58,8 @@ export const longTests = {
   ],
   'ensembles with stalled disks, a DNS outage, diverged trees, foreign certificates or a full heap': [
     'chapters/08-cluster-startup/dns-outage.node.test.ts',
+    'chapters/16-leader-follower-sync/slow-transfer.node.test.ts',
+    'chapters/17-leader/blocking-io.node.test.ts',
     'chapters/17-leader/stalls.test.ts',
     'chapters/25-production-ensemble/quorum-certificates.node.test.ts',
     'chapters/26-monitoring/memory-monitor.node.test.ts',

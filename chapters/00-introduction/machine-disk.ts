@@ -6,7 +6,7 @@ import type { CountedFault, SimulatedDisk } from '#00-introduction/simulated-dis
 import { SimulatedFile } from '#00-introduction/simulated-file.js';
 import { type NameEntry, parentOf } from '#00-introduction/simulated-names.js';
 import type { DiskEvent } from '#00-introduction/simulation-event.js';
-import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
+import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 
 export class MachineDisk implements Disk {
   private readonly access: DiskAccess;
@@ -56,11 +56,12 @@ export class MachineDisk implements Disk {
     return new MachineFile(this.access, name, created, true);
   }
 
-  readFile(path: string): Buffer {
+  readFile(path: string, range?: ByteRange): Buffer {
     const name = this.access.begin('read', path, 'failReads');
     const { content } = this.fileAt('read', name);
-    const bytes = Buffer.alloc(content.sizeBytes);
-    content.read(bytes, 0);
+    const { startBytes, endBytes } = range ?? { startBytes: 0, endBytes: content.sizeBytes };
+    const bytes = Buffer.alloc(Math.max(0, Math.min(endBytes, content.sizeBytes) - startBytes));
+    content.read(bytes, startBytes);
     return bytes;
   }
 
@@ -90,6 +91,18 @@ export class MachineDisk implements Disk {
     if (!fails) this.access.names.syncDirectory(path);
     this.access.tell({ kind: 'sync', machine: this.access.life.name, path, error: fails ? 'EIO' : null });
     if (fails) throw diskError('EIO', 'sync directory', path);
+  }
+
+  listAsync(directory: string): Promise<string[]> {
+    return this.access.instantly(() => this.list(directory));
+  }
+
+  sizeAsync(path: string): Promise<number> {
+    return this.access.instantly(() => this.fileAt('look up', this.access.begin('look up', path)).content.sizeBytes);
+  }
+
+  readFileAsync(path: string, range?: ByteRange): Promise<Buffer> {
+    return this.access.instantly(() => this.readFile(path, range));
   }
 
   openAsync(path: string, mode: 'read' | 'write' | 'create'): Promise<DiskFile> {
@@ -153,6 +166,10 @@ class MachineFile implements DiskFile {
     this.check('read');
     this.access.failOn('failReads', 'read', this.path);
     return this.file.content.read(into, positionBytes);
+  }
+
+  readAsync(into: Uint8Array, positionBytes: number): Promise<number> {
+    return this.access.instantly(() => this.read(into, positionBytes));
   }
 
   writeNow(bytes: Uint8Array, positionBytes: number): void {
@@ -265,6 +282,17 @@ class DiskAccess {
         }
       };
       life.later(delayMs, what, complete);
+    });
+  }
+
+  /** Runs an asynchronous read. Reads take no simulated time. After a crash the promise never settles, as with `later`. */
+  instantly<T>(read: () => T): Promise<T> {
+    return new Promise((resolve, reject) => {
+      try {
+        resolve(read());
+      } catch (error) {
+        if (!this.life.isOver) reject(error);
+      }
     });
   }
 

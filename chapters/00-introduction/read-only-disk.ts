@@ -77,6 +77,10 @@ class UnwrittenFile implements DiskFile {
     return this.file?.read(into, positionBytes) ?? 0;
   }
 
+  async readAsync(into: Uint8Array, positionBytes: number): Promise<number> {
+    return this.read(into, positionBytes);
+  }
+
   close(): void {
     this.file?.close();
   }

@@ -2,12 +2,12 @@
  * The file system of this machine. Every failure becomes a `DiskError` that says what was tried, where, and what the
  * operating system said.
  */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import fs from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { promisify, types } from 'node:util';
 import { gzip } from 'node:zlib';
-import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
+import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 
 /** As a `Disk` takes it: with slashes, on Windows too. */
 export const absolutePath = (path: string): string => resolve(path).replaceAll(sep, '/');
@@ -68,6 +68,18 @@ export class RealDisk implements Disk {
     });
   }
 
+  listAsync(directory: string): Promise<string[]> {
+    return attemptAsync('list', directory, async () => (await fs.promises.readdir(directory)).sort());
+  }
+
+  sizeAsync(path: string): Promise<number> {
+    return attemptAsync('look up', path, async () => (await fs.promises.stat(path)).size);
+  }
+
+  readFileAsync(path: string, range?: ByteRange): Promise<Buffer> {
+    return attemptAsync('read', path, () => (range ? readRange(path, range) : fs.promises.readFile(path)));
+  }
+
   async openAsync(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): Promise<DiskFile> {
     const fd = await attemptAsync('open', path, async () => {
       const model = asSecretAs === undefined ? null : await promisify(fs.stat)(asSecretAs);
@@ -101,6 +113,22 @@ export class RealDisk implements Disk {
   }
 }
 
+async function readRange(path: string, { startBytes, endBytes }: ByteRange): Promise<Buffer> {
+  const file = await fs.promises.open(path, 'r');
+  try {
+    const bytes = Buffer.allocUnsafe(endBytes - startBytes);
+    let filledBytes = 0;
+    while (filledBytes < bytes.length) {
+      const { bytesRead } = await file.read(bytes, filledBytes, bytes.length - filledBytes, startBytes + filledBytes);
+      if (bytesRead === 0) break;
+      filledBytes += bytesRead;
+    }
+    return bytes.subarray(0, filledBytes);
+  } finally {
+    await file.close();
+  }
+}
+
 const gzipInThread = promisify(gzip) as (bytes: Uint8Array) => Promise<Buffer>;
 
 class RealDiskFile implements DiskFile {
@@ -120,6 +148,17 @@ class RealDiskFile implements DiskFile {
 
   read(into: Uint8Array, positionBytes: number): number {
     return attempt('read', this.path, () => fs.readSync(this.openFd(), into, 0, into.length, positionBytes));
+  }
+
+  async readAsync(into: Uint8Array, positionBytes: number): Promise<number> {
+    let readBytes = 0;
+    await this.later('read', (done) => {
+      fs.read(this.openFd(), into, 0, into.length, positionBytes, (error, count) => {
+        readBytes = count;
+        done(error);
+      });
+    });
+    return readBytes;
   }
 
   writeNow(bytes: Uint8Array, positionBytes: number): void {

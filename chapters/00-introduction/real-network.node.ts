@@ -217,6 +217,10 @@ class RealConnection implements Connection {
     this.socket.resume();
   }
 
+  allowHalfOpen(): void {
+    this.socket.allowHalfOpen = true;
+  }
+
   end(): void {
     if (this.ended) return;
     this.ended = true;

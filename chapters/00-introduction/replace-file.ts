@@ -22,3 +22,34 @@ export function replaceFile(disk: Disk, path: string, bytes: Uint8Array, asSecre
   disk.rename(unfinished, path);
   disk.syncDirectory(parentDirectory(path));
 }
+
+/** The same, without blocking the event loop. */
+export async function replaceFileAsync(
+  disk: Disk,
+  path: string,
+  bytes: Uint8Array,
+  asSecretAs?: string,
+): Promise<void> {
+  await disk.renameAsync(await writeUnfinished(disk, path, bytes, asSecretAs), path);
+  await disk.syncDirectoryAsync(parentDirectory(path));
+}
+
+/**
+ * Tests whether a file could be replaced now, and leaves it as it is.
+ * @throws {DiskError} (as a rejection) it could not
+ */
+export async function probeReplacement(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
+  await disk.removeAsync(await writeUnfinished(disk, path, bytes));
+}
+
+/** @returns the path of the temporary file */
+async function writeUnfinished(disk: Disk, path: string, bytes: Uint8Array, asSecretAs?: string): Promise<string> {
+  const file = await disk.openAsync(`${path}${UNFINISHED}`, 'create', asSecretAs);
+  try {
+    await file.write(bytes, 0);
+    await file.sync();
+  } finally {
+    file.close();
+  }
+  return file.path;
+}

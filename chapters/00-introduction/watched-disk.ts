@@ -12,7 +12,10 @@ export const CHANGING_CALLS: ReadonlySet<DiskCall> = new Set<DiskCall>([
 ]);
 
 /** The calls that read. */
-export const READING_CALLS: ReadonlySet<DiskCall> = new Set<DiskCall>(['list', 'readFile', 'read']);
+export const READING_CALLS: ReadonlySet<DiskCall> = new Set<DiskCall>([
+  ...(['list', 'readFile', 'read'] as const),
+  ...(['listAsync', 'readFileAsync', 'readAsync'] as const),
+]);
 
 /** @param before is called before each call of the disk, and of the files that are opened on it */
 export const watchedDisk = (disk: Disk, before: (call: DiskCall) => void): Disk => watched(disk, before);

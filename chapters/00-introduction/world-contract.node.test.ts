@@ -274,6 +274,30 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     }
   });
 
+  test('lists and reads without blocking, and fails as the blocking calls do', async () => {
+    const { world, folder, settle } = makePlace();
+    const { disk } = world;
+    const path = `${folder}/f`;
+    const file = disk.open(path, 'create');
+    file.writeNow(Buffer.from('abcdef'), 0);
+    const into = Buffer.alloc(4, '.');
+    expect([await settle(file.readAsync(into, 4)), String(into)]).toEqual([2, 'ef..']);
+    file.close();
+    await expect(settle(file.readAsync(into, 0))).rejects.toMatchObject({ code: 'EBADF' });
+    expect(await settle(disk.listAsync(folder))).toEqual(['f']);
+    expect(await settle(disk.sizeAsync(path))).toBe(6);
+    const ranges = [undefined, ...[1, 4, 9].map((startBytes) => ({ startBytes, endBytes: startBytes + 3 }))];
+    const parts = await settle(Promise.all(ranges.map((range) => disk.readFileAsync(path, range))));
+    expect(parts.map(String)).toEqual(['abcdef', 'bcd', 'ef', '']);
+
+    const missing = `${folder}/x`;
+    await expect(settle(disk.sizeAsync(missing))).rejects.toThrow(`cannot look up ${missing}: no such file`);
+    await expect(settle(disk.listAsync(missing))).rejects.toThrow(`cannot list ${missing}: no such file`);
+    await expect(settle(disk.readFileAsync(missing, ranges[1]))).rejects.toThrow(
+      `cannot read ${missing}: no such file`,
+    );
+  });
+
   test('a file that is closed while it writes finishes that, and then refuses', async () => {
     const { world, folder, settle } = makePlace();
     const file = world.disk.open(`${folder}/f`, 'create');

@@ -96,6 +96,9 @@ export interface Connection {
   pause(): void;
   resume(): void;
 
+  /** Keeps the connection writable after the peer has finished sending. The caller must then end it itself. */
+  allowHalfOpen?(): void;
+
   /** Sends what was written, then closes. No `data` comes any more. A peer that does not read can delay it for ever. */
   end(): void;
 
@@ -157,6 +160,11 @@ export interface Disk {
   syncDirectory(directory: string): void;
 
   // The same operations, without blocking the event loop.
+  listAsync(directory: string): Promise<string[]>;
+  /** The length of a file in bytes. */
+  sizeAsync(path: string): Promise<number>;
+  /** @param range the part to read; the result is shorter where the file ends. Default: the whole file */
+  readFileAsync(path: string, range?: ByteRange): Promise<Buffer>;
   openAsync(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): Promise<DiskFile>;
   renameAsync(from: string, to: string): Promise<void>;
   removeAsync(path: string): Promise<void>;
@@ -169,11 +177,19 @@ export interface Disk {
   gzip(bytes: Uint8Array): Promise<Uint8Array>;
 }
 
+export interface ByteRange {
+  readonly startBytes: number;
+  /** Exclusive. */
+  readonly endBytes: number;
+}
+
 export interface DiskFile {
   readonly path: string;
   sizeBytes(): number;
   /** Reads at most `into.length` bytes. @returns how many; 0 at the end of the file */
   read(into: Uint8Array, positionBytes: number): number;
+  /** The same, without blocking the event loop. */
+  readAsync(into: Uint8Array, positionBytes: number): Promise<number>;
   /** Writes all bytes, before it returns. */
   writeNow(bytes: Uint8Array, positionBytes: number): void;
   /** Writes all bytes without stopping the caller; the memory must not change until the promise settles. */

@@ -279,6 +279,6 @@ test('what the log says of lost data, and of too many connections', async () => 
 test('four-letter words', async () => {
   const { zoo } = await begin();
   const labels = (text = ''): unknown[] => text.split('\n').map((line) => line.split(':')[0]);
-  expect(labels(shown('Latency')).slice(1)).toEqual(labels(zoo.server?.answerWord('srvr')?.trimEnd()));
+  expect(labels(shown('Latency')).slice(1)).toEqual(labels(String(zoo.server?.answerWord('srvr')).trimEnd()));
   expect(`${shown('whitelist')}\n`).toBe(zoo.server?.answerWord('ruok'));
 });

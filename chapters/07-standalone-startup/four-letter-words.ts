@@ -23,7 +23,10 @@ import type { Database } from '#32-storage/database.js';
 export type FourLetterWords = ReadonlyMap<string, FourLetterWord>;
 
 /** @param server who is asked; null when it serves no clients at present */
-export type FourLetterWord = (server: MonitoredServer | null) => string;
+export type FourLetterWord = (server: MonitoredServer | null) => WordAnswer;
+
+/** A promise if the word needs the disk. */
+export type WordAnswer = string | Promise<string>;
 
 /** A server that serves clients, as those see it who look after it. */
 export interface MonitoredServer {
@@ -113,7 +116,7 @@ export function fourLetterAnswer(
   allowed: readonly string[],
   word: string,
   server: MonitoredServer | null,
-): string | null {
+): WordAnswer | null {
   const answer = words.get(word);
   if (!answer) return null;
   if (!allowed.includes(word) && !allowed.includes('*')) {

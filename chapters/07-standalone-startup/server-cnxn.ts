@@ -34,7 +34,7 @@ import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import type { Backlogged, BacklogLimit } from '#07-standalone-startup/backlog-limit.js';
-import type { MonitoredConnection } from '#07-standalone-startup/four-letter-words.js';
+import type { MonitoredConnection, WordAnswer } from '#07-standalone-startup/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/output-pool.js';
 import { ReplyBudget } from '#07-standalone-startup/reply-budget.js';
 import { SendQueue } from '#07-standalone-startup/send-queue.js';
@@ -84,7 +84,7 @@ export interface CnxnServer {
   /** @returns false when a request of this length is one too many of the large ones */
   hasRoomFor(frameBytes: number): boolean;
   /** The answer to a four-letter word; null when it is none. */
-  answerWord(word: string): string | null;
+  answerWord(word: string): WordAnswer | null;
 
   /** Something was written: `flush` is to be called before the turn ends. */
   needsFlush(cnxn: ServerCnxn): void;
@@ -327,16 +327,33 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private answerWord(): boolean {
     this.countReceived(WORD_LETTERS);
     this.isClosing = true;
-    const answer = this.askServer(this.parser.memory.toString('latin1', 0, WORD_LETTERS));
+    const word = this.parser.memory.toString('latin1', 0, WORD_LETTERS);
+    const answer = this.askServer(word);
     if (answer === null) return false;
-    this.connection.write(Buffer.from(answer, 'utf8'));
-    this.countSent();
-    this.connection.end();
+    if (typeof answer === 'string') this.sendText(answer);
+    else this.sendTextLater(word, answer);
     return true;
   }
 
+  private sendText(text: string): void {
+    this.connection.write(Buffer.from(text, 'utf8'));
+    this.countSent();
+    this.connection.end();
+  }
+
+  private sendTextLater(word: string, text: Promise<string>): void {
+    // `echo conf | nc` closes its side before the answer is ready.
+    this.connection.allowHalfOpen?.();
+    text
+      .then((ready) => this.sendText(ready))
+      .catch((error) => {
+        this.server.log.warn(`there is no answer to ${word}`, error);
+        this.connection.destroy();
+      });
+  }
+
   /** Whatever goes wrong while somebody looks at the server, it goes on. */
-  private askServer(word: string): string | null {
+  private askServer(word: string): WordAnswer | null {
     try {
       return this.server.answerWord(word);
     } catch (error) {

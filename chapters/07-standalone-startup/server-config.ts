@@ -23,7 +23,7 @@ export interface ServerConfig
     DecidingSettings,
     SaslSettings,
     ThrottleSettings,
-    Required<Omit<DatabaseSettings, 'maxElementBytes' | 'isNonBlocking'>>,
+    Required<Omit<DatabaseSettings, 'maxElementBytes' | 'isNonBlocking' | 'barrier'>>,
     Pick<HandshakeServer<KnownSession>, 'minSessionTimeoutMs' | 'maxSessionTimeoutMs'> {
   /** 0: a free one; `NO_PORT`: all clients have to use TLS. */
   readonly clientPort: number;

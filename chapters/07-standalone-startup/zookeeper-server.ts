@@ -24,6 +24,7 @@ import {
   type FourLetterWords,
   fourLetterAnswer,
   type MonitoredServer,
+  type WordAnswer,
 } from '#07-standalone-startup/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
@@ -340,7 +341,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.watches.removeWatcher(cnxn);
   }
 
-  answerWord(word: string): string | null {
+  answerWord(word: string): WordAnswer | null {
     return fourLetterAnswer(this.parts.words, this.config.fourLetterWordsWhitelist, word, this);
   }
 

@@ -52,9 +52,12 @@ export class MemberRestore {
 
   /** @throws {RecoveryError | RestoreError} (as a rejection) */
   async run(snapshot: SnapshotFileName): Promise<Zxid> {
-    const { refusal, peer } = this;
-    if (refusal !== null) throw new RestoreError(refusal);
-    const restore = new Restore(peer.database.readReplacement(snapshot));
+    const { peer } = this;
+    this.requireLeading();
+    const data = await peer.database.readReplacementAsync(snapshot);
+    // The state may have changed during the read.
+    this.requireLeading();
+    const restore = new Restore(data);
     const { server, peer: limits } = peer.configuration;
     // While it leads, it is for that role to give up.
     const limitSearch = (): Timer =>
@@ -72,6 +75,11 @@ export class MemberRestore {
       timer.cancel();
       this.pending = null;
     }
+  }
+
+  private requireLeading(): void {
+    const { refusal } = this;
+    if (refusal !== null) throw new RestoreError(refusal);
   }
 
   giveUp(why: string): void {

@@ -5,7 +5,7 @@
 import type { Clock, Log, World } from '#00-introduction/world.js';
 import { AccessControl } from '#03-acl/access-control.js';
 import { NO_LOGIN, type SaslAnswer } from '#03-acl/sasl-login.js';
-import { type FourLetterWords, fourLetterAnswer } from '#07-standalone-startup/four-letter-words.js';
+import { type FourLetterWords, fourLetterAnswer, type WordAnswer } from '#07-standalone-startup/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import type { ServerConfig } from '#07-standalone-startup/server-config.js';
@@ -48,7 +48,7 @@ export class NotServingServer implements CnxnServer {
     cnxn.close();
   }
 
-  answerWord(word: string): string | null {
+  answerWord(word: string): WordAnswer | null {
     return fourLetterAnswer(this.words, this.config.fourLetterWordsWhitelist, word, null);
   }
 

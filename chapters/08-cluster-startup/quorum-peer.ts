@@ -8,7 +8,7 @@
  * @apache server.quorum.QuorumPeer
  */
 import { addressText } from '#00-introduction/network-error.js';
-import { type Address, DiskError, type World } from '#00-introduction/world.js';
+import type { Address, World } from '#00-introduction/world.js';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
@@ -39,8 +39,8 @@ import { Learner } from '#18-follower/learner.js';
 import { observing } from '#19-observer/observer.js';
 import { ObserverMaster } from '#19-observer/observer-master.js';
 import { type SnapshotFileName, VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { ConfigurationFiles } from '#25-production-ensemble/configuration-files.js';
-import { type ConfigurationStore, Membership } from '#25-production-ensemble/membership.js';
+import { ConfigurationFiles, type QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
+import { Membership } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { Epochs } from '#29-zab/epochs.js';
 import { MemberMetrics } from '#29-zab/member-metrics.js';
@@ -64,7 +64,12 @@ const LACKS_DATA =
 const SENT_CONFIGURATION = 'the configuration of another server';
 
 /** Of a server without a zoo.cfg. */
-const IN_MEMORY: ConfigurationStore = { keepProposed: () => {}, keepInForce: () => {} };
+const IN_MEMORY: QueuedConfigurationStore = {
+  keepProposed: () => {},
+  keepInForce: () => {},
+  pending: null,
+  probe: async () => null,
+};
 
 export class QuorumPeer implements ElectingPeer {
   readonly world: World;
@@ -76,6 +81,7 @@ export class QuorumPeer implements ElectingPeer {
   readonly failed: Promise<Error>;
 
   private readonly options: QuorumPeerOptions;
+  private readonly configurationStore: QueuedConfigurationStore;
   private readonly states: PeerStateMachine;
   private readonly cnxns: ServerCnxnFactory;
   private readonly restoring = new MemberRestore(this);
@@ -102,7 +108,8 @@ export class QuorumPeer implements ElectingPeer {
     this.id = configuration.myId;
     this.metrics = new MemberMetrics(world.clock);
     const { quorum, lastSeenQuorum } = configuration;
-    this.membership = new Membership(quorum, lastSeenQuorum, this.configurationStore(), (before) => this.moved(before));
+    this.configurationStore = this.makeConfigurationStore();
+    this.membership = new Membership(quorum, lastSeenQuorum, this.configurationStore, (before) => this.moved(before));
     this.cnxns = new ServerCnxnFactory(world, configuration.server, options.clientNetworks);
     this.failed = new Promise((resolve) => {
       this.reportFailure = resolve;
@@ -142,7 +149,12 @@ export class QuorumPeer implements ElectingPeer {
       this.lacksData = lacksData(world.disk, server, this.configuration.peer.autocreateDb);
       if (this.lacksData) world.log.warn(LACKS_DATA);
       // Not to be followed by a snapshot: what is last in the log may never have been committed, and would be for ever then.
-      const settings = { ...server, maxElementBytes: maxElementBytes(server), isNonBlocking: true };
+      const settings = {
+        ...server,
+        maxElementBytes: maxElementBytes(server),
+        isNonBlocking: true,
+        barrier: this.configurationStore,
+      };
       const database = await openDatabase(world, settings);
       await database.makeDurable();
       const { lastLoggedZxid } = database;
@@ -195,6 +207,7 @@ export class QuorumPeer implements ElectingPeer {
     await this.states.stop();
     this.restoring.giveUp('This server stops');
     await this.cnxns.close();
+    await this.configurationStore.pending?.catch(() => {});
     await this.stored?.database.close();
   }
 
@@ -279,6 +292,7 @@ export class QuorumPeer implements ElectingPeer {
         epochs,
         metrics,
       },
+      configurationStore: this.configurationStore,
       words: this.options.words ?? new Map(),
       restore: this.restoring.pending,
       serveNobody: () => {
@@ -364,21 +378,20 @@ export class QuorumPeer implements ElectingPeer {
       this.world.log.info(`the ensemble has changed: looking again, among\n${text}`);
       this.states.restartElection();
     } catch (error) {
-      if (error instanceof DiskError) this.fail(error);
-      else if (!(error instanceof ConfigError)) throw error;
-      else this.world.log.warn('a configuration that another server has sent is passed over', error);
+      if (!(error instanceof ConfigError)) throw error;
+      this.world.log.warn('a configuration that another server has sent is passed over', error);
     }
   }
 
   // ------------------------------------------------------------------------- when the ensemble changes
 
-  private configurationStore(): ConfigurationStore {
+  private makeConfigurationStore(): QueuedConfigurationStore {
     const { world, id, configuration } = this;
     const { configFile: zooCfg, quorum: inForce, server } = configuration;
     if (zooCfg === null) return IN_MEMORY;
     const { clientPort: port, clientPortAddress: host } = server;
     const clientAddress = port === NO_PORT ? null : { host, port };
-    return new ConfigurationFiles(world, { id, zooCfg, inForce, clientAddress });
+    return new ConfigurationFiles(world, { id, zooCfg, inForce, clientAddress, failed: (error) => this.fail(error) });
   }
 
   /** Another configuration is in force: this server may be at other addresses in it. */

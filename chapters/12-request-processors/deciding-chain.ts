@@ -53,6 +53,8 @@ export interface DecidingParts {
   readonly expiryHorizonMs?: (nowMs: number) => number;
   /** Decides who is to be in the ensemble. Default: nobody may change that. */
   readonly reconfigure?: DecidingState['reconfigure'];
+  /** Makes what writes pass through before the first processor. Default: nothing. */
+  readonly beforePrep?: (prep: RequestProcessor) => RequestProcessor;
   /** Makes what is between the first processor and the last one. */
   readonly next: (final: RequestProcessor) => RequestProcessor;
 }
@@ -64,7 +66,7 @@ export class DecidingChain implements RequestChain {
   readonly sessions: SessionTracker;
   private readonly parts: DecidingParts;
   private readonly state: DecidingState;
-  private readonly prep: PrepRequestProcessor;
+  private readonly prep: RequestProcessor;
   private readonly final: FinalRequestProcessor;
   private readonly containers: ContainerManager;
   private readonly expired: ExpiredSessions;
@@ -92,7 +94,8 @@ export class DecidingChain implements RequestChain {
     };
     this.state = state;
     this.final = new FinalRequestProcessor(state, (transaction) => this.apply(transaction));
-    this.prep = new PrepRequestProcessor(state, lastZxid, next(this.final));
+    const prep = new PrepRequestProcessor(state, lastZxid, next(this.final));
+    this.prep = parts.beforePrep?.(prep) ?? prep;
     this.containers = new ContainerManager(clock, tree, settings, (path) => this.deleteForItself(path));
     this.expired = new ExpiredSessions(changes, (session) => this.endForItself(session));
   }

@@ -10,7 +10,7 @@
  * @apache server.quorum.Leader#commitAndActivate, server.quorum.Leader#informAndActivate
  */
 import { Buffer } from 'node:buffer';
-import { DiskError } from '#00-introduction/world.js';
+import type { DiskError } from '#00-introduction/world.js';
 import type { ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -35,8 +35,11 @@ export class ConfigurationChange {
     this.followers = followers;
   }
 
-  /** @throws {KeeperException} */
-  decide(request: ReconfigRequest, zxid: Zxid): NextConfiguration {
+  /**
+   * @param diskError why this server could not write another configuration now
+   * @throws {KeeperException}
+   */
+  decide(request: ReconfigRequest, zxid: Zxid, diskError: DiskError | null = null): NextConfiguration {
     const { id, membership, limits, quorumOptions, world } = this.member;
     const rules = { ...quorumOptions, standaloneEnabled: limits.standaloneEnabled };
     // One that has yet to hear that it observes will cease to log as soon as it does.
@@ -45,7 +48,7 @@ export class ConfigurationChange {
       const configuration = membership.decide(request.curConfigId, new Set(logging), (inForce) =>
         requestedConfiguration(request, inForce, zxid, rules),
       );
-      return { text: configuration.toText(), propose: () => this.propose(configuration) };
+      return { text: configuration.toText(), propose: () => this.propose(configuration, diskError) };
     } catch (error) {
       // The client is told a number only.
       if (error instanceof KeeperException) world.log.warn(`the ensemble stays as it is: ${error.message}`);
@@ -53,15 +56,13 @@ export class ConfigurationChange {
     }
   }
 
-  private propose(configuration: QuorumVerifier): void {
+  private propose(configuration: QuorumVerifier, diskError: DiskError | null): void {
     const { membership, world } = this.member;
-    try {
-      membership.propose(configuration);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      world.log.error('the ensemble stays as it is: this server can’t write down another list of servers', error);
+    if (diskError !== null && !configuration.equals(membership.inForce)) {
+      world.log.error('the ensemble stays as it is: this server can’t write down another list of servers', diskError);
       throw KeeperException.of(ErrorCode.SystemError);
     }
+    membership.propose(configuration);
     world.log.info(`another configuration is proposed:\n${configuration.toText()}`);
     this.acknowledged.clear();
   }
@@ -104,7 +105,6 @@ export class ConfigurationChange {
 /**
  * The servers of a zoo.cfg have no version until somebody leads. With the epoch as theirs, they go before those of a server that
  * is new and may know only some of the others.
- * @throws {DiskError}
  */
 export function numberFirstConfiguration({ membership, limits, quorumOptions }: EnsembleMember, epoch: bigint): void {
   if (!limits.reconfigEnabled || membership.newest.version !== 0n) return;

@@ -20,6 +20,7 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckTimes } from '#17-leader/ack-times.js';
 import { ConfigurationChange } from '#17-leader/configuration-change.js';
 import { Proposals } from '#17-leader/proposals.js';
+import { ReconfigGate } from '#17-leader/reconfig-gate.js';
 import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { MemberLog } from '#29-zab/member-log.js';
 import { memberReport } from '#29-zab/member-report.js';
@@ -74,6 +75,7 @@ export class LeaderServer {
   outstandingBytes = 0;
   private readonly parts: LeaderServerParts;
   private readonly change: ConfigurationChange;
+  private gate: ReconfigGate | null = null;
   private readonly log: MemberLog;
   private final!: RequestProcessor;
   private readonly startedMs: number;
@@ -110,6 +112,12 @@ export class LeaderServer {
     this.proposals.acknowledged(id, last);
   }
 
+  /** Answers a `sync`: calls back when every write that came before it is committed. */
+  whenInStep(tell: () => void): void {
+    if (this.gate) this.gate.inOrder(() => this.proposals.whenInStep(tell));
+    else this.proposals.whenInStep(tell);
+  }
+
   /** The connection to a server has ended. */
   left(id: ServerId): void {
     this.ackTimes.forget(id);
@@ -123,16 +131,22 @@ export class LeaderServer {
 
   stop(): void {
     this.parts.member.serveNobody();
+    this.gate?.stop();
     this.server.stop();
     this.log.stop();
   }
 
   private makeChain(owner: ChainOwner): DecidingChain {
-    const { member, epoch, expiryHorizonMs } = this.parts;
+    const { member, epoch, expiryHorizonMs, failed } = this.parts;
     const { world, server: settings, database, id: serverId, limits } = member;
     // A snapshot that was restored has taken the first number.
     const lastZxid = member.restore ? database.lastLoggedZxid : epochZxid(epoch);
-    const reconfigure: DecidingParts['reconfigure'] = (request, zxid) => this.change.decide(request, zxid);
+    const reconfigure: DecidingParts['reconfigure'] = (request, zxid) =>
+      this.change.decide(request, zxid, this.gate?.diskError);
+    const beforePrep = (prep: RequestProcessor): RequestProcessor => {
+      this.gate = new ReconfigGate(member, prep, failed);
+      return this.gate;
+    };
     const next = (final: RequestProcessor): RequestProcessor => {
       this.final = final;
       return { process: (request) => this.propose(request) };
@@ -141,8 +155,8 @@ export class LeaderServer {
       ...{ mode: 'leader', serverId, settings, database, owner, next },
       ...{ clock: world.clock, log: world.log, lastZxid, report: () => this.report() },
       expiryHorizonMs,
-      whenInStep: (tell) => this.proposals.whenInStep(tell),
-      ...(limits.reconfigEnabled && { reconfigure }),
+      whenInStep: (tell) => this.whenInStep(tell),
+      ...(limits.reconfigEnabled && { reconfigure, beforePrep }),
     });
     return this.chain;
   }

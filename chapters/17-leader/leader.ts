@@ -84,6 +84,8 @@ export class Leader implements Role, MasterOfLearners {
 
   async run(): Promise<void> {
     const { member } = this;
+    // A configuration that was learned during the election must be durable before this server begins an epoch under it.
+    if (member.configurationStore.pending) await member.configurationStore.pending;
     // Before others can come: they alone may be a quorum, and would decide on an epoch that is too early.
     const joined = this.newEpoch.join(member.id, lastUsedEpoch(member));
     joined.catch(() => {});
@@ -137,6 +139,10 @@ export class Leader implements Role, MasterOfLearners {
     const own = { epoch: member.epochs.current, zxid: member.database.lastLoggedZxid };
     const epoch = await joined;
     numberFirstConfiguration(member, epoch);
+    if (member.configurationStore.pending) {
+      await member.configurationStore.pending;
+      if (this.isOver) return;
+    }
     await newEpoch.promise(member.id, own);
     if (member.restore && !this.isOver) {
       await member.restore.putInPlace(member.database, epoch);

@@ -11,6 +11,7 @@ import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { PROGRESS_STEP_BYTES, withProgressRequest } from '#16-leader-follower-sync/sync-progress.js';
 import { bringUpToDate } from '#16-leader-follower-sync/synchronization.js';
 import type { Asking } from '#17-leader/learner-requests.js';
 import { SyncLimitCheck } from '#17-leader/sync-limit-check.js';
@@ -68,6 +69,8 @@ export class LearnerHandler {
   /** Of an observer: the last commit that it was told of. */
   lastInformedZxid: QuorumPacket['zxid'] | null = null;
   private readonly leader: MasterOfLearners;
+  /** Whether the learner was asked for progress reports. */
+  private reportsProgress = false;
   private knownId: ServerId | null = null;
   /** Null for an observer, and until a follower has confirmed UPTODATE. */
   private syncLimitCheck: SyncLimitCheck | null = null;
@@ -91,7 +94,7 @@ export class LearnerHandler {
     const { limits, server } = member;
     channel.limitSilence((limits.initLimitTicks + limits.syncLimitTicks) * server.tickTimeMs);
     const { id, accepted } = await this.meet();
-    const { epoch, lastZxid } = await newEpoch.admit(channel, id, accepted);
+    const { epoch, lastZxid } = await newEpoch.admit(this.handshakeChannel(), id, accepted);
     if (leader.restored) await leader.restored;
     await this.synchronize(epoch, lastZxid);
     this.isInStep = true;
@@ -159,8 +162,46 @@ export class LearnerHandler {
     return { id: this.knownId, accepted: epochOf(zxid) };
   }
 
+  /** The channel for LEADERINFO, which asks for progress reports unless there is too little data for one. */
+  private handshakeChannel(): Pick<QuorumChannel, 'next' | 'send'> {
+    const { channel } = this;
+    const { database } = this.leader.member;
+    this.reportsProgress = approximateSnapshotBytes(database.tree) > PROGRESS_STEP_BYTES;
+    if (!this.reportsProgress) return channel;
+    return { next: () => channel.next(), send: (packet) => channel.send(withProgressRequest(Buffer.from(packet))) };
+  }
+
   /** Settles when the learner has made the leader's history its own. */
   private async synchronize(epoch: bigint, lastZxid: QuorumPacket['zxid']): Promise<void> {
+    const { channel } = this;
+    const { member } = this.leader;
+    const { history } = member.database;
+    const { sent } = history.isReadyFor(lastZxid) ? this.startTransfer(lastZxid) : await this.startFromLog(lastZxid);
+    // A tree holds parts of what is committed while it is being sent. That has to stand before NEWLEADER: from there on
+    // Apache's learners compare digests, and a tree that is ahead of its transactions has another one.
+    await sent;
+    channel.send(encodePacket(PacketType.newLeader, epochZxid(epoch), Buffer.from(member.membership.newest.toText())));
+    channel.markTransfer();
+    for (;;) {
+      const { type, zxid } = await channel.next();
+      if (type === PacketType.ping && this.reportsProgress) {
+        channel.lastTransferMs = member.world.clock.monotonicMs();
+        continue;
+      }
+      if (type !== PacketType.ack) throw new ChannelError(`has answered to a new leader with a packet of type ${type}`);
+      if (zxid === epochZxid(epoch)) return;
+    }
+  }
+
+  private startFromLog(lastZxid: Zxid): Promise<{ sent: Promise<void> }> {
+    return this.leader.member.database.history.load(lastZxid, () => {
+      if (this.channel.isClosed) throw new ChannelError('has disconnected while the log was being read for it');
+      return this.startTransfer(lastZxid);
+    });
+  }
+
+  /** Sends DIFF, TRUNC or SNAP, and from then on every new transaction. @throws {ChannelError} */
+  private startTransfer(lastZxid: Zxid): { sent: Promise<void> } {
     const { channel, leader } = this;
     const { member } = leader;
     const { how, sent } = bringUpToDate(channel, member.database, lastZxid);
@@ -175,15 +216,6 @@ export class LearnerHandler {
     // In the same turn, so that nothing is left out between the past and the present.
     leader.keepInformed(this);
     member.world.log.info(`server ${this.id} ${this.isFollower ? 'follows' : 'observes'}, and is sent ${how}`);
-    // A tree holds parts of what is committed while it is being sent. That has to stand before NEWLEADER: from there on
-    // Apache's learners compare digests, and a tree that is ahead of its transactions has another one.
-    await sent;
-    channel.send(encodePacket(PacketType.newLeader, epochZxid(epoch), Buffer.from(member.membership.newest.toText())));
-    channel.markTransfer();
-    for (;;) {
-      const { type, zxid } = await channel.next();
-      if (type !== PacketType.ack) throw new ChannelError(`has answered to a new leader with a packet of type ${type}`);
-      if (zxid === epochZxid(epoch)) return;
-    }
+    return { sent };
   }
 }

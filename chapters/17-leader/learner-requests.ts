@@ -88,7 +88,7 @@ export class LearnerRequests {
     const xid = archive.readInt();
     const opcode = archive.readInt();
     if (opcode === OpCode.sync) {
-      this.leader.proposals.whenInStep(() => learner.send(encodePacket(PacketType.sync, zxid(0n))));
+      this.leader.whenInStep(() => learner.send(encodePacket(PacketType.sync, zxid(0n))));
       return;
     }
     const request: Request = {

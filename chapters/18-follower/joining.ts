@@ -10,6 +10,7 @@ import type { Address, Timer } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { requestsProgress } from '#16-leader-follower-sync/sync-progress.js';
 import { catchUp } from '#16-leader-follower-sync/synchronization.js';
 import { LearnerChannel } from '#18-follower/learner-channel.js';
 import type { EnsembleMember } from '#29-zab/ensemble-member.js';
@@ -92,6 +93,7 @@ export class Joining {
     const epoch = await promiseEpoch(startingWith(reply, channel), member.epochs, lastZxid);
     // A leader is believed whatever it says: nodes may be longer than what clients may send here.
     channel.believe(Number.MAX_SAFE_INTEGER);
+    if (requestsProgress(reply)) channel.reportProgress();
     const proposed = await catchUp(channel, member, epoch);
     channel.goOn();
     return proposed && { master: this.master as ServerId, channel, epoch, proposed };

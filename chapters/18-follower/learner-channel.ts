@@ -10,6 +10,7 @@
  *
  * @apache server.quorum.Learner#syncWithLeader, server.quorum.Follower#processPacket, server.quorum.QuorumPeer#processReconfig
  */
+import type { Buffer } from 'node:buffer';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -20,11 +21,12 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { PROGRESS_STEP_BYTES } from '#16-leader-follower-sync/sync-progress.js';
 import { isWhereItWas } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { PacketType } from '#29-zab/quorum-packets.js';
+import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 
 type Listening = Pick<
   EnsembleMember,
@@ -41,6 +43,8 @@ export class LearnerChannel extends QuorumChannel {
   private known: QuorumVerifier;
   /** Who leads in the one in force, if that was said. */
   named: ServerId | null = null;
+  /** The bytes received since the last progress report; null while the leader expects none. */
+  private unreportedBytes: number | null = null;
 
   constructor(member: Listening, leader: ServerId) {
     super(member.world.clock);
@@ -48,6 +52,20 @@ export class LearnerChannel extends QuorumChannel {
     this.leader = leader;
     this.role = member.membership.roleOf(member.id);
     this.known = member.membership.inForce;
+  }
+
+  /** Sends progress reports from now until NEWLEADER. */
+  reportProgress(): void {
+    this.unreportedBytes = 0;
+  }
+
+  override data(chunk: Buffer): void {
+    super.data(chunk);
+    if (this.unreportedBytes === null) return;
+    this.unreportedBytes += chunk.length;
+    if (this.unreportedBytes < PROGRESS_STEP_BYTES) return;
+    this.unreportedBytes = 0;
+    this.send(encodePacket(PacketType.ping));
   }
 
   override readUntil<T>(
@@ -80,7 +98,7 @@ export class LearnerChannel extends QuorumChannel {
     throw new ChannelError(`has changed the ensemble: this server begins anew, ${how}`);
   }
 
-  /** @throws {ChannelError | DiskError} */
+  /** @throws {ChannelError} */
   private hear(packet: QuorumPacket): QuorumPacket {
     const { type, zxid, data } = packet;
     switch (type) {
@@ -102,6 +120,7 @@ export class LearnerChannel extends QuorumChannel {
         return { ...packet, type: PacketType.inform, data: txn };
       }
       case PacketType.newLeader:
+        this.unreportedBytes = null;
         if (data !== null && data.length > 1 && this.member.limits.reconfigEnabled) {
           const configuration = this.parse(data.toString());
           this.member.membership.propose(configuration);

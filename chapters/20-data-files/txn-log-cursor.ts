@@ -3,10 +3,10 @@
  * seeks to a zxid. Binary search is not an option: node data can imitate a log entry, so the only trustworthy entry
  * boundaries are those reached from the start of the file, or recorded by its writer.
  */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
+import type { ByteRange, Disk } from '#00-introduction/world.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { adler32 } from '#20-data-files/adler32.js';
-import { type ByteSource, ByteWindow } from '#20-data-files/byte-source.js';
 import {
   END_OF_ENTRY,
   ENTRY_OVERHEAD_BYTES,
@@ -15,8 +15,8 @@ import {
   MIN_BODY_BYTES,
 } from '#20-data-files/txn-log-format.js';
 
-/** Small enough that most of a large entry is never read. */
-const WINDOW_BYTES = 0x1_0000;
+/** Large, because each read takes several turns of the event loop, and those are slow on a busy server. */
+const WINDOW_BYTES = 0x40_0000;
 /** Offsets from the start of an entry. */
 const CHECKSUM_AT = 4;
 const LENGTH_AT = 8;
@@ -29,56 +29,63 @@ export class TxnLogCursor {
   endBytes: number;
   /** Whether `next` stopped at something other than padding or the end of the file. */
   isCorrupt = false;
-  private readonly source: ByteSource;
-  private window: ByteWindow;
+  private readonly disk: Disk;
+  private readonly path: string;
   private readonly maxBodyBytes: number;
+  /** The part of the file that is in memory, and its position. */
+  private window: Buffer = Buffer.alloc(0);
+  private windowStartBytes = 0;
 
   /** @param firstEntryBytes the position of the entry that `next` moves to first */
-  constructor(source: ByteSource, maxBodyBytes: number, firstEntryBytes = FILE_HEADER_BYTES) {
+  constructor(disk: Disk, path: string, maxBodyBytes: number, firstEntryBytes = FILE_HEADER_BYTES) {
     this.startBytes = firstEntryBytes;
     this.endBytes = firstEntryBytes;
-    this.source = source;
-    this.window = new ByteWindow(source, WINDOW_BYTES);
+    this.disk = disk;
+    this.path = path;
     this.maxBodyBytes = maxBodyBytes;
   }
 
   /** Of the current entry. Valid after `next` has returned true. */
   get zxid(): Zxid {
-    return zxid(this.window.view.getBigInt64(this.startBytes - this.window.baseBytes + ZXID_AT));
+    return zxid(this.window.readBigInt64BE(this.startBytes - this.windowStartBytes + ZXID_AT));
   }
 
   /**
    * Skips ahead so that `next` moves to the last entry at or before `target`, if there is one. A log can have millions of
    * entries, so this loop compares epochs and counters as numbers and allocates no bigints.
    */
-  seek(target: Zxid): void {
+  async seek(target: Zxid): Promise<void> {
     const [targetEpoch, targetCounter] = [Number(target >> 32n), Number(target & 0xffff_ffffn)];
     let foundBytes = this.endBytes;
-    while (this.next()) {
-      const { view, baseBytes } = this.window;
-      const at = this.startBytes - baseBytes + ZXID_AT;
-      const epoch = view.getInt32(at);
-      if (epoch > targetEpoch || (epoch === targetEpoch && view.getUint32(at + 4) > targetCounter)) break;
+    while (this.nextInMemory() || (await this.next())) {
+      const at = this.startBytes - this.windowStartBytes + ZXID_AT;
+      const epoch = this.window.readInt32BE(at);
+      if (epoch > targetEpoch || (epoch === targetEpoch && this.window.readUInt32BE(at + 4) > targetCounter)) break;
       foundBytes = this.startBytes;
     }
     this.endBytes = foundBytes;
     this.isCorrupt = false;
-    // A window cannot slide backward.
-    this.window = new ByteWindow(this.source, WINDOW_BYTES);
   }
 
-  /** @returns false if there is no further entry */
-  next(): boolean {
-    const { window, endBytes: startBytes } = this;
-    const available = Math.min(window.ensure(startBytes, HEADER_BYTES), HEADER_BYTES);
-    const at = startBytes - window.baseBytes;
-    const bodyBytes = available === HEADER_BYTES ? window.view.getInt32(at + LENGTH_AT) : 0;
-    if (bodyBytes < MIN_BODY_BYTES || bodyBytes > this.maxBodyBytes) {
-      this.isCorrupt = window.memory.subarray(at, at + available).some((byte) => byte !== 0);
-      return false;
-    }
-    this.startBytes = startBytes;
-    this.endBytes = startBytes + bodyBytes + ENTRY_OVERHEAD_BYTES;
+  /** @returns false if there is no further entry @throws {DiskError} (as a rejection) */
+  async next(): Promise<boolean> {
+    if (this.nextInMemory()) return true;
+    const startBytes = this.endBytes;
+    this.window = await this.disk.readFileAsync(this.path, { startBytes, endBytes: startBytes + WINDOW_BYTES });
+    this.windowStartBytes = startBytes;
+    if (this.nextInMemory()) return true;
+    this.isCorrupt = this.window.subarray(0, HEADER_BYTES).some((byte) => byte !== 0);
+    return false;
+  }
+
+  /** The fast path of `next`, without a promise. @returns false if the next entry is not in the window */
+  nextInMemory(): boolean {
+    const at = this.endBytes - this.windowStartBytes;
+    if (at < 0 || at + HEADER_BYTES > this.window.length) return false;
+    const bodyBytes = this.window.readInt32BE(at + LENGTH_AT);
+    if (bodyBytes < MIN_BODY_BYTES || bodyBytes > this.maxBodyBytes) return false;
+    this.startBytes = this.endBytes;
+    this.endBytes += bodyBytes + ENTRY_OVERHEAD_BYTES;
     return true;
   }
 }
@@ -106,11 +113,11 @@ export class StoredTxn {
  * Reads the entries between two positions that a cursor has found, and verifies their checksums.
  * @returns null if an entry is corrupt
  */
-export function readEntries(source: ByteSource, startBytes: number, endBytes: number): StoredTxn[] | null {
-  const window = new ByteWindow(source, endBytes - startBytes);
-  const sizeBytes = window.ensure(startBytes, endBytes - startBytes);
-  if (sizeBytes < endBytes - startBytes) return null;
-  const { memory, view } = window;
+export async function readEntries(disk: Disk, path: string, range: ByteRange): Promise<StoredTxn[] | null> {
+  const memory = await disk.readFileAsync(path, range);
+  const sizeBytes = memory.length;
+  if (sizeBytes < range.endBytes - range.startBytes) return null;
+  const view = new DataView(memory.buffer, memory.byteOffset, sizeBytes);
   const txns: StoredTxn[] = [];
   for (let at = 0; at < sizeBytes; ) {
     if (at + HEADER_BYTES > sizeBytes) return null;

@@ -33,6 +33,7 @@ const configuration = (version: string, ...ids: number[]): QuorumVerifier =>
 class Server {
   readonly simulation = new Simulation({ seed: 1 });
   readonly machine = this.simulation.machine('zoo1');
+  readonly failures: unknown[] = [];
 
   constructor(zooCfg = OWN_LIST) {
     for (const directory of ['/data', '/conf']) this.disk.makeDirectories(directory);
@@ -74,15 +75,26 @@ class Server {
   store(): ConfigurationFiles {
     const { quorum: inForce, myId: id, configFile, server } = this.read();
     const clientAddress = { host: server.clientPortAddress, port: server.clientPort };
-    return new ConfigurationFiles(this.machine.world, { id, zooCfg: configFile ?? '', inForce, clientAddress });
+    const failed = (error: unknown): void => void this.failures.push(error);
+    return new ConfigurationFiles(this.machine.world, { id, zooCfg: configFile ?? '', inForce, clientAddress, failed });
+  }
+
+  /** Waits until the queued writes are durable. */
+  flush(store: ConfigurationFiles): Promise<void> {
+    return this.simulation.settle(store.pending ?? Promise.resolve());
+  }
+
+  keepInForce(inForce: QuorumVerifier, store = this.store()): Promise<void> {
+    store.keepInForce(inForce);
+    return this.flush(store);
   }
 }
 
 describe('when a configuration is in force', () => {
-  test('zoo.cfg points to it, and keeps all else', () => {
+  test('zoo.cfg points to it, and keeps all else', async () => {
     const server = new Server();
     const next = configuration('100000005', 1, 2, 4);
-    server.store().keepInForce(next);
+    await server.keepInForce(next);
     expect(server.names).toEqual(['zoo.cfg', 'zoo.cfg.bak', 'zoo.cfg.dynamic.100000005']);
     expect(server.text('zoo.cfg.bak')).toBe(OWN_LIST);
     expect(server.text('zoo.cfg')).toBe(
@@ -94,53 +106,55 @@ describe('when a configuration is in force', () => {
     proves('FI-2', 'RC-05', 'RC-14');
   });
 
-  test('the port for clients stays in zoo.cfg where the server line does not have it', () => {
+  test('the port for clients stays in zoo.cfg where the server line does not have it', async () => {
     const server = new Server();
-    server.store().keepInForce(configuration('5', 1, 2, 3));
-    server.store().keepInForce(parseQuorum(`${THREE}\nversion=6`, 'a list without ports for clients'));
+    await server.keepInForce(configuration('5', 1, 2, 3));
+    await server.keepInForce(parseQuorum(`${THREE}\nversion=6`, 'a list without ports for clients'));
     expect(server.text('zoo.cfg')).toContain('\nclientPort=2181\ndynamicConfigFile=/conf/zoo.cfg.dynamic.6\n');
     expect(server.read().server.clientPort).toBe(2181);
   });
 
-  test('text that Java would not read is written out, and other letters stay', () => {
+  test('text that Java would not read is written out, and other letters stay', async () => {
     const server = new Server();
     server.write('/conf/zoo.cfg', `\xef\xbb\xbf# f\xc3\xbcr \xe2\x82\xac\n${OWN_LIST}`);
-    server.store().keepInForce(configuration('5', 1, 2, 3));
+    await server.keepInForce(configuration('5', 1, 2, 3));
     expect(server.text('zoo.cfg').split('\n')[0]).toBe('# f\xfcr \\u20ac');
   });
 
-  test('what was proposed before is forgotten, and what is newer stays', () => {
+  test('what was proposed before is forgotten, and what is newer stays', async () => {
     const server = new Server();
     const store = server.store();
     store.keepProposed(configuration('7', 1, 2));
-    store.keepInForce(configuration('5', 1, 2, 3));
+    await server.keepInForce(configuration('5', 1, 2, 3), store);
     expect(server.read()).toMatchObject({ quorum: { version: 5n }, lastSeenQuorum: { version: 7n } });
-    store.keepInForce(configuration('7', 1, 2));
+    await server.keepInForce(configuration('7', 1, 2), store);
     expect(server.names).not.toContain('zoo.cfg.dynamic.next');
   });
 });
 
-test('whenever the power fails, the newest list that was kept is found', () => {
+test('whenever the power fails, the newest list that was kept is found', async () => {
   let steps = 0;
   for (let isDone = false; !isDone; steps++) {
     const server = new Server();
     const store = server.store();
-    store.keepInForce(configuration('5', 1, 2, 3));
+    await server.keepInForce(configuration('5', 1, 2, 3), store);
     let stepsLeft = steps;
     server.simulation.onEvent((event) => {
       if ('path' in event && stepsLeft-- === 0) server.machine.crash();
     });
     const next = configuration('100000009', 1, 4, 5);
     let kept = 5n;
-    try {
+    const change = async (): Promise<void> => {
       store.keepProposed(next);
+      await store.pending;
       kept = next.version;
       store.keepInForce(next);
+      await store.pending;
       isDone = true;
       server.machine.crash();
-    } catch (error) {
-      if (server.machine.isRunning) throw error;
-    }
+    };
+    void change();
+    await server.simulation.runUntil(() => !server.machine.isRunning);
     server.machine.restart();
     const { quorum, lastSeenQuorum } = server.read();
     const newest = [quorum.version, lastSeenQuorum?.version ?? 0n].reduce((one, other) => (one > other ? one : other));
@@ -153,47 +167,56 @@ test('whenever the power fails, the newest list that was kept is found', () => {
 });
 
 describe('a server that is in no list yet', () => {
-  test('keeps its own, until it is in one', () => {
+  test('keeps its own, until it is in one', async () => {
     const server = new Server();
     const store = server.store();
     store.keepProposed(configuration('5', 2, 3));
-    store.keepInForce(configuration('5', 2, 3));
+    await server.keepInForce(configuration('5', 2, 3), store);
     expect(server.names).toEqual(['zoo.cfg']);
-    store.keepInForce(configuration('6', 1, 2, 3));
+    await server.keepInForce(configuration('6', 1, 2, 3), store);
     expect(server.read().quorum.version).toBe(6n);
     proves('RC-15');
   });
 
-  test('can’t start again once it was in one, and is told why', () => {
+  test('can’t start again once it was in one, and is told why', async () => {
     const server = new Server();
     const store = server.store();
-    store.keepInForce(configuration('5', 1, 2, 3));
-    store.keepInForce(configuration('6', 2, 3));
+    await server.keepInForce(configuration('5', 1, 2, 3), store);
+    await server.keepInForce(configuration('6', 2, 3), store);
     expect(() => server.read()).toThrow(
       '/data/myid, line 1 is "1", but /conf/zoo.cfg.dynamic.6 has no server.1; it has server.2, server.3',
     );
   });
 });
 
-test('a list that can’t be written counts for nothing, unless it only has another version', () => {
+test('a list that can’t be written counts for nothing, unless it only has another version', async () => {
   const server = new Server();
   const store = server.store();
   server.machine.disk.faults.limitBytes = server.machine.disk.usedBytes;
-  store.keepInForce(parseQuorum(`${THREE}\nversion=5`, 'the same list'));
+  await server.keepInForce(parseQuorum(`${THREE}\nversion=5`, 'the same list'), store);
   expect(server.machine.logEntries.at(-1)?.message).toMatch(/can’t be written; it says the same/);
-  expect(() => store.keepProposed(configuration('6', 1, 2))).toThrow(DiskError);
+  expect(await server.simulation.settle(store.probe())).toBeInstanceOf(DiskError);
+  expect([store.pending, server.failures]).toEqual([null, []]);
+  store.keepProposed(configuration('6', 1, 2));
+  await expect(server.flush(store)).rejects.toThrow(DiskError);
+  expect(server.failures).toEqual([expect.any(DiskError)]);
+  // The barrier stays up, even when the disk has room again.
+  server.machine.disk.faults.limitBytes = Number.POSITIVE_INFINITY;
+  await expect(server.keepInForce(configuration('6', 1, 2), store)).rejects.toThrow(DiskError);
   expect(server.read().quorum.allMembers.size).toBe(3);
 });
 
 test.skipIf(isWindows)(
   'a zoo.cfg that others may not read stays so, and so does its copy: there may be passwords in it',
-  () => {
+  async () => {
     const folder = mkdtempSync(`${tmpdir()}/zoowalk-conf-`);
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const zooCfg = `${folder}/zoo.cfg`;
     writeFileSync(zooCfg, OWN_LIST, { mode: 0o600 });
     const owner = { id: serverId(1n), zooCfg, inForce: configuration('0', 1, 2, 3), clientAddress: null };
-    new ConfigurationFiles(realWorld(), owner).keepInForce(configuration('100000000', 1, 2, 3));
+    const files = new ConfigurationFiles(realWorld(), { ...owner, failed: () => {} });
+    files.keepInForce(configuration('100000000', 1, 2, 3));
+    await files.pending;
     expect([zooCfg, `${zooCfg}.bak`].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600]);
   },
 );

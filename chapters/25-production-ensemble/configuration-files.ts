@@ -9,13 +9,17 @@
  * Each file is replaced as a whole, and zoo.cfg last. So whenever the power fails, zoo.cfg names a file that is there, and
  * what may have been agreed to since is in `.next`.
  *
+ * A member must not block on the disk, so the files are written in the background, in order. That still satisfies
+ * `ConfigurationStore`, because the queue is a write barrier for the log and the snapshots: until it is empty, this server
+ * persists no transaction and so acknowledges none. A power cut can only undo a configuration that it has not vouched for.
+ *
  * @apache server.quorum.QuorumPeerConfig#writeDynamicConfig, server.quorum.QuorumPeerConfig#editStaticConfig
  */
 
 import { Buffer } from 'node:buffer';
 import { PropertiesEditor } from 'properties-file/editor';
 import { isWildcard } from '#00-introduction/network-error.js';
-import { replaceFile } from '#00-introduction/replace-file.js';
+import { probeReplacement, replaceFileAsync } from '#00-introduction/replace-file.js';
 import { type Address, type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { textOfFile } from '#07-standalone-startup/config-entries.js';
@@ -24,6 +28,7 @@ import { isQuorumKey } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { ConfigurationStore } from '#25-production-ensemble/membership.js';
+import type { WriteBarrier } from '#32-storage/txn-log.js';
 
 /** Where a configuration is that was proposed, and not known to be agreed to when the server went down. */
 export const nextFile = (zooCfg: string): string => `${zooCfg}.dynamic.next`;
@@ -36,9 +41,18 @@ export interface ConfigurationOwner {
   readonly inForce: QuorumVerifier;
   /** Where its clients connect, unless its server line says it; null: with TLS only. */
   readonly clientAddress: Address | null;
+  /** Called when a configuration can't be written. Nothing is written after that. */
+  readonly failed: (error: unknown) => void;
 }
 
-export class ConfigurationFiles implements ConfigurationStore {
+/** A store whose writes complete after its calls have returned. */
+export interface QueuedConfigurationStore extends ConfigurationStore, WriteBarrier {
+  /** @returns why a configuration could not be written now; null if it could */
+  probe(): Promise<DiskError | null>;
+}
+
+export class ConfigurationFiles implements QueuedConfigurationStore {
+  pending: Promise<void> | null = null;
   private readonly disk: Disk;
   private readonly log: Log;
   private readonly owner: ConfigurationOwner;
@@ -60,40 +74,68 @@ export class ConfigurationFiles implements ConfigurationStore {
   }
 
   keepInForce(configuration: QuorumVerifier): void {
-    this.keep(configuration, () => {
+    this.keep(configuration, async () => {
       const dynamic = `${this.owner.zooCfg}.dynamic.${hex(configuration.version)}`;
-      this.write(
+      await this.write(
         dynamic,
         linesOf(configuration).filter((line) => !line.startsWith('version=')),
       );
-      this.pointTo(dynamic, configuration);
-      this.forgetProposed(configuration);
+      await this.pointTo(dynamic, configuration);
+      await this.forgetProposed(configuration);
       this.isMember = true;
     });
   }
 
-  private keep(configuration: QuorumVerifier, write: () => void): void {
-    // A new server hears of the ensemble before it is in it. With that list it could not start again.
-    if (!this.isMember && !configuration.allMembers.has(this.owner.id)) return;
-    try {
-      write();
-      this.kept = configuration;
-    } catch (error) {
-      if (!(error instanceof DiskError) || !configuration.equals(this.kept)) throw error;
-      this.log.warn('the list of servers can’t be written; it says the same as before, so this server goes on', error);
-    }
+  probe(): Promise<DiskError | null> {
+    return this.enqueue(async () => {
+      try {
+        await probeReplacement(this.disk, nextFile(this.owner.zooCfg), latin1(this.kept.toText()));
+        return null;
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        return error;
+      }
+    });
   }
 
-  private write(path: string, lines: readonly string[]): void {
-    replaceFile(this.disk, path, latin1(lines.map((line) => `${line}\n`).join('')));
+  private keep(configuration: QuorumVerifier, write: () => Promise<void>): void {
+    void this.enqueue(async () => {
+      // A new server hears of the ensemble before it is in it. With that list it could not start again.
+      if (!this.isMember && !configuration.allMembers.has(this.owner.id)) return;
+      try {
+        await write();
+        this.kept = configuration;
+      } catch (error) {
+        if (!(error instanceof DiskError) || !configuration.equals(this.kept)) throw error;
+        this.log.warn(
+          'the list of servers can’t be written; it says the same as before, so this server goes on',
+          error,
+        );
+      }
+    });
   }
 
-  private pointTo(dynamic: string, configuration: QuorumVerifier): void {
+  /** After a task has failed, `pending` stays rejected and no later task runs. */
+  private enqueue<T>(task: () => Promise<T>): Promise<T> {
+    const result = this.pending ? this.pending.then(task) : task();
+    const pending = result.then(() => {
+      if (this.pending === pending) this.pending = null;
+    });
+    pending.catch(this.owner.failed);
+    this.pending = pending;
+    return result;
+  }
+
+  private write(path: string, lines: readonly string[]): Promise<void> {
+    return replaceFileAsync(this.disk, path, latin1(lines.map((line) => `${line}\n`).join('')));
+  }
+
+  private async pointTo(dynamic: string, configuration: QuorumVerifier): Promise<void> {
     const { id, zooCfg, clientAddress } = this.owner;
-    const bytes = this.disk.readFile(zooCfg);
+    const bytes = await this.disk.readFileAsync(zooCfg);
     const editor = new PropertiesEditor(textOfFile(bytes));
     const keys = new Set(editor.getProperties().map(({ key }) => key));
-    if (!keys.has('dynamicConfigFile')) replaceFile(this.disk, `${zooCfg}.bak`, bytes, zooCfg);
+    if (!keys.has('dynamicConfigFile')) await replaceFileAsync(this.disk, `${zooCfg}.bak`, bytes, zooCfg);
     const isInServerLine = configuration.allMembers.get(id)?.clientAddress != null;
     for (const key of keys) {
       const isOfList = isQuorumKey(key) || key === 'peerType' || key === 'dynamicConfigFile';
@@ -107,15 +149,19 @@ export class ConfigurationFiles implements ConfigurationStore {
       if (!isWildcard(clientAddress.host)) lines.unshift(`clientPortAddress=${clientAddress.host}`);
       lines.unshift(`clientPort=${clientAddress.port}`);
     }
-    replaceFile(this.disk, zooCfg, latin1([editor.format().trimEnd(), ...lines].join('\n')), zooCfg);
+    await replaceFileAsync(this.disk, zooCfg, latin1([editor.format().trimEnd(), ...lines].join('\n')), zooCfg);
   }
 
   /** It is in force now, or was overtaken. */
-  private forgetProposed({ version }: QuorumVerifier): void {
+  private async forgetProposed({ version }: QuorumVerifier): Promise<void> {
     const path = nextFile(this.owner.zooCfg);
-    if (!this.disk.exists(path)) return;
-    const [, proposed = '0'] = /^version=([\da-f]+)$/m.exec(textOfFile(this.disk.readFile(path))) ?? [];
-    if (BigInt(`0x${proposed}`) <= version) this.disk.remove(path);
+    try {
+      const text = textOfFile(await this.disk.readFileAsync(path));
+      const [, proposed = '0'] = /^version=([\da-f]+)$/m.exec(text) ?? [];
+      if (BigInt(`0x${proposed}`) <= version) await this.disk.removeAsync(path);
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
+    }
   }
 }
 

@@ -23,7 +23,8 @@ const line = (id: number, role = 'participant', port = 2181): string =>
 
 /** Whether a server serves, under a leader and in the role that its configuration has for it. */
 function isInItsPlace({ id, state, leader, peer }: SimulatedMember): boolean {
-  if (!peer?.report.isServing || leader === null || !peer.verifier.votingMembers.has(leader)) return false;
+  if (!peer?.report.isServing || peer.server === null || leader === null || !peer.verifier.votingMembers.has(leader))
+    return false;
   return (state === 'observing') === peer.verifier.observingMembers.has(id);
 }
 
@@ -114,10 +115,13 @@ describe('a configuration', () => {
     proves('RC-06');
   });
 
-  test('is on the disk of each server before it counts', async () => {
+  test('reaches the disk of each server', async () => {
     const ensemble = await ChangingEnsemble.start();
     const text = await ensemble.change({ members: [line(1), line(2), line(3, 'observer')] });
     await ensemble.agreed();
+    // The files are written in the background. configuration-stalls.test.ts covers the time until they are durable.
+    const isDurable = ({ peer }: SimulatedMember): boolean => peer?.member.configurationStore.pending === null;
+    await ensemble.zoo.simulation.runUntil(() => ensemble.members.every(isDurable));
     for (const member of ensemble.members) member.crash();
     for (const { machine } of ensemble.members) {
       machine.restart();

@@ -51,10 +51,13 @@ export interface AdminAnswer {
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** One that everybody may ask, and that can't go wrong. */
-export const command = (names: AdminCommand['names'], look: (server: MonitoredServer) => Fields): AdminCommand => ({
+export const command = (
+  names: AdminCommand['names'],
+  look: (server: MonitoredServer) => Fields | Promise<Fields>,
+): AdminCommand => ({
   names,
   method: 'GET',
-  run: (server) => ({ fields: look(server) }),
+  run: async (server) => ({ fields: await look(server) }),
 });
 
 /**

@@ -236,10 +236,10 @@ async function send(file: DiskFile, response: ServerResponse): Promise<void> {
   }
 }
 
-function* piecesOf(file: DiskFile): Generator<Buffer, void> {
+async function* piecesOf(file: DiskFile): AsyncGenerator<Buffer, void> {
   for (let at = 0; ; ) {
     const piece = Buffer.allocUnsafe(PIECE_BYTES);
-    const readBytes = file.read(piece, at);
+    const readBytes = await file.readAsync(piece, at);
     if (readBytes === 0) return;
     yield piece.subarray(0, readBytes);
     at += readBytes;

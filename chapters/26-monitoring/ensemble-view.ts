@@ -131,7 +131,8 @@ export class EnsembleView {
 
   private ownAnswers(): Answers {
     const { server } = this.viewer;
-    const say = (word: string): string => this.settings.words.get(word)?.(server) ?? '';
+    // Neither word needs the disk, so neither answers with a promise.
+    const say = (word: 'srvr' | 'mntr'): string => (this.settings.words.get(word)?.(server) ?? '') as string;
     return read(say('srvr'), say('mntr'));
   }
 }

@@ -4,7 +4,8 @@
  *
  * @apache Environment, server.util.OSMXBean
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { arch, freemem, homedir, hostname, platform, release, tmpdir, totalmem, userInfo } from 'node:os';
 
 import { memoryMetrics } from '#26-monitoring/memory-monitor.node.js';
@@ -15,7 +16,7 @@ const MEBIBYTE = 0x10_0000;
 export const processView: ProcessView = {
   environment,
   metrics: () => new Map([...openFiles(), ...memoryMetrics()]),
-  writtenMs: (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs,
+  writtenMs: async (path) => (await stat(path).catch(() => undefined))?.mtimeMs,
 };
 
 function environment(): ReadonlyMap<string, string> {

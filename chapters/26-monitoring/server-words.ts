@@ -34,18 +34,19 @@ export function serverText(server: MonitoredServer, { withClients = false } = {}
 }
 
 /** @apache server.ZooKeeperServer#dumpConf */
-export function configuration(server: MonitoredServer): string {
-  const { config, clientPort, secureClientPort, world, mode, report } = server;
+export async function configuration(server: MonitoredServer): Promise<string> {
+  const { config, clientPort, secureClientPort, mode, report } = server;
   const { data, log } = folders(config);
+  const { dataBytes, logBytes } = await directorySizes(server);
   // Alone it has no number, though its sessions do as if it were 1.
   const serverId = mode === 'standalone' ? 0 : server.serverId;
   return lines(
     `clientPort=${clientPort}`,
     `secureClientPort=${secureClientPort}`,
     `dataDir=${data}`,
-    `dataDirSize=${sizeBytes(world.disk, data)}`,
+    `dataDirSize=${dataBytes}`,
     `dataLogDir=${log}`,
-    `dataLogSize=${sizeBytes(world.disk, log)}`,
+    `dataLogSize=${logBytes}`,
     `tickTime=${config.tickTimeMs}`,
     `maxClientCnxns=${config.maxClientCnxns}`,
     `minSessionTimeout=${config.minSessionTimeoutMs}`,
@@ -57,9 +58,9 @@ export function configuration(server: MonitoredServer): string {
 }
 
 /** @apache server.command.DirsCommand */
-export function folderSizes({ config, world }: MonitoredServer): string {
-  const { data, log } = folders(config);
-  return lines(`datadir_size: ${sizeBytes(world.disk, data)}`, `logdir_size: ${sizeBytes(world.disk, log)}`);
+export async function folderSizes(server: MonitoredServer): Promise<string> {
+  const { dataBytes, logBytes } = await directorySizes(server);
+  return lines(`datadir_size: ${dataBytes}`, `logdir_size: ${logBytes}`);
 }
 
 /**
@@ -76,21 +77,25 @@ export const folders = ({ dataDir, dataLogDir }: ServerConfig) => ({
   log: `${dataLogDir}/${VERSION_FOLDER}`,
 });
 
-export function sizeBytes(disk: Disk, folder: string): number {
+export async function directorySizes({
+  config,
+  world,
+}: MonitoredServer): Promise<{ dataBytes: number; logBytes: number }> {
+  const { data, log } = folders(config);
+  const dataBytes = await sizeBytes(world.disk, data);
+  return { dataBytes, logBytes: log === data ? dataBytes : await sizeBytes(world.disk, log) };
+}
+
+async function sizeBytes(disk: Disk, folder: string): Promise<number> {
   let sum = 0;
-  for (const name of disk.list(folder)) sum += fileSizeBytes(disk, `${folder}/${name}`);
+  for (const name of await disk.listAsync(folder)) sum += await fileSizeBytes(disk, `${folder}/${name}`);
   return sum;
 }
 
 /** One that has just been removed counts no more. */
-function fileSizeBytes(disk: Disk, path: string): number {
+async function fileSizeBytes(disk: Disk, path: string): Promise<number> {
   try {
-    const file = disk.open(path, 'read');
-    try {
-      return file.sizeBytes();
-    } finally {
-      file.close();
-    }
+    return await disk.sizeAsync(path);
   } catch (error) {
     if (error instanceof DiskError && error.code === 'ENOENT') return 0;
     throw error;

@@ -13,6 +13,7 @@ import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/server-config.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { parseSnapshotName, type SnapshotFileName, VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { PrefetchedFile } from '#20-data-files/prefetched-file.js';
 import { isPlausibleSnapshot } from '#20-data-files/snapshot-format.js';
 import type { AdminAnswer, AdminCommand, AdminRequest } from '#26-monitoring/admin-command.js';
 import { RestoreError } from '#29-zab/restore.js';
@@ -94,7 +95,7 @@ const restoreBy =
     const path = `${config.dataDir}/${VERSION_FOLDER}/${name}`;
     try {
       await save(disk, path, body);
-      const compression = packedBy(disk, path);
+      const compression = await packedBy(disk, path);
       if (compression === undefined) return { status: 500, error: `What was sent is no whole snapshot; ${UNCHANGED}` };
       const last = await restorable.restore({ name, zxid: zxid(0n), compression });
       log.info(`a snapshot that somebody has sent has taken the place of all data, from transaction 0x${hex(last)} on`);
@@ -105,11 +106,15 @@ const restoreBy =
       const isDamaged = error instanceof RecoveryError;
       return { status: 500, error: isDamaged ? `The snapshot is damaged; ${UNCHANGED}` : error.message };
     } finally {
-      if (disk.exists(path)) await disk.removeAsync(path);
+      await disk.removeAsync(path).catch(unlessMissing);
     }
   };
 
 const UNCHANGED = 'nothing has changed';
+
+function unlessMissing(error: unknown): void {
+  if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
+}
 
 async function save(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
   const file = await disk.openAsync(path, 'create');
@@ -125,10 +130,12 @@ async function save(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): 
 }
 
 /** A server that packs its snapshots hands them out like that. */
-function packedBy(disk: Disk, path: string): SnapshotFileName['compression'] | undefined {
-  const file = disk.open(path, 'read');
+async function packedBy(disk: Disk, path: string): Promise<SnapshotFileName['compression'] | undefined> {
+  const file = await disk.openAsync(path, 'read');
   try {
-    return (['gz', 'snappy', 'none'] as const).find((compression) => isPlausibleSnapshot(file, compression));
+    const ends = new PrefetchedFile(file);
+    await ends.prefetch(1);
+    return (['gz', 'snappy', 'none'] as const).find((compression) => isPlausibleSnapshot(ends, compression));
   } finally {
     file.close();
   }

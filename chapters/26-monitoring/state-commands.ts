@@ -12,7 +12,7 @@ import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { type AdminAnswer, type AdminCommand, command, type Fields } from '#26-monitoring/admin-command.js';
 import { interestOps, operationName } from '#26-monitoring/connection-words.js';
 import { type Measured, memberMetrics, metrics } from '#26-monitoring/metrics.js';
-import { folders, sizeBytes } from '#26-monitoring/server-words.js';
+import { directorySizes, folders } from '#26-monitoring/server-words.js';
 import { watches } from '#26-monitoring/watch-words.js';
 import { type ProcessView, resetConnections, resetServer } from '#26-monitoring/words.js';
 
@@ -25,16 +25,16 @@ export function stateCommands(process: ProcessView, measured: Measured): readonl
     command(['ruok'], () => ({})),
     command(['is_read_only', 'isro'], ({ isReadOnly }) => ({ read_only: isReadOnly })),
     command(['server_stats', 'srvr'], serverStats),
-    command(['stats', 'stat'], (server) => ({ ...serverStats(server), ...connections(server, briefly) })),
+    command(['stats', 'stat'], async (server) => ({ ...(await serverStats(server)), ...connections(server, briefly) })),
     command(['connections', 'cons'], (server) => connections(server, inFull)),
     command(['configuration', 'conf', 'config'], configuration),
     always(['monitor', 'mntr'], () => ({ fields: monitor(measured, process) })),
     always(['environment', 'env', 'envi'], () => ({
       fields: { 'zookeeper.version': FULL_VERSION, ...Object.fromEntries(process.environment?.() ?? []) },
     })),
-    command(['dirs'], ({ config, world: { disk } }) => {
-      const { data, log } = folders(config);
-      return { datadir_size: sizeBytes(disk, data), logdir_size: sizeBytes(disk, log) };
+    command(['dirs'], async (server) => {
+      const { dataBytes, logBytes } = await directorySizes(server);
+      return { datadir_size: dataBytes, logdir_size: logBytes };
     }),
     command(['last_snapshot', 'lsnp'], (server) => lastSnapshot(server, process)),
     command(['dump'], dump),
@@ -91,10 +91,10 @@ const asNumber = ([name, value]: readonly [string, string | number]): [string, s
   typeof value === 'string' && value.trim() !== '' && !Number.isNaN(Number(value)) ? Number(value) : value,
 ];
 
-function serverStats(server: MonitoredServer): Fields {
+async function serverStats(server: MonitoredServer): Promise<Fields> {
+  const { dataBytes, logBytes } = await directorySizes(server);
   const { stats, tree, world, mode, outstanding } = server;
   const { min, average, max } = stats.latencies;
-  const { data, log } = folders(server.config);
   return {
     version: FULL_VERSION,
     read_only: server.isReadOnly,
@@ -106,8 +106,8 @@ function serverStats(server: MonitoredServer): Fields {
       max_latency: Math.ceil(max),
       outstanding_requests: outstanding,
       last_processed_zxid: tree.lastProcessedZxid,
-      data_dir_size: sizeBytes(world.disk, data),
-      log_dir_size: sizeBytes(world.disk, log),
+      data_dir_size: dataBytes,
+      log_dir_size: logBytes,
       server_state: mode,
       num_alive_client_connections: server.connections.length,
       uptime: Math.floor(world.clock.monotonicMs() - server.startedMs),
@@ -129,10 +129,10 @@ const proposalStats = ({ report }: MonitoredServer): Fields => ({
 });
 
 /** What is not known is -1, in hex as well. */
-function lastSnapshot({ config, world }: MonitoredServer, process: ProcessView): Fields {
+async function lastSnapshot({ config, world }: MonitoredServer, process: ProcessView): Promise<Fields> {
   const { data } = folders(config);
-  const [newest] = sortSnapshotNames(world.disk.list(data));
-  const writtenMs = newest && process.writtenMs?.(`${data}/${newest.name}`);
+  const [newest] = sortSnapshotNames(await world.disk.listAsync(data));
+  const writtenMs = newest && (await process.writtenMs?.(`${data}/${newest.name}`));
   return {
     zxid: newest ? hex(newest.zxid) : 'ffffffffffffffff',
     timestamp: writtenMs === undefined ? -1 : Math.floor(writtenMs / 1000),

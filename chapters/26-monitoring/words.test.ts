@@ -134,8 +134,8 @@ describe('the answer to a word', () => {
   });
 
   test('stat shows the connections as well', () => {
-    const numbers = answer('srvr')
-      ?.split('\n')
+    const numbers = String(answer('srvr'))
+      .split('\n')
       .slice(1)
       .join('\n')
       .replace('Connections: 0', 'Connections: 3') as string;
@@ -152,7 +152,7 @@ describe('the answer to a word', () => {
     );
   });
 
-  test('srvr and stat, conf and mntr show what the role of the server adds', () => {
+  test('srvr and stat, conf and mntr show what the role of the server adds', async () => {
     const report = {
       statistics: ['Proposal sizes last/min/max: 48/32/129'],
       configuration: ['initLimit=10', 'membership: ', 'server.1=a:2888:3888:participant'],
@@ -168,7 +168,7 @@ describe('the answer to a word', () => {
       '\nzk_server_state\tleader\nzk_synced_followers\t2\nzk_avg_latency\t0.0\n',
     );
     world.disk.makeDirectories('/data/version-2');
-    expect(answer('conf', leader)).toMatch(
+    expect(await answer('conf', leader)).toMatch(
       /^clientPort=2181\n[\s\S]*\nserverId=3\ninitLimit=10\nmembership: \nserver\.1=a:2888:3888:participant\n$/,
     );
   });

@@ -3,7 +3,12 @@
  *
  * @apache server.command.CommandExecutor
  */
-import type { FourLetterWord, FourLetterWords, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type {
+  FourLetterWord,
+  FourLetterWords,
+  MonitoredServer,
+  WordAnswer,
+} from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { connections } from '#26-monitoring/connection-words.js';
 import { lines } from '#26-monitoring/lines.js';
@@ -19,7 +24,7 @@ export interface ProcessView {
   /** Names and values for `mntr`. */
   readonly metrics?: () => ReadonlyMap<string, number>;
   /** When a file was last written to, if it is there: the disk of a world keeps no times. */
-  readonly writtenMs?: (path: string) => number | undefined;
+  readonly writtenMs?: (path: string) => Promise<number | undefined>;
 }
 
 export function fourLetterWords(process: ProcessView = {}): FourLetterWords {
@@ -47,7 +52,7 @@ export function fourLetterWords(process: ProcessView = {}): FourLetterWords {
 }
 
 /** A member of an ensemble that has no leader yet has nothing to say to most words. */
-function whenServing(answer: (server: MonitoredServer) => string): FourLetterWord {
+function whenServing(answer: (server: MonitoredServer) => WordAnswer): FourLetterWord {
   return (server) => (server === null ? 'This ZooKeeper instance is not currently serving requests\n' : answer(server));
 }
 

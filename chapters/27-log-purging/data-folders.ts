@@ -1,14 +1,18 @@
 /** The version-2 folders of a server, for those who tidy them up while it runs. */
 import { type Clock, type Disk, DiskError } from '#00-introduction/world.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { PrefetchedFile } from '#20-data-files/prefetched-file.js';
 import { isWholeSnapshot } from '#20-data-files/snapshot-seal.js';
 import type { PurgedFolders } from '#27-log-purging/purge.js';
 import type { DataDirectories } from '#32-storage/cut-back.js';
 
+/** More than one slice of the checksum needs, even of a compressed file. */
+const PREFETCH_BYTES = 0x20_0000;
+
 export class DataFolders implements PurgedFolders {
-  private readonly clock: Clock;
-  private readonly disk: Disk;
-  private readonly directories: DataDirectories;
+  protected readonly clock: Clock;
+  protected readonly disk: Disk;
+  protected readonly directories: DataDirectories;
 
   constructor({ clock, disk }: { readonly clock: Clock; readonly disk: Disk }, directories: DataDirectories) {
     this.clock = clock;
@@ -32,7 +36,12 @@ export class DataFolders implements PurgedFolders {
     try {
       const file = await this.disk.openAsync(`${this.directories.snapshotDirectory}/${name}`, 'read');
       try {
-        return await isWholeSnapshot(file, compression, () => this.pause());
+        const prefetched = new PrefetchedFile(file);
+        await prefetched.prefetch(PREFETCH_BYTES);
+        return await isWholeSnapshot(prefetched, compression, async () => {
+          await prefetched.prefetch(PREFETCH_BYTES);
+          await this.pause();
+        });
       } finally {
         file.close();
       }

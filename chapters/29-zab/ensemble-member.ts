@@ -6,6 +6,7 @@ import type { ServerConfig } from '#07-standalone-startup/server-config.js';
 import type { QuorumOptions } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import type { QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
 import type { Epochs } from '#29-zab/epochs.js';
 import type { MemberMetrics } from '#29-zab/member-metrics.js';
@@ -31,6 +32,8 @@ export interface EnsembleMember {
   readonly verifier: QuorumVerifier;
   /** The same, for those who change it. */
   readonly membership: Membership;
+  /** Where `membership` persists its configurations. */
+  readonly configurationStore: Pick<QueuedConfigurationStore, 'pending' | 'probe'>;
   /** How another configuration is to be read. */
   readonly quorumOptions: QuorumOptions;
   readonly server: ServerConfig;

@@ -52,7 +52,7 @@ class ArrivedInput extends BinaryInputArchive {
 export class QuorumChannel implements ConnectionHandler {
   /** In monotonic milliseconds. */
   lastHeardMs: number;
-  /** When the peer last accepted part of a stream or of what `markTransfer` covers, in monotonic milliseconds. */
+  /** When the peer last accepted part of a stream or of what `markTransfer` covers, or reported progress, in monotonic milliseconds. */
   lastTransferMs = Number.NEGATIVE_INFINITY;
   packetsSent = 0;
   private readonly clock: Clock;
@@ -302,6 +302,8 @@ export class QuorumChannel implements ConnectionHandler {
   data(chunk: Buffer): void {
     if (this.failure) return;
     this.lastHeardMs = this.clock.monotonicMs();
+    // During a stream the peer sends nothing but progress reports, which are read afterward.
+    if (this.isStreaming) this.lastTransferMs = this.lastHeardMs;
     if (this.start === this.end) {
       // What is read at once need not be copied.
       const left = this.readFrom(chunk, 0, chunk.length);

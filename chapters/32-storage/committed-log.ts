@@ -29,6 +29,7 @@ export class CommittedLog {
   private txns = new Fifo<LoggedTxn>();
   private sizeBytes = 0;
   private readonly maxCount: number;
+  private watcher: ((txn: LoggedTxn) => void) | null = null;
   private chunk = Buffer.alloc(0);
   private chunkUsedBytes = 0;
 
@@ -37,9 +38,19 @@ export class CommittedLog {
   }
 
   add({ zxid, bytes }: LoggedTxn): void {
-    this.txns.push({ zxid, bytes: bytes.length > MAX_CHUNKED_BYTES ? unshared(bytes) : this.copyToChunk(bytes) });
+    const txn = { zxid, bytes: bytes.length > MAX_CHUNKED_BYTES ? unshared(bytes) : this.copyToChunk(bytes) };
+    this.txns.push(txn);
+    this.watcher?.(txn);
     this.sizeBytes += bytes.length;
     while (this.length > this.maxCount || (this.sizeBytes > MAX_BYTES && this.length > 1)) this.drop();
+  }
+
+  /** Passes on each transaction that is added from now on, to one watcher at a time. @returns stops that */
+  watch(watcher: (txn: LoggedTxn) => void): () => void {
+    this.watcher = watcher;
+    return () => {
+      this.watcher = null;
+    };
   }
 
   clear(): void {

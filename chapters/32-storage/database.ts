@@ -21,7 +21,7 @@ import {
   VERSION_FOLDER,
 } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import { DataFolders } from '#27-log-purging/data-folders.js';
+import { BackgroundFolders } from '#27-log-purging/background-folders.js';
 import { Autopurge, type AutopurgeSettings } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
 import {
@@ -32,7 +32,7 @@ import {
   removeAfter,
 } from '#32-storage/cut-back.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
-import { historyFrom } from '#32-storage/history.js';
+import { History, type HistorySources } from '#32-storage/history.js';
 import { relateHistories } from '#32-storage/history-relation.js';
 import { lockNodesWithLostAcl } from '#32-storage/lost-acls.js';
 import { type Recovered, recover } from '#32-storage/recovery.js';
@@ -45,7 +45,7 @@ import {
   takeSnapshot,
 } from '#32-storage/snapshot-task.js';
 import { StartProgress } from '#32-storage/start-progress.js';
-import { maxStoredBytes, type RecoverySettings, StoredFiles } from '#32-storage/stored-files.js';
+import { type LoadedSnapshot, maxStoredBytes, type RecoverySettings, StoredFiles } from '#32-storage/stored-files.js';
 import { applyTo, noteSession, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { TxnLog, type TxnLogSettings, writeNewestLogAgain } from '#32-storage/txn-log.js';
 
@@ -192,6 +192,7 @@ export class Database {
   readonly isWhole: boolean;
   /** What the last transactions were, in an ensemble: its leader keeps them for those that were away. */
   readonly committed: CommittedLog;
+  readonly history: History;
   /** Runs from `openDatabase` to `close`. */
   readonly autopurge: Autopurge;
 
@@ -240,6 +241,7 @@ export class Database {
     this.settings = settings;
     this.recovery = recovery;
     this.committed = new CommittedLog(settings.commitLogCount);
+    this.history = new History(this.committed, () => this.historySources());
     this.isNew = recovered.isNew;
     this.isWhole = recovered.isWhole;
     this.hasReplayed = recovered.replayed > 0;
@@ -249,7 +251,8 @@ export class Database {
     this.data = recovered;
     this.lastLogged = recovered.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(disk, recovery.logDirectory, settings);
-    this.autopurge = new Autopurge(world, new DataFolders(world, recovery), settings);
+    const folders = new BackgroundFolders(world, recovery);
+    this.autopurge = new Autopurge({ clock: folders.purgeClock, log }, folders, settings);
     this.drawSnapshotThresholds();
   }
 
@@ -324,7 +327,9 @@ export class Database {
     this.countCommit(startMs);
   }
 
+  /** Blocks until the commit is done. While the write barrier is up, it leaves everything to the next commit instead. */
   commitNow(): void {
+    if (this.settings.barrier?.pending) return;
     const startMs = this.beginCommit();
     this.txnLog.commitNow();
     this.countCommit(startMs);
@@ -407,6 +412,7 @@ export class Database {
     how: Pick<SnapshotSettings, 'pace' | 'isPointInTime'> & { readonly prefix?: string } = {},
   ): Promise<string> {
     const { clock, disk, recovery, settings } = this;
+    while (settings.barrier?.pending) await settings.barrier.pending;
     const startMs = clock.monotonicMs();
     const { serializeLastProcessedZxid: lastZxid, snapshotCompression: compression = 'none' } = settings;
     const snapshot = { lastZxid, compression, ...how };
@@ -431,17 +437,17 @@ export class Database {
   /**
    * Everything that was committed from a transaction on, for a server that was away.
    * @param from the list begins with this transaction, or with the last one before it
-   * @returns null when it is not to be had, or would take more than the whole tree
+   * @returns null when it is not in memory. To include the log, call this from the callback of `history.load`
    */
   historyFrom(from: Zxid): LoggedTxn[] | null {
-    const { disk, committed, tree, recovery } = this;
+    return this.history.from(from);
+  }
+
+  private historySources(): HistorySources {
+    const { disk, tree, recovery, txnLog } = this;
     const { logDirectory, snapshotDirectory } = recovery;
-    const sources = { disk, committed, logDirectory, snapshotDirectory, maxEntryBytes: maxStoredBytes(recovery) };
-    return historyFrom(
-      { ...sources, index: this.txnLog.index, lastZxid: tree.lastProcessedZxid },
-      from,
-      this.maxHistoryBytes(),
-    );
+    const limits = { maxEntryBytes: maxStoredBytes(recovery), maxBytes: this.maxHistoryBytes() };
+    return { disk, logDirectory, snapshotDirectory, index: txnLog.index, lastZxid: tree.lastProcessedZxid, ...limits };
   }
 
   /** How much of the log may be read for another server; below 0: nothing. */
@@ -515,7 +521,15 @@ export class Database {
    * @throws {RecoveryError} it is damaged
    */
   readReplacement(file: SnapshotFileName): TreeAndSessions {
-    const data = new StoredFiles(this.disk, this.log, this.recovery).load(file);
+    return this.asReplacement(file, new StoredFiles(this.disk, this.log, this.recovery).load(file));
+  }
+
+  /** The same, without blocking on the disk. The file is held in memory until it has been parsed. */
+  async readReplacementAsync(file: SnapshotFileName): Promise<TreeAndSessions> {
+    return this.asReplacement(file, await new StoredFiles(this.disk, this.log, this.recovery).loadAsync(file));
+  }
+
+  private asReplacement(file: SnapshotFileName, data: LoadedSnapshot): TreeAndSessions {
     const { digest, tree } = data;
     if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
       this.log.warn(

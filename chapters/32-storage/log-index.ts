@@ -1,6 +1,6 @@
 /**
  * A sparse index from zxids to positions in the log files that this process has written. Without it, a leader that prepares a
- * DIFF would have to scan a log from its start, on the event loop, and a log can be gigabytes long.
+ * DIFF would have to scan a log from its start, and a log can be gigabytes long.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { FILE_HEADER_BYTES } from '#20-data-files/txn-log-format.js';

@@ -84,26 +84,28 @@ test.each([
   }
 });
 
-describe('what a server that was away lacks', () => {
-  const history = (database: Database, from: number): number[] | undefined =>
-    database.historyFrom(zxid(BigInt(from)))?.map(({ zxid: id }) => Number(id));
+function history(database: Database, from: number): Promise<number[] | undefined> {
+  const first = zxid(BigInt(from));
+  return database.history.load(first, () => database.historyFrom(first)?.map(({ zxid: id }) => Number(id)));
+}
 
+describe('what a server that was away lacks', () => {
   test('is in memory: the last 500 transactions', async () => {
     const database = await open();
     write(database, 1, 510);
     expect(database.committed.length).toBe(500);
-    expect(history(database, 508)).toEqual([508, 509, 510]);
-    expect(history(database, 600)).toEqual([510]);
+    expect(await history(database, 508)).toEqual([508, 509, 510]);
+    expect(await history(database, 600)).toEqual([510]);
     proves('SY-4', 'SY-13');
   });
 
   test('is read from the log when memory does not reach back, as after a start', async () => {
     write(await open(), 1, 20);
     const database = await reopen();
-    expect(history(database, 8)).toEqual(numbers(8, 20));
+    expect(await history(database, 8)).toEqual(numbers(8, 20));
     write(database, 21, 25);
-    expect(history(database, 18)).toEqual(numbers(18, 25));
-    expect(history(database, 22)).toEqual([22, 23, 24, 25]);
+    expect(await history(database, 18)).toEqual(numbers(18, 25));
+    expect(await history(database, 22)).toEqual([22, 23, 24, 25]);
     proves('SY-5');
   });
 
@@ -119,14 +121,14 @@ describe('what a server that was away lacks', () => {
     database.commitNow();
     database.apply(later);
     await simulation.settle(database.takeSnapshot());
-    expect(history(await reopen(), 2)).toEqual(expected);
+    expect(await history(await reopen(), 2)).toEqual(expected);
   });
 
   test('is not to be had when the log begins later, lacks some, or would take longer than the tree', async () => {
     const database = await open();
     await simulation.settle(database.replaceBy(otherData(4)));
     write(database, 5, 9);
-    expect(history(await reopen(), 4)).toBeUndefined();
+    expect(await history(await reopen(), 4)).toBeUndefined();
     // Committed by others, and in the snapshot, before this server's own log was synced: a power cut takes them from the log.
     const next = await reopen();
     for (const id of [10, 11]) {
@@ -137,18 +139,19 @@ describe('what a server that was away lacks', () => {
     const later = await reopen();
     write(later, 12, 13);
     const last = await reopen();
-    expect([history(last, 12), history(last, 9)]).toEqual([[12, 13], undefined]);
+    expect([await history(last, 12), await history(last, 9)]).toEqual([[12, 13], undefined]);
     begin(1);
     write(await open(), 1, 30, 100_000);
     const large = await reopen();
-    expect(history(large, 25)).toEqual(numbers(25, 30));
-    expect(history(large, 1)).toBeUndefined();
+    expect(await history(large, 25)).toEqual(numbers(25, 30));
+    expect(await history(large, 1)).toBeUndefined();
     proves('SY-5', 'SY-6');
   });
 });
 
 describe('how much is kept for a server that was away', () => {
-  const reaches = (database: Database, from: number): boolean => database.historyFrom(zxid(BigInt(from))) !== null;
+  const reaches = async (database: Database, from: number): Promise<boolean> =>
+    (await history(database, from)) !== undefined;
 
   test('in memory, is as many transactions as commitLogCount says', async () => {
     const database = await open({ commitLogCount: 700 });
@@ -158,10 +161,10 @@ describe('how much is kept for a server that was away', () => {
 
   test('in the log, is what snapshotSizeFactor allows', async () => {
     write(await open(), 1, 30, 100_000);
-    expect(reaches(await reopen({ snapshotSizeFactor: 0.33 }), 1)).toBe(false);
-    expect(reaches(await reopen({ snapshotSizeFactor: 1 }), 2)).toBe(true);
-    expect(reaches(await reopen({ snapshotSizeFactor: 0 }), 1)).toBe(true);
-    expect(reaches(await reopen({ snapshotSizeFactor: -1 }), 29)).toBe(false);
+    expect(await reaches(await reopen({ snapshotSizeFactor: 0.33 }), 1)).toBe(false);
+    expect(await reaches(await reopen({ snapshotSizeFactor: 1 }), 2)).toBe(true);
+    expect(await reaches(await reopen({ snapshotSizeFactor: 0 }), 1)).toBe(true);
+    expect(await reaches(await reopen({ snapshotSizeFactor: -1 }), 29)).toBe(false);
   });
 });
 

@@ -19,7 +19,7 @@ export class StartProgress {
   }
 
   /** The same file. Whoever reads it from front to back is watched. */
-  watch(file: DiskFile): ByteSource {
+  watch(file: Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>): ByteSource {
     const sizeBytes = file.sizeBytes();
     return {
       path: file.path,

@@ -12,8 +12,9 @@ import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { unpacked } from '#20-data-files/packed-snapshot.js';
+import { PrefetchedFile, type ReadableFile } from '#20-data-files/prefetched-file.js';
 import { isPlausibleSnapshot } from '#20-data-files/snapshot-format.js';
-import { readSnapshot, SnapshotError, type SnapshotSections } from '#20-data-files/snapshot-reader.js';
+import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { lacksFirstSector } from '#20-data-files/torn-tail.js';
 import { TxnLogError, unreadableTransaction } from '#20-data-files/txn-log-error.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
@@ -70,11 +71,29 @@ export class StoredFiles {
 
   /** @throws {RecoveryError} the snapshot is damaged, or the disk can't read it any more */
   load(snapshot: SnapshotFileName): LoadedSnapshot {
+    let file: DiskFile | null = null;
     try {
-      return loadSnapshot(this.disk, snapshot, this.settings);
+      file = this.disk.open(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
+      return loadSnapshot(file, snapshot, this.settings);
     } catch (error) {
-      const isDamaged = error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO');
-      throw isDamaged ? new RecoveryError(error.message) : error;
+      throw asRecoveryError(error);
+    } finally {
+      file?.close();
+    }
+  }
+
+  /** The same, but it reads the whole file into memory first, without blocking. */
+  async loadAsync(snapshot: SnapshotFileName): Promise<LoadedSnapshot> {
+    let file: DiskFile | null = null;
+    try {
+      file = await this.disk.openAsync(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
+      const prefetched = new PrefetchedFile(file);
+      await prefetched.prefetch(Number.POSITIVE_INFINITY);
+      return loadSnapshot(prefetched, snapshot, this.settings);
+    } catch (error) {
+      throw asRecoveryError(error);
+    } finally {
+      file?.close();
     }
   }
 
@@ -139,36 +158,35 @@ export class StoredFiles {
   }
 }
 
+function asRecoveryError(error: unknown): unknown {
+  const isDamaged = error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO');
+  return isDamaged ? new RecoveryError(error.message) : error;
+}
+
 /** @throws {RecoveryError | SnapshotError | DiskError} */
 function loadSnapshot(
-  disk: Disk,
-  { name, zxid, compression }: SnapshotFileName,
+  file: ReadableFile,
+  { zxid, compression }: SnapshotFileName,
   settings: RecoverySettings,
 ): LoadedSnapshot {
-  const path = `${settings.snapshotDirectory}/${name}`;
+  const { path } = file;
   const tree = new DataTree(settings);
   const sessionTimeoutsMs = new Map<SessionId, number>();
-  const file = disk.open(path, 'read');
-  let sections: SnapshotSections;
   let lastTimeMs = 0;
-  try {
-    if (!isPlausibleSnapshot(file, compression))
-      throw new RecoveryError(`${path}: the file is not whole; it is left where it is`);
-    sections = readSnapshot(
-      unpacked(settings.progress?.watch(file) ?? file, compression),
-      {
-        session: (id, timeoutMs) => sessionTimeoutsMs.set(id, timeoutMs),
-        acl: (aclId, acl) => tree.acls.restore(Number(aclId), acl),
-        treeNode: (nodePath, node) => {
-          restoreNode(tree, path, nodePath, node);
-          if (node.mtime > lastTimeMs) lastTimeMs = node.mtime;
-        },
+  if (!isPlausibleSnapshot(file, compression))
+    throw new RecoveryError(`${path}: the file is not whole; it is left where it is`);
+  const sections = readSnapshot(
+    unpacked(settings.progress?.watch(file) ?? file, compression),
+    {
+      session: (id, timeoutMs) => sessionTimeoutsMs.set(id, timeoutMs),
+      acl: (aclId, acl) => tree.acls.restore(Number(aclId), acl),
+      treeNode: (nodePath, node) => {
+        restoreNode(tree, path, nodePath, node);
+        if (node.mtime > lastTimeMs) lastTimeMs = node.mtime;
       },
-      { maxElementBytes: maxStoredBytes(settings) },
-    );
-  } finally {
-    file.close();
-  }
+    },
+    { maxElementBytes: maxStoredBytes(settings) },
+  );
   tree.createReservedNodes();
   tree.quotas.restore();
   tree.acls.purgeUnused();

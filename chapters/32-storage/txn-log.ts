@@ -24,6 +24,12 @@ import { PendingEntries } from '#32-storage/pending-entries.js';
 /** What is written ahead at a time: not so much that the sync beside it would be waiting for it. */
 const ZEROES = Buffer.alloc(0x2_0000);
 
+/** Writes to other files that must be durable before any further transaction is. */
+export interface WriteBarrier {
+  /** Settles when the writes that are queued now are durable, and rejects if one has failed; null when there are none. */
+  readonly pending: Promise<void> | null;
+}
+
 export interface TxnLogSettings {
   readonly forceSync: boolean;
   /** How much the file is filled with zeroes at a time, up to 128 KiB; 0 or less: not at all. */
@@ -35,6 +41,8 @@ export interface TxnLogSettings {
    * calls block too. Default: only the fsync is, which saves a hop to the thread pool.
    */
   readonly isNonBlocking?: boolean;
+  /** What a non-blocking commit waits for. Default: nothing. */
+  readonly barrier?: WriteBarrier;
 }
 
 export class TxnLog {
@@ -155,6 +163,8 @@ export class TxnLog {
 
   /** The same without blocking. What is appended meanwhile may have to wait for the next commit. */
   private async writePendingAsync(): Promise<DiskFile | null> {
+    const { barrier } = this.settings;
+    while (barrier?.pending) await barrier.pending;
     if (this.failure) throw this.failure;
     const { firstZxid, sizeBytes } = this.pending;
     if (firstZxid === null) return this.file;
@@ -162,6 +172,8 @@ export class TxnLog {
     const file = this.file ?? (await this.openFileAsync(firstZxid));
     const targetBytes = this.endBytes + sizeBytes;
     while (this.endBytes < targetBytes) {
+      // The slice may include transactions that were appended after this commit began.
+      while (barrier?.pending) await barrier.pending;
       const { bytes, positionBytes } = this.takeSlice(file);
       await file.write(bytes, positionBytes);
     }

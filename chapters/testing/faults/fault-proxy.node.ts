@@ -18,6 +18,8 @@ export class FaultProxy implements AsyncDisposable {
   rewriteFirstChunk: (chunk: Buffer) => Buffer = (chunk) => chunk;
   /** How many chunks a blocked direction has held back, plus how many connections were dropped. */
   interferences = 0;
+  /** Limits what each connection delivers from the target. */
+  bytesPerSecondFromTarget = Number.POSITIVE_INFINITY;
   private readonly targetPort: number;
   private readonly server: Server;
   private readonly sockets = new Set<Socket>();
@@ -50,6 +52,7 @@ export class FaultProxy implements AsyncDisposable {
 
   heal(): void {
     this.isDropping = false;
+    this.bytesPerSecondFromTarget = Number.POSITIVE_INFINITY;
     const deliveries = [...this.held.values()].flat();
     this.held.clear();
     for (const deliver of deliveries) deliver();
@@ -80,7 +83,9 @@ export class FaultProxy implements AsyncDisposable {
       needsRewrite = false;
       if (this.held.has(direction)) this.interferences++;
       from.pause();
-      this.deliver(direction, () => to.write(bytes, () => from.resume()));
+      const delayMs = direction === 'fromTarget' ? (1000 * bytes.length) / this.bytesPerSecondFromTarget : 0;
+      const resume = (): unknown => (delayMs === 0 ? from.resume() : setTimeout(() => from.resume(), delayMs));
+      this.deliver(direction, () => to.write(bytes, resume));
     });
     // An error is always followed by `close`.
     from.on('error', () => {});

@@ -72,6 +72,11 @@ export class ProxiedNetwork implements AsyncDisposable {
     for (const { quorum } of this.links) quorum.acceptAndDrop();
   }
 
+  /** Limits how fast a server receives from its leader. */
+  throttleLearner(server: number, bytesPerSecond: number): void {
+    for (const { from, quorum } of this.links) if (from === server) quorum.bytesPerSecondFromTarget = bytesPerSecond;
+  }
+
   heal(): void {
     for (const proxy of proxiesOf(this.links)) proxy.heal();
   }

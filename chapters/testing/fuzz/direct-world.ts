@@ -255,10 +255,13 @@ function fileOf(path: string, content: { bytes: Buffer; sizeBytes: number }): Di
     content.bytes.set(bytes, at);
     content.sizeBytes = Math.max(content.sizeBytes, endBytes);
   };
+  const read = (into: Uint8Array, at: number): number =>
+    content.bytes.copy(into, 0, at, Math.min(content.sizeBytes, at + into.length));
   return {
     path,
     sizeBytes: () => content.sizeBytes,
-    read: (into, at) => content.bytes.copy(into, 0, at, Math.min(content.sizeBytes, at + into.length)),
+    read,
+    readAsync: async (into, at) => read(into, at),
     writeNow,
     write: async (bytes, at) => writeNow(bytes, at),
     sync: async () => {},

@@ -1,0 +1,25 @@
+/**
+ * Progress reports during a long synchronization, an extension of Apache's protocol.
+ *
+ * A leader only sees what its socket accepts. Kernel buffers and proxies hold megabytes, and on a slow link the learner may
+ * still be reading those long after the leader's last write. So the learner sends a PING for every 64 KiB that it receives,
+ * until NEWLEADER. Apache's leader would reject that PING, so the learner sends it only if LEADERINFO asks for it, in a field
+ * that Apache's learners ignore.
+ */
+import type { Buffer } from 'node:buffer';
+import type { Id } from '#05-jute/records/data.js';
+import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import { encodePacket, headOf } from '#29-zab/quorum-packets.js';
+
+export const PROGRESS_STEP_BYTES = 0x1_0000;
+
+const REQUEST: Id = { scheme: 'zoowalk', id: 'report-progress' };
+
+/** @returns the same LEADERINFO, with the request for progress reports */
+export function withProgressRequest(leaderInfo: Buffer): Buffer {
+  const { type, zxid, data } = headOf(leaderInfo);
+  return encodePacket(type, zxid, data, [REQUEST]);
+}
+
+export const requestsProgress = ({ authinfo }: QuorumPacket): boolean =>
+  authinfo?.some(({ scheme, id }) => scheme === REQUEST.scheme && id === REQUEST.id) ?? false;
