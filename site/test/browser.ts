@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers.node.js';
 import { type StaticServer, serveDirectory } from './static-server.js';
@@ -28,6 +28,8 @@ export interface Site {
   visit(path: string, options: OpenOptions, use: (page: Page) => Promise<void>): Promise<void>;
 }
 
+let sharedSite: Site | undefined;
+
 /** Skipped where there is no browser, aloud; a failure where there has to be one. */
 export function describeSite(name: string, define: (site: Site) => void): void {
   const isThere = peers.chromium.isInstalled() || peersAreRequired();
@@ -35,73 +37,104 @@ export function describeSite(name: string, define: (site: Site) => void): void {
     test.skip(`${name} (no ${peers.chromium.title} here)`, () => {});
     return;
   }
-  describe(name, () => {
-    let browser: Browser;
-    let server: StaticServer;
-    beforeAll(async () => {
-      assertInstalled(peers.chromium);
-      if (!existsSync(join(built, 'index.html'))) throw new Error('there is no site/build: npm run site:build first');
-      server = await serveDirectory(built);
-      // A browser that root starts has no sandbox; it sees nothing but our own pages.
-      const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-      browser = await chromium.launch({ executablePath: chromiumBinary, args });
-    });
-    afterAll(async () => {
-      await browser?.close();
-      await server?.close();
-    });
-    define({
-      async visit(path, { viewport = WIDE, dark = false, moves = false }, use) {
-        const context = await browser.newContext({
-          viewport,
-          colorScheme: dark ? 'dark' : 'light',
-          reducedMotion: moves ? 'no-preference' : 'reduce',
-        });
-        const page = await context.newPage();
-        page.setDefaultTimeout(GUARD_MS);
-        // The first complaint ends the visit: what it has broken may never come, and would be waited for.
-        const complaint = new Promise<never>((_, reject) => {
-          const complain = (text: string): void => reject(new Error(`${path}: ${text}`));
-          page.on('console', (message) => {
-            if (message.type() === 'error') complain(message.text());
-          });
-          page.on('pageerror', (error) => complain(String(error.stack ?? error)));
-          page.on('requestfailed', (request) => {
-            const why = request.failure()?.errorText;
-            // A page that is left gives up what it was still asking for.
-            if (why !== 'net::ERR_ABORTED') complain(`${request.url()} ${why}`);
-          });
-          page.on('request', (request) => {
-            if (!request.url().startsWith(server.url) && !/^(data|blob):/.test(request.url())) {
-              complain(`asked somebody else: ${request.url()}`);
-            }
-          });
-        });
-        const visited = async (): Promise<void> => {
-          await page.goto(server.url + path, { waitUntil: 'networkidle' });
-          // Before, nothing listens to clicks and keys.
-          await page.locator('html[data-has-hydrated="true"]').waitFor();
-          await use(page);
-          // Whatever the page has said so far is heard before this is answered.
-          await page.evaluate(() => {});
-        };
-        try {
-          await Promise.race([visited(), complaint]);
-        } finally {
-          await context.close();
-        }
-      },
-    });
+  const site = sharedSite ?? startSite();
+  sharedSite = site;
+  describe(name, () => define(site));
+}
+
+/** Starts the server and the browser before the first test of the file, and stops them after the last. */
+function startSite(): Site {
+  let context: BrowserContext;
+  let tab: Page;
+  let server: StaticServer;
+  beforeAll(async () => {
+    assertInstalled(peers.chromium);
+    if (!existsSync(join(built, 'index.html'))) throw new Error('there is no site/build: npm run site:build first');
+    server = await serveDirectory(built);
+    // A browser that root starts has no sandbox; it sees nothing but our own pages.
+    const args = ['--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])];
+    // All visits share one tab of a temporary profile: a new context costs seconds of CPU time, and has no scripts cached.
+    context = await chromium.launchPersistentContext('', { executablePath: chromiumBinary, args });
+    tab = context.pages()[0] ?? (await context.newPage());
   });
+  afterAll(async () => {
+    await context?.close();
+    await server?.close();
+  });
+  return {
+    async visit(path, { viewport = WIDE, dark = false, moves = false }, use) {
+      const page = tab;
+      await page.setViewportSize(viewport);
+      await page.emulateMedia({
+        colorScheme: dark ? 'dark' : 'light',
+        reducedMotion: moves ? 'no-preference' : 'reduce',
+      });
+      page.setDefaultTimeout(GUARD_MS);
+      // The first complaint ends the visit: what it has broken may never come, and would be waited for.
+      const complaint = new Promise<never>((_, reject) => {
+        const complain = (text: string): void => reject(new Error(`${path}: ${text}`));
+        page.on('console', (message) => {
+          if (message.type() === 'error') complain(message.text());
+        });
+        page.on('pageerror', (error) => complain(String(error.stack ?? error)));
+        page.on('requestfailed', (request) => {
+          const why = request.failure()?.errorText;
+          // A page that is left gives up what it was still asking for.
+          if (why !== 'net::ERR_ABORTED') complain(`${request.url()} ${why}`);
+        });
+        page.on('request', (request) => {
+          if (!request.url().startsWith(server.url) && !/^(data|blob):/.test(request.url())) {
+            complain(`asked somebody else: ${request.url()}`);
+          }
+        });
+      });
+      const visited = async (): Promise<void> => {
+        await page.goto(server.url + path);
+        await pageReady(page);
+        await use(page);
+        // Whatever the page has said so far is heard before this is answered.
+        await page.evaluate(() => {});
+      };
+      try {
+        await Promise.race([visited(), complaint]);
+      } catch (error) {
+        // Closing the tab also stops `use`, which may still be running. The browser exits without a tab.
+        tab = await context.newPage();
+        await page.close();
+        throw error;
+      }
+      await reset(page);
+    },
+  };
+}
+
+/** Leaves nothing behind for the next visit but the cache. */
+async function reset(page: Page): Promise<void> {
+  await page.removeAllListeners();
+  await page.evaluate(() => {
+    localStorage.clear();
+    sessionStorage.clear();
+  });
+  await page.goto('about:blank');
+  await page.mouse.move(0, 0);
+}
+
+/** Waits until the page handles input, and until diagrams and fonts no longer move its content. */
+export async function pageReady(page: Page): Promise<void> {
+  await page.locator('html[data-has-hydrated="true"]').waitFor();
+  await page.locator('[data-diagram]:not(:has(svg))').first().waitFor({ state: 'detached' });
+  await page.evaluate(async () => void (await document.fonts.ready));
 }
 
 /** What axe finds against WCAG 2.1 AA, a line for each element. */
 export async function accessibilityProblems(page: Page): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.addScriptTag({ path: axeFile });
   return page.evaluate(async () => {
-    const { axe } = window as unknown as { axe: Axe };
+    const { axe } = window as unknown as { axe: typeof import('axe-core') };
     const { violations } = await axe.run(document, {
       runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'best-practice'],
+      // Every rule still runs. This only skips computing a selector for each element that passed.
+      resultTypes: ['violations'],
       // A table that is read in both directions has nothing to say in its corner.
       rules: { 'empty-table-header': { enabled: false } },
     });
@@ -109,11 +142,4 @@ export async function accessibilityProblems(page: Page): Promise<string[]> {
       nodes.map(({ target }) => `${id}: ${help}: ${target.join(' ')}`),
     );
   });
-}
-
-interface Axe {
-  run(
-    root: Document,
-    options: { runOnly: string[]; rules: Record<string, { enabled: boolean }> },
-  ): Promise<{ violations: { id: string; help: string; nodes: { target: string[] }[] }[] }>;
 }

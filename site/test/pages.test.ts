@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { repositoryUrl } from '../repository.js';
-import { accessibilityProblems, describeSite, NARROW, WIDE } from './browser.js';
+import { accessibilityProblems, describeSite, NARROW, pageReady, WIDE } from './browser.js';
 
 const PAGES = [
   '/',
@@ -26,16 +26,42 @@ const PAGES = [
   '/search?q=session',
 ];
 
-/** Panels are there when the simulator has started, figures when they are drawn. */
-async function settled(page: Page): Promise<void> {
-  await page.evaluate(async () => {
-    for (const place of document.querySelectorAll('[class*="simulation_"]')) place.scrollIntoView();
-  });
-  await page.waitForFunction(() => {
-    const places = document.querySelectorAll('[class*="simulation_"]').length;
-    return document.querySelectorAll('[data-scenario]').length === places;
-  });
+/** A simulation starts only when it comes near the viewport. */
+async function startSimulations(page: Page): Promise<void> {
+  for (const place of await page.locator('[class*="simulation_"]').all()) {
+    await place.evaluate((element) => element.scrollIntoView());
+    await place.locator('[data-scenario]').waitFor();
+  }
   await page.evaluate(() => window.scrollTo(0, 0));
+}
+
+/** The stylesheet changes first; React then recolors the code together with the logo, and Mermaid redraws last. */
+async function switchToDark(page: Page): Promise<void> {
+  await page.locator('[data-diagram] svg').evaluateAll((all) => {
+    for (const svg of all) svg.setAttribute('data-light', '');
+  });
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.locator('html[data-theme="dark"] .navbar__logo img[src*="logo-dark"]').waitFor();
+  await page.locator('[data-diagram]:not(:has(svg:not([data-light])))').first().waitFor({ state: 'detached' });
+}
+
+/** React reacts to a resize some time after the stylesheet does. */
+async function switchToPhone(page: Page): Promise<void> {
+  await page.setViewportSize(NARROW);
+  await page.locator('.navbar__toggle').waitFor();
+  await page.locator('.navbar-sidebar').waitFor({ state: 'attached' });
+}
+
+/**
+ * Waits for components that measure themselves: tables and sequence diagrams. The first frame notifies their resize
+ * observers, the background task runs after React has rendered the result, and that may have loaded a font.
+ */
+async function layoutSettled(page: Page): Promise<void> {
+  await page.evaluate(async () => {
+    await new Promise((resolve) => requestAnimationFrame(resolve));
+    await scheduler.postTask(() => {}, { priority: 'background' });
+    await document.fonts.ready;
+  });
 }
 
 /** Code that goes on beyond the right edge of its block. */
@@ -50,16 +76,18 @@ describeSite('every kind of page', (site) => {
   for (const path of PAGES) {
     test(`${path} can be used by everybody: light, dark, on a phone`, async () => {
       await site.visit(path, { viewport: WIDE }, async (page) => {
-        await settled(page);
+        if (path.startsWith('/search')) await page.getByText(/\d+ documents found/).waitFor();
+        await startSimulations(page);
+        await layoutSettled(page);
         expect.soft(await accessibilityProblems(page), 'light').toEqual([]);
         expect.soft(await codeCutOff(page), 'code').toEqual([]);
 
-        await page.emulateMedia({ colorScheme: 'dark' });
-        await page.locator('html[data-theme="dark"]').waitFor();
+        await switchToDark(page);
+        await layoutSettled(page);
         expect.soft(await accessibilityProblems(page), 'dark').toEqual([]);
 
-        await page.setViewportSize(NARROW);
-        await page.locator('.navbar__toggle').waitFor();
+        await switchToPhone(page);
+        await layoutSettled(page);
         const widths = () => [document.documentElement.scrollWidth, document.documentElement.clientWidth] as const;
         const [contentPx, windowPx] = await page.evaluate(widths);
         expect.soft(contentPx, 'wider than the phone').toBeLessThanOrEqual(windowPx);
@@ -71,20 +99,26 @@ describeSite('every kind of page', (site) => {
 });
 
 describeSite('finding one’s way', (site) => {
+  /** The box becomes a combobox once the index is loaded, and loses the focus for a moment when it does. */
+  const focusSearch = async (page: Page): Promise<void> => {
+    await page.getByPlaceholder('Search').focus();
+    await page.locator('.navbar__search-input[role="combobox"]:focus').waitFor();
+  };
+
+  /** The link below the suggestions names their query, which tells them from the suggestions for earlier input. */
+  const suggestionsShown = (page: Page, words: string): Promise<void> =>
+    page.locator(`[class*="hitFooter_"] a[href$="?${new URLSearchParams({ q: words })}"]`).waitFor();
+
   /** What the box of the search offers, with the address of each page. */
   const offersFor = async (page: Page, words: string): Promise<string[]> => {
-    const first = page.locator('[class*="suggestion_"]').first();
-    // Otherwise what is there may still answer the words before these.
-    await page.getByPlaceholder('Search').fill('');
-    await first.waitFor({ state: 'hidden' });
     await page.getByPlaceholder('Search').fill(words);
-    await first.waitFor();
+    await suggestionsShown(page, words);
     return page.locator('[class*="hitPath_"]').allTextContents();
   };
 
   test('one search finds chapters and the API, the chapters first, and forgives a typo', async () => {
     await site.visit('/', {}, async (page) => {
-      await page.getByPlaceholder('Search').focus();
+      await focusSearch(page);
       for (const words of ['session time-out', 'ephemerel', 'leader electoin']) {
         expect((await offersFor(page, words))[0], words).toMatch(/^Book/);
       }
@@ -94,9 +128,9 @@ describeSite('finding one’s way', (site) => {
 
   test('search, by keyboard, to a page that has the word', async () => {
     await site.visit('/', {}, async (page) => {
-      await page.getByPlaceholder('Search').focus();
+      await focusSearch(page);
       await page.keyboard.type('NodeExists');
-      await page.locator('[class*="suggestion_"]').first().waitFor();
+      await suggestionsShown(page, 'NodeExists');
       await page.keyboard.press('ArrowDown');
       await page.keyboard.press('Enter');
       await page.waitForURL(/highlight=nodeexists/);
@@ -113,7 +147,8 @@ describeSite('finding one’s way', (site) => {
       for (let clicks = 0; (await theme()) !== 'dark' && clicks < 3; clicks++) await toggle.click();
       expect(await theme()).toBe('dark');
       expect(await ground()).not.toBe(before);
-      await page.reload({ waitUntil: 'networkidle' });
+      await page.reload();
+      await pageReady(page);
       expect(await theme()).toBe('dark');
     });
   });
@@ -139,7 +174,7 @@ describeSite('finding one’s way', (site) => {
       await hint.waitFor();
       expect(await hint.textContent()).toMatch(/jute\.maxbuffer/);
       await page.keyboard.press('Escape');
-      expect(await hint.count()).toBe(0);
+      await hint.waitFor({ state: 'detached' });
       await ref.click();
       await page.waitForURL(/facts\/#FR-02$/);
       expect(await page.locator('[data-named]').textContent()).toMatch(/^FR-02/);

@@ -9,6 +9,17 @@ import { ElectionRun } from '../../chapters/15-fast-leader-election/scenarios/el
 import { electionScenarios } from '../../chapters/15-fast-leader-election/scenarios/election-scenario.js';
 import { describeSite, NARROW } from './browser.js';
 
+const threeWorkers = scenarios['three-workers'];
+const fivePeers = electionScenarios['five-peers'];
+if (threeWorkers === undefined || fivePeers === undefined) throw new Error('a scenario is missing');
+
+// Computed before the browser starts: a simulated run forbids real timers, and Playwright sets one for every message.
+const expected = {
+  server: await ScenarioRun.of(threeWorkers, { seed: 7 }),
+  election: await ElectionRun.of(fivePeers, { seed: 15 }),
+  ensemble: await EnsembleRun.of(leaderDies, { seed: 7 }),
+};
+
 async function panelOn(page: Page, scenario: string): Promise<Locator> {
   await page.locator('[class*="simulation_"]').first().scrollIntoViewIfNeeded();
   const panel = page.locator(`[data-scenario="${scenario}"]`);
@@ -19,11 +30,17 @@ async function panelOn(page: Page, scenario: string): Promise<Locator> {
 const stepOf = async (panel: Locator): Promise<number> =>
   Number(await panel.getByRole('slider', { name: 'Step' }).inputValue());
 
+/** Performs an action that changes the run, and waits until the worker has delivered the new one. */
+async function rerun(panel: Locator, action: () => Promise<unknown>): Promise<void> {
+  const transcript = () => panel.locator('[data-transcript]').textContent();
+  const before = await transcript();
+  await action();
+  await expect.poll(transcript).not.toBe(before);
+}
+
 describeSite('a simulation in the page', (site) => {
   test('gives the very run that the tests get', async () => {
-    const scenario = scenarios['three-workers'];
-    if (scenario === undefined) throw new Error('there is no such scenario');
-    const run = await ScenarioRun.of(scenario, { seed: 7 });
+    const run = expected.server;
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
       await panel.getByRole('button', { name: 'To the end' }).click();
@@ -37,10 +54,21 @@ describeSite('a simulation in the page', (site) => {
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
       const start = await stepOf(panel);
-      await panel.getByRole('button', { name: 'Play' }).click();
+      // Pause from inside the page: on a slow machine, the run could end before a click from here arrives.
+      await panel.evaluate((element, step) => {
+        const observer = new MutationObserver(() => {
+          if (Number(element.querySelector<HTMLInputElement>('[aria-label="Step"]')?.value) < step) return;
+          observer.disconnect();
+          [...element.querySelectorAll('button')].find(({ textContent }) => textContent === 'Pause')?.click();
+        });
+        observer.observe(element, { subtree: true, attributeFilter: ['aria-valuetext'] });
+      }, start + 2);
+      const play = panel.getByRole('button', { name: 'Play' });
+      await play.click();
       await expect.poll(() => stepOf(panel)).toBeGreaterThan(start + 1);
-      await panel.getByRole('button', { name: 'Pause' }).click();
+      await play.waitFor();
       const paused = await stepOf(panel);
+      expect(paused).toBe(start + 2);
       await panel.getByRole('button', { name: 'Step forward' }).click();
       expect(await stepOf(panel)).toBe(paused + 1);
       await panel.getByRole('button', { name: 'Step back' }).click();
@@ -65,9 +93,7 @@ describeSite('a simulation in the page', (site) => {
   test('another seed is another run', async () => {
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
-      const before = await panel.locator('[data-transcript]').textContent();
-      await panel.getByLabel('Seed').fill('8');
-      await expect.poll(() => panel.locator('[data-transcript]').textContent()).not.toBe(before);
+      await rerun(panel, () => panel.getByLabel('Seed').fill('8'));
     });
   });
 
@@ -87,7 +113,7 @@ describeSite('a simulation in the page', (site) => {
   test('a hundred seeds are counted', async () => {
     await site.visit('/chapters/00-introduction', {}, async (page) => {
       const panel = await panelOn(page, 'crash-loses-unsynced-write');
-      await panel.getByLabel('forceSync').selectOption('yes');
+      await rerun(panel, () => panel.getByLabel('forceSync').selectOption('yes'));
       await panel.getByRole('button', { name: 'Run seeds 0 to 99 with forceSync=yes' }).click();
       await panel.getByText('100 × /payout/config is there').waitFor();
     });
@@ -130,9 +156,7 @@ describeSite('an election in the page', (site) => {
   const server = (panel: Locator, id: number) => panel.locator('fieldset', { hasText: `server ${id}` });
 
   test('gives the very run that the tests get', async () => {
-    const scenario = electionScenarios['five-peers'];
-    if (scenario === undefined) throw new Error('there is no such scenario');
-    const run = await ElectionRun.of(scenario, { seed: 15 });
+    const run = expected.election;
     await site.visit('/chapters/15-fast-leader-election', {}, async (page) => {
       const panel = await panelOn(page, 'five-peers');
       await panel.getByRole('button', { name: 'To the end' }).click();
@@ -165,7 +189,7 @@ describeSite('an election in the page', (site) => {
       await toEnd();
       expect(await doing(panel, 4)).toBe('follows 3, in step');
       const undo = panel.getByRole('button', { name: 'Undo everything' });
-      await undo.click();
+      await rerun(panel, () => undo.click());
       await undo.waitFor({ state: 'detached' });
       await toEnd();
       expect(await doing(panel, 5)).toBe('leads, in step');
@@ -175,7 +199,7 @@ describeSite('an election in the page', (site) => {
   test('another log is another leader', async () => {
     await site.visit('/chapters/15-fast-leader-election', {}, async (page) => {
       const panel = await panelOn(page, 'five-peers');
-      await panel.getByLabel('logs').selectOption('server 2 has a later epoch');
+      await rerun(panel, () => panel.getByLabel('logs').selectOption('server 2 has a later epoch'));
       await panel.getByRole('button', { name: 'Run seeds 0 to 99 with logs=server 2 has a later epoch' }).click();
       await panel.getByText('100 × server 2 leads').waitFor();
     });
@@ -212,7 +236,7 @@ describeSite('a box that asks first', (site) => {
 
 describeSite('an ensemble in the page', (site) => {
   test('gives the very run that the tests get', async () => {
-    const run = await EnsembleRun.of(leaderDies, { seed: 7 });
+    const run = expected.ensemble;
     await site.visit('/chapters/29-zab', {}, async (page) => {
       const predict = page.locator('[data-predict]').first();
       await predict.getByRole('radio').first().check();
@@ -232,7 +256,7 @@ describeSite('an ensemble in the page', (site) => {
       const trees = panel.locator('[data-tree]');
       const toEnd = () => panel.getByRole('button', { name: 'To the end' }).click();
       await panel.getByLabel('Operation').fill('set /payout batch=8');
-      await page.keyboard.press('Enter');
+      await rerun(panel, () => page.keyboard.press('Enter'));
       await toEnd();
       await expect.poll(() => trees.allTextContents()).toEqual(Array(3).fill('in its tree: /payout batch=8'));
       await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Kill' }).click();

@@ -2,7 +2,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { extname, join, normalize } from 'node:path';
+import { basename, extname, join, normalize } from 'node:path';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -20,15 +20,17 @@ export interface StaticServer {
 
 export async function serveDirectory(directory: string): Promise<StaticServer> {
   const server: Server = createServer((request, response) => {
-    const path = decodeURIComponent(new URL(request.url ?? '/', 'http://localhost').pathname);
-    const file = fileOf(directory, path);
-    if (file?.endsWith('/index.html') && !path.endsWith('/')) {
-      response.writeHead(301, { location: `${path}/` }).end();
+    const { pathname, search } = new URL(request.url ?? '/', 'http://localhost');
+    const file = fileOf(directory, decodeURIComponent(pathname));
+    if (file !== null && basename(file) === 'index.html' && !pathname.endsWith('/')) {
+      response.writeHead(301, { location: `${pathname}/${search}` }).end();
       return;
     }
     response.statusCode = file === null ? 404 : 200;
     const shown = file ?? join(directory, '404.html');
     response.setHeader('content-type', TYPES[extname(shown)] ?? 'application/octet-stream');
+    // Their names contain a hash of their content.
+    if (file !== null && pathname.startsWith('/assets/')) response.setHeader('cache-control', 'max-age=3600');
     createReadStream(shown).pipe(response);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -100,8 +100,8 @@ function usePlayWhenSeen(place: RefObject<HTMLElement | null>, setPlaying: (isPl
   useEffect(() => {
     if (place.current === null || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
     const observer = new IntersectionObserver(
-      ([entry]) => {
-        if (!entry?.isIntersecting) return;
+      (entries) => {
+        if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
         observer.disconnect();
         setPlaying(true);
       },

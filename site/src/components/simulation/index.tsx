@@ -48,8 +48,9 @@ function WhenNear({ children }: { readonly children: ReactNode }): ReactNode {
   useEffect(() => {
     if (place.current === null) return;
     const observer = new IntersectionObserver(
-      ([entry]) => {
-        if (entry?.isIntersecting) setNear(true);
+      (entries) => {
+        // A busy browser delivers several changes at once.
+        if (entries.some(({ isIntersecting }) => isIntersecting)) setNear(true);
       },
       { rootMargin: '600px' },
     );
