@@ -26,8 +26,10 @@ const config: Config = {
   tagline: 'ZooKeeper told as a book whose code runs',
   url: process.env.ZOOWALK_SITE_URL ?? 'http://localhost:3000',
   baseUrl: process.env.ZOOWALK_SITE_BASE_URL ?? '/',
-  // Each page is compiled once, not once for the browser and once for the server.
-  future: { faster: { mdxCrossCompilerCache: true } },
+  future: {
+    // Not ssgWorkerThreads: each thread loads the whole server bundle, which costs more CPU time in total.
+    faster: { rspackBundler: true, swcJsLoader: true, swcHtmlMinimizer: true, mdxCrossCompilerCache: true },
+  },
   favicon: 'img/favicon.svg',
   // Each page is a folder with an index.html, which any web server can show.
   trailingSlash: true,
@@ -47,13 +49,6 @@ const config: Config = {
   },
   clientModules: ['./src/named-place.ts'],
   customFields: { searchRanks: searchRanks() },
-  webpack: {
-    // Several times as fast as Babel, and the browsers that we mean need nothing translated.
-    jsLoader: (isServer) => ({
-      loader: require.resolve('esbuild-loader'),
-      options: { loader: 'tsx', jsx: 'automatic', target: isServer ? 'node20' : 'es2022', tsconfig: false },
-    }),
-  },
   plugins: [
     api,
     [
@@ -90,7 +85,8 @@ const config: Config = {
       {
         hashed: true,
         docsRouteBasePath: '/',
-        docsDir: '..',
+        // Scanned for the hash. The project's root also holds temporary files, which can vanish during the scan.
+        docsDir: ['../chapters', '../labs', '.'],
         indexBlog: false,
         indexPages: true,
         highlightSearchTermsOnTargetPage: true,
