@@ -8,14 +8,17 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command } from 'commander';
+import { commandLine } from './programs.node.js';
 
 const project = fileURLToPath(new URL('..', import.meta.url));
 const site = join(project, 'site');
 
-const DOCUSAURUS_SETTINGS = {
-  // It asks the network for a newer version of itself, and remembers pages although the code they cite has changed.
+const ENVIRONMENT = {
+  // Docusaurus would check online for updates, and reuse cached pages although the code they cite has changed.
   NO_UPDATE_NOTIFIER: '1',
   DOCUSAURUS_NO_PERSISTENT_CACHE: 'true',
+  // The build allocates many short-lived objects; a larger young generation means fewer garbage collections.
+  NODE_OPTIONS: `--max-semi-space-size=128 ${process.env.NODE_OPTIONS ?? ''}`,
 };
 
 const actions = {
@@ -57,15 +60,13 @@ async function installPackages(): Promise<void> {
   writeFileSync(stamp, wanted);
 }
 
-/** Runs a program of the site's packages, of ours, or of the machine, in site/. Ends this one when it fails. */
+/** Runs npm or a package's executable in site/, and exits if it fails. */
 async function run(command: string, args: readonly string[]): Promise<void> {
-  const directories = [site, project].map((directory) => join(directory, 'node_modules', '.bin', command));
-  const program = directories.find((path) => existsSync(path)) ?? command;
   const code = await new Promise<number>((resolve) => {
-    const child = spawn(program, [...args], {
+    const child = spawn(...commandLine(command, args, site), {
       cwd: site,
       stdio: 'inherit',
-      env: { ...process.env, ...DOCUSAURUS_SETTINGS },
+      env: { ...process.env, ...ENVIRONMENT },
     });
     child.once('error', (error) => {
       console.error(`${command} can't be started: ${error.message}`);

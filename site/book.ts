@@ -1,9 +1,12 @@
 /** What the book consists of: parts, chapters, labs, and where the page of each is written. */
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 
 /** Absolute; all paths of pages are relative to it, with `/`. */
 export const project = join(__dirname, '..');
+
+/** The path of a file relative to the project, with `/` on every system. */
+export const projectPath = (file: string): string => relative(project, file).replaceAll('\\', '/');
 
 export interface Part {
   readonly title: string;

@@ -1,12 +1,12 @@
 /** What each page's front matter is unless the page says otherwise: from where it lies, so that nobody has to write it. */
-import { basename, dirname, relative } from 'node:path';
-import { bugsPage, chapterOf, chapterUrl, guides, labsPage, project, teachersPage } from './book';
+import { basename, dirname } from 'node:path';
+import { bugsPage, chapterOf, chapterUrl, guides, labsPage, projectPath, teachersPage } from './book';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
 /** @param own what the page says itself; it wins, but for a chapter's number, which is book.ts's to say */
 export function frontMatterOf(filePath: string, content: string, own: FrontMatter): Record<string, unknown> {
-  const path = relative(project, filePath).replaceAll('\\', '/');
+  const path = projectPath(filePath);
   const chapter = chapterOf(path);
   if (path.startsWith('site/api/')) return { ...apiFrontMatter(path), ...own };
   const guide = Object.keys(guides).find((slug) => guides[slug] === path);

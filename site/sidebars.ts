@@ -28,6 +28,7 @@ function apiItems() {
   const pagesIn = (folder: string): string[] =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.md'))
+      .map((name) => name.replaceAll('\\', '/'))
       .sort();
   return [
     ...Object.values(guides).map((page) => ({ type: 'doc' as const, id: pageId(page) })),

@@ -3,16 +3,16 @@
  * there is not goes to the first one of that name.
  */
 import { readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import GithubSlugger from 'github-slugger';
 import type { Root } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
-import { apiDirectory, project } from '../book';
+import { apiDirectory, projectPath } from '../book';
 
 export default function remarkApiAnchors() {
   return (tree: Root, page: VFile): void => {
-    if (!relative(project, page.path).startsWith(apiDirectory)) return;
+    if (!projectPath(page.path).startsWith(apiDirectory)) return;
     visit(tree, 'link', (link) => {
       const [, file = '', anchor] = /^([^:#]+\.md)?#(.+)$/.exec(link.url) ?? [];
       if (anchor === undefined) return;

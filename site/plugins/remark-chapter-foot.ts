@@ -1,10 +1,10 @@
 /** What stands below every chapter: its files, their names in Apache ZooKeeper, the facts. Made, so never out of date. */
 import { existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { readFacts } from '../../chapters/testing/facts.node';
-import { apiDirectory, chapterOf, chapterUrl, labs, project } from '../book';
+import { apiDirectory, chapterOf, chapterUrl, labs, project, projectPath } from '../book';
 import { sourceUrl } from '../repository';
 import { codeOfChapter } from './code-map';
 import { element } from './element';
@@ -25,7 +25,7 @@ export interface ChapterFootData {
 
 export default function remarkChapterFoot() {
   return (tree: Root, page: VFile): void => {
-    const path = relative(project, page.path).replaceAll('\\', '/');
+    const path = projectPath(page.path);
     const chapter = chapterOf(path);
     if (chapter === null || path !== chapter.page) return;
     const files = codeOfChapter(chapter.folder);

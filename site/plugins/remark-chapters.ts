@@ -1,8 +1,7 @@
 /** "Chapter 12" in the text is a link, and so is each number of "chapters 14 to 19 and 29". */
-import { relative } from 'node:path';
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
-import { chapterOf, chapters, chapterUrl, project } from '../book';
+import { chapterOf, chapters, chapterUrl, projectPath } from '../book';
 import { replaceInText } from './in-text';
 
 const NUMBER = /\bchapter\s+\d\d\b|(?<=\bchapters\s(?:\d\d|,|and|or|to|\s)*)\b\d\d\b/gi;
@@ -10,7 +9,7 @@ const NOT_IN = new Set(['link', 'linkReference', 'heading']);
 
 export default function remarkChapters() {
   return (tree: Root, page: VFile): void => {
-    const path = relative(project, page.path).replaceAll('\\', '/');
+    const path = projectPath(page.path);
     const own = chapterOf(path);
     replaceInText(tree, NUMBER, NOT_IN, ([words], { position }) => {
       const number = words.slice(-2);

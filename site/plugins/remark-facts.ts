@@ -2,12 +2,11 @@
  * Facts in the text: an ID such as (FR-01) becomes a link to its row, with the row shown when one points at it; and in
  * facts.md each row gets its ID as an anchor.
  */
-import { relative } from 'node:path';
 import type { Root, TableRow } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
 import { type Fact, readFacts } from '../../chapters/testing/facts.node';
-import { chapterUrl, project } from '../book';
+import { chapterUrl, projectPath } from '../book';
 import { element } from './element';
 import { replaceInText } from './in-text';
 
@@ -16,7 +15,7 @@ const ID = /\b[A-Z]{2,4}-\d+\b/g;
 export default function remarkFacts() {
   return (tree: Root, page: VFile): void => {
     const facts = allFacts();
-    const path = relative(project, page.path);
+    const path = projectPath(page.path);
     if (path.endsWith('/facts.md')) anchorRows(tree, facts);
     replaceInText(tree, ID, NOT_IN, ([id], { position }) => {
       const fact = facts.get(id);

@@ -1,15 +1,14 @@
 /** The first time that a page uses a word of the glossary, the word can be pointed at. */
-import { relative } from 'node:path';
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
-import { project } from '../book';
+import { projectPath } from '../book';
 import { glossary, termId } from '../glossary';
 import { element } from './element';
 import { replaceInText } from './in-text';
 
 export default function remarkGlossary() {
   return (tree: Root, page: VFile): void => {
-    if (!/^(chapters\/.*index\.mdx|labs\/)/.test(relative(project, page.path))) return;
+    if (!/^(chapters\/.*index\.mdx|labs\/)/.test(projectPath(page.path))) return;
     const seen = new Set<string>();
     replaceInText(tree, WORDS, NOT_IN, ([word]) => {
       const entry = definitions.get(word);

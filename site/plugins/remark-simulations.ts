@@ -1,10 +1,10 @@
 /** A panel names a scenario; one that there is not fails the build. */
 import { readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import type { Root } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
-import { project } from '../book';
+import { project, projectPath } from '../book';
 import { memberNames, parseSource } from './source-symbols';
 
 /** Of a server with its clients, of servers that elect, and of ensembles with their clients. */
@@ -27,7 +27,7 @@ export default function remarkSimulations() {
       const kind = (['election', 'ensemble', 'parties'] as const).find(has) ?? 'server';
       const names = scenarioNames(kind);
       if (typeof scenario === 'string' && names.includes(scenario)) return;
-      const where = `${relative(project, page.path)}, line ${node.position?.start.line}`;
+      const where = `${projectPath(page.path)}, line ${node.position?.start.line}`;
       throw new Error(`${where}: there is no scenario ${String(scenario)}; there are ${names.join(', ')}`);
     });
   };

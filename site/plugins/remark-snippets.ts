@@ -8,11 +8,11 @@
  * was written into such a fence, since it would be a copy.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Code, Root, RootContent } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
-import { project } from '../book';
+import { project, projectPath } from '../book';
 import { sourceUrl } from '../repository';
 import { element } from './element';
 import { layOut } from './layout-of-code';
@@ -40,9 +40,9 @@ function citationOf(meta: string): Citation | null {
 }
 
 function snippet(node: Code, { file, symbol }: Citation, page: VFile): RootContent {
-  const where = `${relative(project, page.path)}, line ${node.position?.start.line}`;
+  const where = `${projectPath(page.path)}, line ${node.position?.start.line}`;
   if (node.value.trim() !== '') throw new Error(`${where}: the fence cites ${symbol}, so it must be empty`);
-  const path = relative(project, join(dirname(page.path), file)).replaceAll('\\', '/');
+  const path = projectPath(join(dirname(page.path), file));
   if (!existsSync(join(project, path))) throw new Error(`${where}: there is no ${path}`);
   const text = readFileSync(join(project, path), 'utf8');
   let found: CodeOfSymbol;

@@ -19,7 +19,8 @@ export default function sources(): Plugin {
       if (repositoryUrl !== null) return;
       const files = ['chapters/index.node.ts', ...chapters.flatMap(({ folder }) => sourcesOf(folder))];
       for (const path of files) {
-        const source: SourceData = { path, text: readFileSync(join(project, path), 'utf8') };
+        const text = readFileSync(join(project, path), 'utf8').replaceAll('\r\n', '\n');
+        const source: SourceData = { path, text };
         const data = await createData(`${path.replaceAll('/', '-')}.json`, JSON.stringify(source));
         addRoute({
           path: sourceUrl(path),

@@ -30,7 +30,7 @@ export function load(app) {
       reflection.sources?.[0]?.fullFileName ??
       context.getSymbolFromReflection(reflection)?.declarations?.[0]?.getSourceFile().fileName;
     if (file === undefined) return;
-    const head = headOf(readFileSync(file, 'utf8'));
+    const head = headOf(readFileSync(file, 'utf8').replaceAll('\r\n', '\n'));
     if (head === null) return;
     const [text = '', ...tags] = head.split(/^(?=@)/m);
     reflection.comment = new Comment(
