@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { defineConfig, type Plugin, type TestProjectInlineConfiguration, type TestUserConfig } from 'vitest/config';
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
 import { isolatedTestFiles, LongFirstSequencer, TEST_DIRECTORIES } from './scripts/test-files.node.js';
 
 /**
@@ -12,7 +12,8 @@ const GUARD_MS = 180_000;
 const inheritCliExclude: Plugin = {
   name: 'inherit-cli-exclude',
   configureVitest({ vitest, project }) {
-    project.config.exclude.push(...((vitest.config as TestUserConfig).cliExclude ?? []));
+    const excluded: string[] = Reflect.get(vitest.config, 'cliExclude') ?? [];
+    project.config.exclude.push(...excluded);
   },
 };
 

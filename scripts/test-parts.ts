@@ -20,7 +20,7 @@ export const VITEST = 'vitest';
 
 /**
  * Test files that `npm test` leaves out, so that it answers within minutes: they search for rare cases with thousands of
- * runs, or start whole programs again and again. A new one that takes more than ten seconds belongs here.
+ * runs, or start whole programs again and again. A file that needs more than about five seconds of CPU time belongs here.
  */
 export const longTests = {
   'changed bytes, random requests, power cuts and failing disks': [
@@ -70,11 +70,48 @@ export const longTests = {
   'a backup of servers that go on writing, and the way back to it': [
     'chapters/27-log-purging/backup-commands.node.test.ts',
   ],
-  'the many runs that chapters 16, 22, 25 and 29 tell of': [
+  'chapter figures that need many simulated runs': [
+    'chapters/08-cluster-startup/figures.test.ts',
+    'chapters/10-client-cnxn/figures.test.ts',
+    'chapters/15-fast-leader-election/figures.test.ts',
     'chapters/16-leader-follower-sync/figures.test.ts',
+    'chapters/17-leader/figures.test.ts',
     'chapters/22-distributed-id/figures.test.ts',
+    'chapters/23-load-balancing/figures.test.ts',
     'chapters/25-production-ensemble/figures.test.ts',
+    'chapters/26-monitoring/figures.test.ts',
     'chapters/29-zab/figures.test.ts',
+  ],
+  'simulations with many seeds or large data': [
+    'chapters/07-standalone-startup/scenarios/scenario-run.test.ts',
+    'chapters/07-standalone-startup/simulation/back-pressure.test.ts',
+    'chapters/07-standalone-startup/simulation/simulated-answers.test.ts',
+    'chapters/07-standalone-startup/simulation/simulated-connections.test.ts',
+    'chapters/07-standalone-startup/simulation/simulated-determinism.node.test.ts',
+    'chapters/07-standalone-startup/simulation/simulated-limits.test.ts',
+    'chapters/08-cluster-startup/scenarios/ensemble-run.test.ts',
+    'chapters/13-curator/tree-cache.test.ts',
+    'chapters/15-fast-leader-election/simulation/simulated-election.test.ts',
+    'chapters/29-zab/restore.test.ts',
+    'chapters/32-storage/damage.test.ts',
+    'chapters/32-storage/database.test.ts',
+    'chapters/32-storage/snapshot-task.test.ts',
+  ],
+  'servers, ensembles and clients as separate processes': [
+    'chapters/07-standalone-startup/data-dir-lock.node.test.ts',
+    'chapters/07-standalone-startup/main.node.test.ts',
+    'chapters/07-standalone-startup/start-server.node.test.ts',
+    'chapters/08-cluster-startup/ensemble-command.node.test.ts',
+    'chapters/08-cluster-startup/peer-process.node.test.ts',
+    'chapters/08-cluster-startup/start-ensemble.node.test.ts',
+    'chapters/10-client-cnxn/forgotten-client.test.ts',
+    'chapters/15-fast-leader-election/conformance.test.ts',
+  ],
+  'the benchmarks, the lint rules and the test harness': [
+    'bench/load-generator.test.ts',
+    'bench/workloads.test.ts',
+    'chapters/testing/servers.test.ts',
+    'scripts/lint-rules.test.ts',
   ],
   "ensembles of Apache's servers and ours whose networks fail, and whose programs are exchanged": [
     'chapters/17-leader/apache-addresses.test.ts',
@@ -90,6 +127,10 @@ export const longTests = {
   "an ensemble on a learner's own files, for other people's clients": ['labs/runner/finale/play.node.test.ts'],
   'the grader of the labs as a program': [
     'labs/runner/main.node.test.ts',
+    'labs/runner/answer-types.node.test.ts',
+    'labs/runner/grade.node.test.ts',
+    'labs/runner/picture.node.test.ts',
+    'labs/runner/real-ensemble.node.test.ts',
     'labs/runner/containment.node.test.ts',
     'labs/runner/portability.node.test.ts',
     'labs/runner/bugs/played-case.node.test.ts',
