@@ -17,6 +17,8 @@ const [benchFile = '', specifier = ''] = process.argv.slice(2);
 
 /** How often the same work is measured; the shortest time counts, since whatever disturbs only adds to it. */
 const REPEATS = 3;
+/** Work that takes this long is not repeated: a garbage collection or a compilation hardly changes its time. */
+const LONG_MS = 1000;
 
 const answer = (message: BenchAnswer): void => void process.send?.(message);
 const fail = (error: unknown): void => {
@@ -55,6 +57,7 @@ function timeOf(prepare: () => () => void): number {
     // The clock runs on while other programs have the processor, and processor time has that of the compiler's threads:
     // the work took no longer than either says. Where processor time comes in large steps, it may be none.
     bestMs = Math.min(bestMs, wallMs, (user + system) / 1000 || wallMs);
+    if (bestMs > LONG_MS) break;
   }
   return bestMs;
 }
