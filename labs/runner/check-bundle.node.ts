@@ -49,7 +49,8 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
   }
   return {
     entryPoint: join(folder, 'child.js'),
-    execArgv: [],
+    // In runs this short, inlining costs V8 more time than it saves.
+    execArgv: ['--no-turbo-inlining'],
     currentFiles: () => {
       compile(workspace.learnerFile(lab), files.learnerFile);
       return files;
