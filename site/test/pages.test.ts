@@ -37,12 +37,9 @@ async function startSimulations(page: Page): Promise<void> {
 
 /** The stylesheet changes first; React then recolors the code together with the logo, and Mermaid redraws last. */
 async function switchToDark(page: Page): Promise<void> {
-  await page.locator('[data-diagram] svg').evaluateAll((all) => {
-    for (const svg of all) svg.setAttribute('data-light', '');
-  });
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.locator('html[data-theme="dark"] .navbar__logo img[src*="logo-dark"]').waitFor();
-  await page.locator('[data-diagram]:not(:has(svg:not([data-light])))').first().waitFor({ state: 'detached' });
+  await pageReady(page);
 }
 
 /** React reacts to a resize some time after the stylesheet does. */
