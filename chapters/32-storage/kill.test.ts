@@ -99,8 +99,8 @@ const drawMoment = (random: SeededRandom, round: number): Moment => ({
 describe('a server that is killed', () => {
   test.each(FOLDERS)(
     `${ROUNDS} times, while it writes logs and snapshots, keeps what it acknowledged (%i)`,
-    async () => {
-      const random = new SeededRandom(testSeed);
+    async (folder) => {
+      const random = new SeededRandom(testSeed + folder);
       const writers: PipelinedWriter[] = [];
       const logs = new Set<string>();
       const snapshots = new Set<string>();
