@@ -1,6 +1,7 @@
 /** Runs one part of `npm test` as a child process, and collects what failed. */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { outcomeFile, type VitestOutcome } from '#testing/outcome-reporter.node.js';
 import { commandLine } from './programs.node.js';
@@ -24,26 +25,23 @@ const TAIL_CHARACTERS = 3000;
 /** A process that the part left running may hold its output open forever. */
 const CLOSE_TIMEOUT_MS = 2000;
 
-/** @param mode `buffered` prints the output when the part ends, so that parallel parts do not interleave */
-export async function runPart(part: TestPart, mode: 'live' | 'buffered'): Promise<PartResult> {
-  const heading = `\n--- ${part.name}: ${part.proves}\n`;
+export async function runPart(part: TestPart): Promise<PartResult> {
+  console.log(`--- ${part.name}: ${part.proves}`);
   const startedMs = performance.now();
-  if (mode === 'live') process.stdout.write(heading);
-  const result = part.name === VITEST ? await runVitest(part) : await runCheck(part, mode === 'live');
-  if (mode === 'buffered') process.stdout.write(heading + result.output);
-  return { part, counts: result.counts, failures: result.failures, seconds: (performance.now() - startedMs) / 1000 };
+  const outcome = part.name === VITEST ? await runVitest(part) : await runCheck(part);
+  return { part, ...outcome, seconds: (performance.now() - startedMs) / 1000 };
 }
 
-type Outcome = Pick<PartResult, 'counts' | 'failures'> & { readonly output: string };
+type Outcome = Pick<PartResult, 'counts' | 'failures'>;
 
-async function runCheck({ name, command, args }: TestPart, isLive: boolean): Promise<Outcome> {
-  let output = '';
-  const exitCode = await run(command, args, (text) => {
-    output += text;
-    if (isLive) process.stdout.write(text);
+/** Other parts run at the same time, so each line of output starts with the name of its part. */
+async function runCheck({ name, command, args }: TestPart): Promise<Outcome> {
+  let tail = '';
+  const exitCode = await run(command, args, (line) => {
+    tail = `${tail}${line}\n`.slice(-TAIL_CHARACTERS);
+    console.log(`[${name}] ${line}`);
   });
-  const failures = exitCode === 0 ? [] : [`${name}, which ended with\n${output.slice(-TAIL_CHARACTERS)}`];
-  return { counts: countOfPart(exitCode), failures, output };
+  return { counts: countOfPart(exitCode), failures: exitCode === 0 ? [] : [`${name}, which ended with\n${tail}`] };
 }
 
 /** Vitest redraws its own lines, so it gets the terminal, and a reporter writes its failures to a file. */
@@ -51,20 +49,20 @@ async function runVitest({ command, args }: TestPart): Promise<Outcome> {
   rmSync(outcomeFile, { force: true });
   const exitCode = await run(command, [...args, ...REPORTERS]);
   const outcome = existsSync(outcomeFile) ? (JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome) : null;
-  return { counts: countOfVitest(outcome, exitCode), failures: outcome?.failures ?? [], output: '' };
+  return { counts: countOfVitest(outcome, exitCode), failures: outcome?.failures ?? [] };
 }
 
 /**
- * @param onOutput receives stdout and stderr; without it, the child inherits them
+ * @param onLine receives the lines of stdout and stderr; without it, the child inherits them
  * @returns the exit code
  */
-function run(command: string, args: readonly string[], onOutput?: (text: string) => void): Promise<number> {
+function run(command: string, args: readonly string[], onLine?: (line: string) => void): Promise<number> {
   return new Promise((resolve, reject) => {
     const env = process.stdout.isTTY ? { FORCE_COLOR: '1', ...process.env } : process.env;
-    const output = onOutput ? 'pipe' : 'inherit';
+    const output = onLine ? 'pipe' : 'inherit';
     const child = spawn(...commandLine(command, args), { cwd: project, env, stdio: ['inherit', output, output] });
-    for (const stream of [child.stdout, child.stderr])
-      stream?.setEncoding('utf8').on('data', (text: string) => onOutput?.(text));
+    for (const input of [child.stdout, child.stderr])
+      if (input && onLine) createInterface({ input }).on('line', onLine);
     child.once('error', reject);
     child.once('exit', (code) => {
       const end = (): void => resolve(code ?? 1);

@@ -1,6 +1,6 @@
 /**
- * What `npm run test:all` consists of, in the order in which it runs: quick and plain checks first, so that a slip is
- * told before the long part begins. `npm test` leaves out what is long.
+ * The parts of `npm run test:all`, in order; `npm test` leaves out the long ones. The static checks before Vitest run in
+ * parallel, and so do the parts after it. Vitest runs alone: it needs the build, and the site shows its results.
  */
 
 export interface TestPart {
@@ -11,8 +11,6 @@ export interface TestPart {
   readonly args: readonly string[];
   /** Whether it takes minutes. */
   readonly isLong?: boolean;
-  /** Static checks start no servers and do not depend on each other, so they run in parallel. */
-  readonly isStatic?: boolean;
 }
 
 /** The part whose tests are counted one by one; each other part counts as one. */
@@ -141,8 +139,8 @@ export const longTests = {
 export const ANSWERS = 'answers';
 
 export const testParts: readonly TestPart[] = [
-  { name: 'style', proves: 'format and lint (Biome)', command: 'biome', args: ['check', '.'], isStatic: true },
-  { name: 'types', proves: 'types (tsc)', command: 'tsc', args: ['-p', '.'], isStatic: true },
+  { name: 'style', proves: 'format and lint (Biome)', command: 'biome', args: ['check', '.'] },
+  { name: 'types', proves: 'types (tsc)', command: 'tsc', args: ['-p', '.'] },
   {
     name: 'floors',
     proves: 'who imports whom (dependency-cruiser)',
@@ -157,30 +155,33 @@ export const testParts: readonly TestPart[] = [
       'scripts',
       'labs/runner',
     ],
-    isStatic: true,
   },
   {
     name: 'jute',
     proves: 'the generated records are those of the .jute files',
     command: 'npm',
     args: ['run', '--silent', 'jute', '--', '--check'],
-    isStatic: true,
   },
   {
     name: 'labs',
     proves: 'starters, answer patches and imports are those of the @lab tags',
     command: 'npm',
     args: ['run', '--silent', 'labs:generate', '--', '--check'],
-    isStatic: true,
   },
   {
     name: 'build',
     proves: 'dist/ can be made; tests start its programs, which takes a tenth of the time that the sources take',
     command: 'npm',
     args: ['run', '--silent', 'build'],
-    isStatic: true,
   },
   { name: VITEST, proves: 'all tests', command: 'vitest', args: ['run'] },
+  {
+    name: 'site',
+    proves: 'the site: types, build, and its tests in a browser',
+    command: 'tsx',
+    args: ['scripts/site.node.ts', 'test'],
+    isLong: true,
+  },
   {
     name: 'faults',
     proves: 'real servers survive each kind of fault once (npm run faults)',
@@ -200,13 +201,6 @@ export const testParts: readonly TestPart[] = [
     proves: 'every case of npm run bug shows its symptom (bugs:verify)',
     command: 'npm',
     args: ['run', '--silent', 'bugs:verify'],
-    isLong: true,
-  },
-  {
-    name: 'site',
-    proves: 'the site: types, build, and its tests in a browser',
-    command: 'tsx',
-    args: ['scripts/site.node.ts', 'test'],
     isLong: true,
   },
 ];

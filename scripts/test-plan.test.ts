@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { longTests, testParts, VITEST } from './test-parts.js';
-import { planOfNamed, quickPlan, type TestPlan, wholePlan } from './test-plan.js';
+import { planOfNamed, quickPlan, stagesOf, type TestPlan, wholePlan } from './test-plan.js';
 
 const namesOf = ({ parts }: TestPlan): string[] => parts.map(({ name }) => name);
 const argsOf = ({ parts }: TestPlan, part: string) => parts.find(({ name }) => name === part)?.args;
@@ -9,7 +9,7 @@ const argsOf = ({ parts }: TestPlan, part: string) => parts.find(({ name }) => n
 test('the quick run says all that it leaves out, and the command that runs it', () => {
   const plan = quickPlan(false);
   const missing = testParts.filter(({ name }) => !namesOf(plan).includes(name));
-  expect(missing.map(({ name }) => name)).toEqual(['faults', 'answers', 'bugs', 'site']);
+  expect(missing.map(({ name }) => name)).toEqual(['site', 'faults', 'answers', 'bugs']);
   for (const { proves } of missing) expect(plan.leftOut?.what).toContain(proves);
   for (const [subject, paths] of Object.entries(longTests)) {
     expect(plan.leftOut?.what).toContain(`tests of ${subject}`);
@@ -39,4 +39,13 @@ test('what is named runs whole, and nothing else does', () => {
   expect(argsOf(plan, VITEST)).toEqual(['run', '12-request', '02-watch']);
   expect(plan.isBesidePeers).toBe(true);
   expect(argsOf(planOfNamed(['answers'], []), 'answers')?.at(-1)).toBe('--');
+});
+
+test('the build ends before Vitest starts, and Vitest before the site', () => {
+  const stages = stagesOf(planOfNamed(['site', 'faults', VITEST, 'build', 'style'], []).parts);
+  expect(stages.map((stage) => stage.map(({ name }) => name))).toEqual([
+    ['style', 'build'],
+    [VITEST],
+    ['site', 'faults'],
+  ]);
 });

@@ -47,3 +47,13 @@ export function wholePlan(): TestPlan {
     leftOut: { what: ["mutation testing of the labs' checks"], command: 'npm run labs:verify' },
   };
 }
+
+/** The stages run one after another, and the parts of a stage in parallel. */
+export function stagesOf(parts: readonly TestPart[]): (readonly TestPart[])[] {
+  const quick = parts.filter(({ isLong }) => !isLong);
+  return [
+    quick.filter(({ name }) => name !== VITEST),
+    quick.filter(({ name }) => name === VITEST),
+    parts.filter(({ isLong }) => isLong),
+  ];
+}

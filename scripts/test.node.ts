@@ -9,7 +9,7 @@ import { missingPeersMessage, peersAreRequired } from '#testing/peers.node.js';
 import { type PartResult, runPart } from './run-part.node.js';
 import { add, nothing, sumLine } from './test-counts.js';
 import { type TestPart, testParts, VITEST } from './test-parts.js';
-import { planOfNamed, quickPlan, type TestPlan, wholePlan } from './test-plan.js';
+import { planOfNamed, quickPlan, stagesOf, type TestPlan, wholePlan } from './test-plan.js';
 
 /** Of each failure, at the end of a run: one must not hide the others. */
 const MOST_LINES = 40;
@@ -60,8 +60,8 @@ function planOf(filters: readonly string[], { all, only }: Options): TestPlan {
 
 async function runPlan({ parts, isBesidePeers, leftOut }: TestPlan): Promise<number> {
   if (!isBesidePeers) process.env.ZOOWALK_SKIP_PEERS = '1';
-  const results = await runInParallel(parts.filter(({ isStatic }) => isStatic));
-  for (const part of parts.filter(({ isStatic }) => !isStatic)) results.push(await runPart(part, 'live'));
+  const results: PartResult[] = [];
+  for (const stage of stagesOf(parts)) results.push(...(await runInParallel(stage)));
 
   // Once more, since the parts after a failed one have printed much.
   for (const failure of results.flatMap(({ failures }) => failures)) console.log(`\nfailed: ${shortened(failure)}`);
@@ -85,11 +85,10 @@ async function runPlan({ parts, isBesidePeers, leftOut }: TestPlan): Promise<num
 
 /** @returns the results in the order of the parts */
 async function runInParallel(parts: readonly TestPart[]): Promise<PartResult[]> {
-  if (parts.length > 1) console.log(`Running ${parts.map(({ name }) => name).join(', ')} in parallel.`);
   const results: PartResult[] = [];
   const queue = parts.entries();
   const work = async (): Promise<void> => {
-    for (const [index, part] of queue) results[index] = await runPart(part, 'buffered');
+    for (const [index, part] of queue) results[index] = await runPart(part);
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   return results;

@@ -113,7 +113,8 @@ async function installJest(): Promise<{ program: string; missing: string | null 
   if (existsSync(join(folder, 'node_modules/.package-lock.json'))) return { program, missing: null };
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', 'jest@30'];
+  // The date fixes the versions of Jest and of all its dependencies.
+  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', 'jest@30'];
   const { exitCode, stderr } = await runProgram('npm', install, { cwd: folder, guardMs: 2 * GUARD_MS });
   return { program, missing: exitCode === 0 ? null : stderr };
 }
