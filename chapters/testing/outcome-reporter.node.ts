@@ -47,5 +47,6 @@ const fileOf = (task: TestCase | TestSuite | TestModule): string =>
 const nameOf = (suite: TestSuite | TestModule): string => (suite.type === 'module' ? 'the file' : suite.fullName);
 
 function failure(where: string, errors: readonly SerializedError[] = []): string {
-  return [where, ...errors.map((error) => error.stack ?? error.message)].join('\n');
+  // The stack of a timeout does not contain its message.
+  return [where, ...errors.map(({ stack, message }) => (stack?.includes(message) ? stack : message))].join('\n');
 }
