@@ -191,7 +191,7 @@ export const testParts: readonly TestPart[] = [
   },
   {
     name: ANSWERS,
-    proves: 'in every lab, the starter fails, right answers pass and wrong ones are caught (labs:verify)',
+    proves: 'starters fail, right answers pass, wrong ones and mutants are caught (labs:verify)',
     command: 'npm',
     args: ['run', '--silent', 'labs:verify', '--'],
     isLong: true,

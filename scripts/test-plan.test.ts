@@ -24,13 +24,13 @@ test('the quick run says all that it leaves out, and the command that runs it', 
   expect(quickPlan(true).leftOut?.what).not.toContain(peers);
 });
 
-test('the whole run has every part and every lab, uses no cache or retries, and says that it omits the mutants', () => {
+test('the whole run has every part and every lab, and uses no cache or retries', () => {
   const plan = wholePlan();
   expect(namesOf(plan)).toEqual(testParts.map(({ name }) => name));
   expect(plan.isBesidePeers).toBe(true);
-  expect(argsOf(plan, 'answers')?.slice(-3)).toEqual(['--', '--no-cache', '--no-mutants']);
+  expect(argsOf(plan, 'answers')?.slice(-2)).toEqual(['--', '--no-cache']);
   expect(argsOf(plan, VITEST)).toEqual(['run']);
-  expect(plan.leftOut).toEqual({ what: [expect.stringContaining('mutation')], command: 'npm run labs:verify' });
+  expect(plan.leftOut).toBeNull();
 });
 
 test('what is named runs whole, and nothing else does', () => {

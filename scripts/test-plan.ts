@@ -40,11 +40,9 @@ export function quickPlan(isBesidePeers: boolean): TestPlan {
 /** The same checks on every run: nothing depends on the date, the git history or a cache. */
 export function wholePlan(): TestPlan {
   return {
-    parts: testParts.map((part) =>
-      part.name === ANSWERS ? { ...part, args: [...part.args, '--no-cache', '--no-mutants'] } : part,
-    ),
+    parts: testParts.map((part) => (part.name === ANSWERS ? { ...part, args: [...part.args, '--no-cache'] } : part)),
     isBesidePeers: true,
-    leftOut: { what: ["mutation testing of the labs' checks"], command: 'npm run labs:verify' },
+    leftOut: null,
   };
 }
 

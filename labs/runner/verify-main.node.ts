@@ -3,7 +3,7 @@
  *
  *     npm run labs:verify -- 11              only that lab
  *     npm run labs:verify -- --no-cache      everything anew
- *     npm run labs:verify -- --no-mutants    without the mutants, which take longest
+ *     npm run labs:verify -- --no-mutants    without the mutants
  */
 import { availableParallelism } from 'node:os';
 import { Command, CommanderError } from 'commander';
@@ -17,7 +17,7 @@ const program = new Command('npm run labs:verify --')
   .description('Proves that every lab is in order: starters, answers, wrong answers, mutants.')
   .argument('[labs...]', 'only these')
   .option('--no-cache', 'find everything out anew')
-  .option('--no-mutants', 'without the mutants, which take longest')
+  .option('--no-mutants', 'without the mutants')
   .exitOverride();
 
 try {
