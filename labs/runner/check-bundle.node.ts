@@ -20,7 +20,8 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
   const folder = workspace.path('bundles', lab.folder);
   const reference = readText(workspace.referenceFile(lab));
   const imported = [reference, ...answers].flatMap((text) => [...text.matchAll(/ from '#([^']+)\.js'/g)]);
-  const { output } = await build({
+  const sources: string[] = [];
+  await build({
     input: {
       child: workspace.path('labs', 'runner', 'check-child.node.ts'),
       grade: workspace.labFile(lab, 'grade.test.ts'),
@@ -30,6 +31,8 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
     platform: 'node',
     external: (specifier) => specifier === lab.specifier || isPackage(specifier),
     transform: { target: TARGET },
+    // The output would omit the modules that were inlined.
+    plugins: [{ name: 'sources', moduleParsed: ({ id }) => void (isAbsolute(id) && sources.push(resolve(id))) }],
     logLevel: 'silent',
     output: { dir: folder, format: 'esm' },
   });
@@ -43,10 +46,6 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
   makeFolder(dirname(files.learnerFile));
   compile(workspace.referenceFile(lab), files.referenceFile);
 
-  const sources = new Map([[files.learnerFile, [workspace.learnerFile(lab)]]]);
-  for (const chunk of output) {
-    if (chunk.type === 'chunk') sources.set(join(folder, chunk.fileName), chunk.moduleIds.filter(isAbsolute));
-  }
   return {
     entryPoint: join(folder, 'child.js'),
     // In runs this short, inlining costs V8 more time than it saves.
@@ -55,7 +54,8 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
       compile(workspace.learnerFile(lab), files.learnerFile);
       return files;
     },
-    sourcesOf: (loadedFiles) => loadedFiles.flatMap((path) => sources.get(path) ?? []).map((path) => resolve(path)),
+    sourcesOf: (loadedFiles) =>
+      loadedFiles.includes(files.learnerFile) ? [...sources, workspace.learnerFile(lab)] : sources,
   };
 }
 

@@ -25,6 +25,8 @@ export interface Verdict {
   readonly seconds: number;
 }
 
+const OUR_ANSWER = 'answer.patch';
+
 /** @param workspace a copy, in which files come and go */
 export async function verifyLab(
   workspace: Workspace,
@@ -57,8 +59,6 @@ export async function verifyLab(
 
 const cacheKey = (lab: Lab, { name, expectation }: Case): string =>
   `${lab.folder} ${name} ${JSON.stringify(expectation)}`;
-
-const OUR_ANSWER = 'answer.patch';
 
 async function verdictOn(
   each: Case,
