@@ -11,7 +11,7 @@ test('an answer skips the full type check only if it compiles, imports what it m
     'a type error': `${reference}\nconst count: number = 'one';`,
     'a syntax error': `${reference}\n}`,
     'a forbidden import': `import 'node:fs';\n${reference}`,
-    'a renamed method': reference.replaceAll('bucketAfter', 'bucketOf'),
+    'a renamed method': reference.replaceAll('bucketAfter', 'bucketFollowing'),
   };
   expect(new Set([reference, ...Object.values(answers)]).size).toBe(7);
 

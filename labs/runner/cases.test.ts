@@ -73,7 +73,9 @@ test('a wrong answer is caught by the check that is named, with its words', () =
   expect(complaint(expectation, result('failed', caught))).toBeNull();
   expect(complaint({ ...expectation, by: 'u1' }, result('failed', caught))).toContain('caught by s1');
   expect(complaint({ ...expectation, message: 'gone' }, result('failed', caught))).toContain('not "gone"');
-  expect(complaint(expectation, result('passed', [check('u1', '11.1', 'passed')], 4))).toContain('nobody notices');
+  expect(complaint(expectation, result('passed', [check('u1', '11.1', 'passed')], 4))).toContain(
+    's1 does not catch it',
+  );
 });
 
 test('a learner is not sent to another gap, unless the checks only guess', () => {

@@ -70,7 +70,7 @@ function fullMarksComplaint(result: GradeResult): string | null {
 
 function caughtComplaint({ by, message, gap }: Expectation & { kind: 'caught' }, result: GradeResult): string | null {
   const failed = firstFailure(result);
-  if (failed?.failure == null) return `nobody notices: ${result.points} of ${result.of} points`;
+  if (failed?.failure == null) return `${by} does not catch it`;
   if (failed.id !== by) return `caught by ${failed.id} (${failed.failure.summary}), and not by ${by}`;
   if (!failed.failure.summary.includes(message))
     return `${by} catches it, but says "${failed.failure.summary}" and not "${message}"`;
