@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { hasNewStarter, isStarter, reset, startIfNew, update } from './learner-file.node.js';
+import { isProved, saveProgress } from './progress.node.js';
 import { type Lab, readText, Workspace } from './project.node.js';
 
 const lab: Lab = {
@@ -112,4 +113,10 @@ test('a BOM does not conflict with an update to the first line', () => {
 test('a UTF-16 file is refused with the fix', () => {
   write(fromWindows(STARTER, 'utf16le'));
   expect(() => startIfNew(workspace, lab)).toThrow('labs/11-x/x.ts is encoded as UTF-16. Save it as UTF-8');
+});
+
+test('a stored pass of a file with CRLF and a byte order mark still counts', () => {
+  write('\uFEFFmine\r\n');
+  saveProgress(workspace, lab, { passedFile: '9d168130670a8c3fda470b6a05099a85876aca24d6d7c6d3f89a58e6cfebd36b' });
+  expect(isProved(workspace, lab)).toBe(true);
 });

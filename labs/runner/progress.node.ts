@@ -3,7 +3,7 @@
  * shown, and the starter that they began with, which `update` needs.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Lab, makeFolder, PROGRESS_FOLDER, readText, type Workspace } from './project.node.js';
 
@@ -48,9 +48,10 @@ export const hasFailed = (workspace: Workspace, lab: Lab): boolean =>
 export const isProved = (workspace: Workspace, lab: Lab): boolean =>
   readProgress(workspace, lab).passedFile === fingerprintOf(workspace, lab);
 
+/** Stored in progress files, so it must not change: line endings and a byte order mark are part of it. */
 export const fingerprintOf = (workspace: Workspace, lab: Lab): string =>
   createHash('sha256')
-    .update(readText(workspace.learnerFile(lab)))
+    .update(readFileSync(workspace.learnerFile(lab), 'utf8'))
     .digest('hex');
 
 /** The lab that the learner ran last; null before the first one. */
