@@ -20,7 +20,12 @@ const inheritCliExclude: Plugin = {
 function project(test: NonNullable<TestProjectInlineConfiguration['test']>): TestProjectInlineConfiguration {
   return {
     plugins: [inheritCliExclude],
-    test: { setupFiles: 'chapters/testing/file-setup.node.ts', testTimeout: GUARD_MS, hookTimeout: GUARD_MS, ...test },
+    test: {
+      setupFiles: 'chapters/testing/harness/file-setup.node.ts',
+      testTimeout: GUARD_MS,
+      hookTimeout: GUARD_MS,
+      ...test,
+    },
   };
 }
 
@@ -28,7 +33,7 @@ const isolated = isolatedTestFiles(import.meta.dirname);
 
 export default defineConfig({
   test: {
-    globalSetup: 'chapters/testing/global-setup.node.ts',
+    globalSetup: 'chapters/testing/harness/global-setup.node.ts',
     // Many files spend most of their time waiting for other processes, so one worker per core would leave cores idle.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: LongFirstSequencer },

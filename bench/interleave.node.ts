@@ -3,14 +3,14 @@
  * work at any moment. What else the machine does changes slowly, so it touches both halves of a round alike.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuSecondsOf, rssBytesOf } from '#testing/process-stat.node.js';
-import { measureFailover, startEnsemble } from './ensemble.node.js';
-import { type Layout, type Role, rolesOf } from './layout.js';
-import { type Load, type LoadResult, loadName } from './load-plan.js';
+import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
+import { type Load, type LoadResult, loadName } from './load/load-plan.js';
+import { runLoad } from './load/run-load.node.js';
 import type { FailoverResult, Measured, ServerKind, Settings, StartUpResult } from './results.js';
-import { runLoad } from './run-load.node.js';
-import { type BenchServer, startServer } from './servers.node.js';
-import { makeTlsSetup, type TlsSetup } from './tls.node.js';
+import { type BenchServer, startServer } from './servers/bench-server.node.js';
+import { measureFailover, startEnsemble } from './servers/ensemble.node.js';
+import { makeTlsSetup, type TlsSetup } from './servers/tls.node.js';
+import { type Layout, type Role, rolesOf } from './servers/topology.js';
 
 /** What a server that has just been started runs first, at a load that heats every path of it. */
 const FIRST_WARM_UP_MS = 5_000;

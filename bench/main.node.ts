@@ -8,13 +8,12 @@ import { join, relative } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { measurableClients, measureClients } from './clients/measure.node.js';
 import { interleaveFailovers, interleaveLoads, interleaveStartUps } from './interleave.node.js';
-import { type Layout, layoutName, parseLayouts, rolesOf } from './layout.js';
-import { type Load, type LoadResult, parseLoad } from './load-plan.js';
+import { type Load, type LoadResult, parseLoad } from './load/load-plan.js';
 import { lockClients, measureLock } from './lock/measure.node.js';
-import { currentCommit, describeMachine } from './machine.node.js';
-import { measureMemory } from './memory.node.js';
+import { measureMemory } from './memory/measure.node.js';
 import { microBenchmarks, runMicro } from './micro/run-micro.node.js';
-import { reportText } from './report.js';
+import { currentCommit, describeMachine } from './report/machine.node.js';
+import { reportText } from './report/report.js';
 import { repository } from './repository.node.js';
 import {
   type BenchResults,
@@ -31,7 +30,8 @@ import {
   type SuccessorsResult,
   serverKinds,
 } from './results.js';
-import { whyNotStartable } from './servers.node.js';
+import { whyNotStartable } from './servers/bench-server.node.js';
+import { type Layout, layoutName, parseLayouts, rolesOf } from './servers/topology.js';
 import { measureStorage } from './storage/measure.node.js';
 import { measureSuccessors } from './successors/measure.node.js';
 import { workloads } from './workloads.js';

@@ -1,6 +1,7 @@
 /** What a run of the benchmark found: what `--json` prints and `--save` keeps. */
-import type { Layout } from './layout.js';
-import type { LoadResult } from './load-plan.js';
+
+import type { LoadResult } from './load/load-plan.js';
+import type { Layout } from './servers/topology.js';
 
 export const serverKinds = ['ours', 'apache', 'echo'] as const;
 export type ServerKind = (typeof serverKinds)[number];

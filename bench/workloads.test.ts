@@ -14,7 +14,7 @@ import {
 } from '#05-jute/records/proto.js';
 import { type MultiStep, readMultiRequest } from '#06-network-protocol/multi.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
-import { RequestRing, type RequestTemplate } from './request-ring.js';
+import { RequestRing, type RequestTemplate } from './load/request-ring.js';
 import { type Workload, workloads } from './workloads.js';
 
 /** Reads the record of a request; each gives some of the fields of `AnyRequest`. */

@@ -15,10 +15,10 @@ import {
   SetDataRequest,
   SyncRequest,
 } from '#05-jute/records/proto.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import { headerOnlyTemplate, multiTemplate, type RequestTemplate, requestTemplate } from './request-ring.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { headerOnlyTemplate, multiTemplate, type RequestTemplate, requestTemplate } from './load/request-ring.js';
 
 export interface Workload {
   readonly name: string;

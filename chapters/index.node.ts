@@ -8,13 +8,13 @@
 
 // Where one begins. The order of the lines is that of the API page.
 
+export { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
+export { ANY_VERSION, ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 export {
   type RunningServer,
   type StartServerOptions,
   startServer,
-} from '#07-standalone-startup/start-server.node.js';
-export { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
-export { ANY_VERSION, ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+} from '#commands/server/start-server.node.js';
 
 // What is built on the client.
 
@@ -33,7 +33,7 @@ export { Sequence } from '#22-distributed-id/sequence.js';
 export { snowflakeParts, snowflakeText } from '#22-distributed-id/snowflake.js';
 export { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 export { Balancer } from '#23-load-balancing/balancer.js';
-export { NoInstanceError } from '#23-load-balancing/members.js';
+export { NoInstanceError } from '#23-load-balancing/instance-pool.js';
 export { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service-discovery.js';
 
 // Several servers that are one.
@@ -43,13 +43,15 @@ export {
   type RunningMember,
   type StartEnsembleOptions,
   startEnsemble,
-} from '#08-cluster-startup/start-ensemble.node.js';
+} from '#commands/server/start-ensemble.node.js';
 
 // What these take, return and throw.
 
 export { DiskError, type Log, NetworkError } from '#00-introduction/world.js';
 export type { AuthClient, AuthIds, AuthScheme } from '#03-acl/auth-scheme.js';
 export type { ACL, ClientInfo, Id, Stat } from '#05-jute/records/data.js';
+export { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+export type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
 export {
   ANYONE_ID_UNSAFE,
   AUTH_IDS,
@@ -57,13 +59,9 @@ export {
   OPEN_ACL_UNSAFE,
   Perms,
   READ_ACL_UNSAFE,
-} from '#06-network-protocol/acls.js';
-export { CreateMode } from '#06-network-protocol/create-mode.js';
-export { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
-export type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
-export { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
-export type { CallOptions } from '#10-client-cnxn/call-limits.js';
-export type { AuthInfo, SessionHandover } from '#10-client-cnxn/client-cnxn-options.js';
+} from '#06-network-protocol/znode/acls.js';
+export { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+export { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 export {
   AbortError,
   ConnectError,
@@ -76,19 +74,21 @@ export {
   type StepError,
 } from '#10-client-cnxn/client-errors.js';
 export type { ConnectOptions } from '#10-client-cnxn/connect.js';
-export type { SessionOwner } from '#10-client-cnxn/expire-session.node.js';
-export type { Step, StepResult, StepResults } from '#10-client-cnxn/multi-steps.js';
+export type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+export type { Step, StepResult, StepResults } from '#10-client-cnxn/requests/multi-steps.js';
 export type {
   AddWatchOptions,
   CreateOptions,
   Data,
   Reconfiguration,
   WatchOptions,
-} from '#10-client-cnxn/request-arguments.js';
-export type { SessionStatus } from '#10-client-cnxn/session-status.js';
-export type { ChangesOptions } from '#10-client-cnxn/watch-changes.js';
-export type { RemoveWatchesOptions } from '#10-client-cnxn/watch-requests.js';
-export type { WatchedEvent, Watcher } from '#10-client-cnxn/watched-event.js';
+} from '#10-client-cnxn/requests/request-arguments.js';
+export type { AuthInfo, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
+export type { SessionOwner } from '#10-client-cnxn/session/expire-session.node.js';
+export type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
+export type { ChangesOptions } from '#10-client-cnxn/watches/watch-changes.js';
+export type { RemoveWatchesOptions } from '#10-client-cnxn/watches/watch-requests.js';
+export type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 export type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 export type { CreatedNode, ProtectedCreateOptions } from '#13-curator/protected-create.js';
 export type { RetryOptions } from '#13-curator/retry.js';
@@ -101,8 +101,8 @@ export type { PutOptions, QueueItem, QueueOptions } from '#21-distributed-lock/q
 export type { SequenceOptions } from '#22-distributed-id/sequence.js';
 export type { SnowflakeParts } from '#22-distributed-id/snowflake.js';
 export type { BalancedCallOptions, BalancerOptions } from '#23-load-balancing/balancer.js';
-export type { Connect } from '#23-load-balancing/lasting-session.js';
 export type { InstanceChanges, Registration } from '#23-load-balancing/registration.js';
+export type { Connect } from '#23-load-balancing/renewing-session.js';
 export type { NewInstance } from '#23-load-balancing/service-discovery.js';
 export type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 export type { Candidate, Strategy, StrategyName } from '#23-load-balancing/strategies.js';

@@ -7,8 +7,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { hasSourceNewerThan } from '#00-introduction/source-age.node.js';
-import * as program from '#07-standalone-startup/main.node.js';
+import * as program from '#commands/main.node.js';
+import { hasSourceNewerThan } from '#runtime/node/stale-bundle.node.js';
 
 const self = fileURLToPath(import.meta.url);
 const isBundle = basename(self) === 'zoowalk.js';
@@ -27,7 +27,7 @@ async function programToRun(): Promise<typeof program> {
   }
   const { register } = await import('tsx/esm/api');
   register();
-  return import(pathToFileURL(join(chapters, '07-standalone-startup/main.node.ts')).href);
+  return import(pathToFileURL(join(chapters, 'commands/main.node.ts')).href);
 }
 
 /** Whether Node was started with a condition such as `lab-15`, which puts the learner's file in the place of ours. */

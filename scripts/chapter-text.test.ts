@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { chaptersDirectory } from '#testing/facts.node.js';
+import { chaptersDirectory } from '#testing/harness/facts.node.js';
 
 /** Numbers of the lines that are indented like code after an empty line, outside of fences. */
 function indentedCode(text: string): number[] {

@@ -8,13 +8,13 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
-import { eventually } from '#testing/apache-ensemble.node.js';
-import { runProgram, spawnTied } from '#testing/child-process.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { project, run } from '#testing/packed-package.node.js';
-import { peers } from '#testing/peers.node.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { project, run } from '#testing/harness/packed-package.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 /** Packages that only look over other formats: they are asked for by name, as the models of Kubernetes are. */
 const load = createRequire(import.meta.url);

@@ -3,9 +3,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { Command } from 'commander';
-import { coverageFile, type FactsReport } from '#testing/coverage-reporter.node.js';
-import { type Fact, readFacts, readLeftOut } from '#testing/facts.node.js';
-import { type ChapterCoverage, coverageByChapter, coverageTable } from '#testing/facts-coverage.js';
+import { coverageFile, type FactsReport } from '#testing/harness/coverage-reporter.node.js';
+import { type Fact, readFacts, readLeftOut } from '#testing/harness/facts.node.js';
+import { type ChapterCoverage, coverageByChapter, coverageTable } from '#testing/harness/facts-coverage.js';
 
 new Command('npm run facts --')
   .description('Prints how many of the facts are proved, by the last run of the tests.')

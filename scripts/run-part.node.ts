@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { outcomeFile, type VitestOutcome } from '#testing/outcome-reporter.node.js';
+import { outcomeFile, type VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
 import { commandLine } from './programs.node.js';
 import { type Counts, countOfPart, countOfVitest } from './test-counts.js';
 import { type TestPart, VITEST } from './test-parts.js';
@@ -18,8 +18,8 @@ export interface PartResult {
 const project = fileURLToPath(new URL('..', import.meta.url));
 const REPORTERS = [
   '--reporter=default',
-  '--reporter=./chapters/testing/outcome-reporter.node.ts',
-  '--reporter=./chapters/testing/coverage-reporter.node.ts',
+  '--reporter=./chapters/testing/harness/outcome-reporter.node.ts',
+  '--reporter=./chapters/testing/harness/coverage-reporter.node.ts',
 ];
 const TAIL_CHARACTERS = 3000;
 /** A process that the part left running may hold its output open forever. */

@@ -22,7 +22,7 @@ packages=(
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
   echo "setup:peers: this is no Debian (there is no apt-get). The tests run without these programs and skip what" >&2
   echo "needs them; on another system install Apache ZooKeeper 3.8, its C client and kazoo at the paths that" >&2
-  echo "chapters/testing/peers.node.ts names." >&2
+  echo "chapters/testing/peers/peers.node.ts names." >&2
   exit 1
 fi
 

@@ -1,5 +1,5 @@
 /** Adds up how the parts of `npm test` went. */
-import type { VitestOutcome } from '#testing/outcome-reporter.node.js';
+import type { VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
 
 export interface Counts {
   readonly passed: number;

@@ -8,8 +8,8 @@ export const TEST_DIRECTORIES: readonly string[] = ['chapters', 'bench', 'script
 
 /** Imports that lead to real sockets, timers or processes. `chapter-text` and `facts` only read files. */
 const REAL_IO_IMPORTS: readonly RegExp[] = [
-  /['"](?!#testing\/(?:chapter-text|facts)\.)[^'"\s]+\.node\.js['"]/,
-  /['"]#testing\/(?:servers|server-processes)\.js['"]/,
+  /['"](?!#testing\/harness\/(?:chapter-text|facts)\.)[^'"\s]+\.node\.js['"]/,
+  /['"]#testing\/harness\/describe-(?:servers|server-processes)\.js['"]/,
   /['"]node:(?:child_process|dgram|dns|https?|net|timers|tls|worker_threads)\b/,
 ];
 

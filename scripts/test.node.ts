@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
-import { missingPeersMessage, peersAreRequired } from '#testing/peers.node.js';
+import { missingPeersMessage, peersAreRequired } from '#testing/peers/peers.node.js';
 import { type PartResult, runPart } from './run-part.node.js';
 import { add, nothing, sumLine } from './test-counts.js';
 import { type TestPart, testParts, VITEST } from './test-parts.js';

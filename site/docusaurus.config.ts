@@ -11,7 +11,7 @@ import { frontMatterOf } from './front-matter';
 import api from './plugins/api';
 import referencePages from './plugins/reference-pages';
 import remarkApiAnchors from './plugins/remark-api-anchors';
-import remarkChapterFoot from './plugins/remark-chapter-foot';
+import remarkChapterFoot from './plugins/remark-chapter-footer';
 import remarkChapters from './plugins/remark-chapters';
 import remarkFacts from './plugins/remark-facts';
 import remarkGlossary from './plugins/remark-glossary';
@@ -47,7 +47,7 @@ const config: Config = {
       return { ...result, frontMatter: frontMatterOf(parameters.filePath, result.content, result.frontMatter) };
     },
   },
-  clientModules: ['./src/named-place.ts'],
+  clientModules: ['./src/highlight-anchor.ts'],
   customFields: { searchRanks: searchRanks() },
   plugins: [
     api,

@@ -1,7 +1,7 @@
 /** One client of this process at work: `drive.node.ts <client> <port> <work as JSON>`; prints its figures as JSON. */
 import { createRequire } from 'node:module';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { type ClientWork, type MeasuredClient, work } from './client-work.js';
+import { type ClientWork, type MeasuredClient, work } from './client-workload.js';
 
 const require = createRequire(import.meta.url);
 /** Has to be compiled, so it is no dependency: it takes part where somebody has installed it. */

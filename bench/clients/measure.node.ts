@@ -6,12 +6,12 @@ import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { peers, systemPython } from '#testing/peers.node.js';
+import { peers, systemPython } from '#testing/peers/peers.node.js';
 import type { Progress } from '../interleave.node.js';
 import { repository, TYPESCRIPT } from '../repository.node.js';
 import type { ClientResult, Measured, Settings } from '../results.js';
-import { startServer } from '../servers.node.js';
-import { type ClientFigures, type ClientWork, clientOperations } from './client-work.js';
+import { startServer } from '../servers/bench-server.node.js';
+import { type ClientFigures, type ClientWork, clientOperations } from './client-workload.js';
 
 const OUTSTANDING = [1, 100];
 const OTHERS = ['node-zookeeper-client', 'zookeeper'];

@@ -5,15 +5,15 @@
 import { setTimeout } from 'node:timers/promises';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { type Conversation, converse } from '#testing/conversation.node.js';
-import { converseWithCurator } from '#testing/curator.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { converseWithKazoo } from '#testing/kazoo.node.js';
-import { peers } from '#testing/peers.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
 import type { Progress } from '../interleave.node.js';
 import { repository, TYPESCRIPT } from '../repository.node.js';
 import type { LockResult, Measured, Settings } from '../results.js';
-import { startServer } from '../servers.node.js';
+import { startServer } from '../servers/bench-server.node.js';
 
 interface Waiters {
   readonly port: number;

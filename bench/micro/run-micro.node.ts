@@ -1,8 +1,8 @@
 /** Runs the micro benchmarks with benchmark.js: many samples of each, and how far they lie apart. */
 import Benchmark from 'benchmark';
 import type { MicroResult } from '../results.js';
+import { tricks } from './optimizations.js';
 import { type MicroBenchmark, serialization } from './serialization.js';
-import { tricks } from './tricks.js';
 
 /** Per benchmark. benchmark.js takes samples until then, after it has found out how many calls make one. */
 const MAX_SECONDS = 1;

@@ -9,13 +9,13 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseSnapshotName, sortSnapshotNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { cpuSecondsOf, rssBytesOf } from '#testing/process-stat.node.js';
+import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
 import { loadServer, type Progress, untilIdle } from '../interleave.node.js';
-import type { Load } from '../load-plan.js';
+import type { Load } from '../load/load-plan.js';
 import type { Measured, ServerKind, Settings, StorageResult } from '../results.js';
-import { scratchFolder } from '../scratch.node.js';
-import { type BenchServer, startServer } from '../servers.node.js';
-import { writeStoredTree } from './stored-tree.node.js';
+import { scratchFolder } from '../scratch-dir.node.js';
+import { type BenchServer, startServer } from '../servers/bench-server.node.js';
+import { writeStoredTree } from './sample-data-dir.node.js';
 import { measureTools } from './tools.node.js';
 
 /** Transactions behind the snapshot, for each node in it: as many as `snapCount` says, with a million. */

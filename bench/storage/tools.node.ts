@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
-import { javaBinary, zookeeperJar } from '#testing/peers.node.js';
+import { javaBinary, zookeeperJar } from '#testing/peers/peers.node.js';
 import { repository } from '../repository.node.js';
 import type { ServerKind, ToolResult } from '../results.js';
 

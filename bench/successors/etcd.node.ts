@@ -5,12 +5,12 @@
 import { Buffer } from 'node:buffer';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { GUARD_MS, runProgram } from '#testing/child-process.node.js';
-import { EtcdUnderTest } from '#testing/etcd.node.js';
-import { h2loadBinary } from '#testing/peers.node.js';
-import type { LeaderEnd } from '../ensemble.node.js';
-import type { Load } from '../load-plan.js';
-import { scratchFolder } from '../scratch.node.js';
+import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
+import { h2loadBinary } from '#testing/peers/peers.node.js';
+import { GUARD_MS, runProgram } from '#testing/processes/child-process.node.js';
+import type { Load } from '../load/load-plan.js';
+import { scratchFolder } from '../scratch-dir.node.js';
+import type { LeaderEnd } from '../servers/ensemble.node.js';
 
 const KEY = '/bench/data';
 /** 100 bytes, as the workloads for ZooKeeper have them. */

@@ -3,14 +3,14 @@
  * table of the last chapter. ClickHouse Keeper and Consul are in no recent package.
  */
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EtcdUnderTest } from '#testing/etcd.node.js';
-import { apacheVersion, assertInstalled, etcdVersion, peers } from '#testing/peers.node.js';
-import { measureFailover, startEnsemble } from '../ensemble.node.js';
+import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
+import { apacheVersion, assertInstalled, etcdVersion, peers } from '#testing/peers/peers.node.js';
 import { loadServer, type Progress } from '../interleave.node.js';
-import { parseLoad } from '../load-plan.js';
-import { look, steadyRssBytes } from '../memory.node.js';
+import { parseLoad } from '../load/load-plan.js';
+import { look, steadyRssBytes } from '../memory/measure.node.js';
 import type { Settings, SuccessorsResult } from '../results.js';
-import { startServer } from '../servers.node.js';
+import { startServer } from '../servers/bench-server.node.js';
+import { measureFailover, startEnsemble } from '../servers/ensemble.node.js';
 import { type EtcdWorkload, failoverOfEtcd, fillEtcd, loadEtcd, VALUE } from './etcd.node.js';
 
 const VOTERS = 3;

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { EtcdUnderTest } from '#testing/etcd.node.js';
-import { peers } from '#testing/peers.node.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
+import { peers } from '#testing/peers/peers.node.js';
 import { repository } from '../repository.node.js';
 import { fillEtcd, loadEtcd } from './etcd.node.js';
 import { successorRows } from './measure.node.js';

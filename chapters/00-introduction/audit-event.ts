@@ -1,5 +1,5 @@
 /** Who did what on a server: an entry of its audit log. */
-import { printable } from '#00-introduction/printable.js';
+import { printable } from '#runtime/printable.js';
 
 /** In the order of Apache's fields, and with their names; what does not apply is left out. */
 export interface AuditEvent {

@@ -1,19 +1,19 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { busyRun } from '#00-introduction/busy-run.js';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { SOUND_DISK } from '#00-introduction/simulated-disk.js';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
-import type { SimulationEvent } from '#00-introduction/simulation-event.js';
+import { crashLosesUnsyncedWrite } from '#00-introduction/scenarios/crash-loses-unsynced-write.js';
+import { threeWorkers } from '#00-introduction/scenarios/three-workers.js';
 import type { DiskFile } from '#00-introduction/world.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { crashLosesUnsyncedWrite } from '#07-standalone-startup/scenarios/crash-loses-unsynced-write.js';
-import type { Scenario } from '#07-standalone-startup/scenarios/scenario.js';
-import { threeWorkers } from '#07-standalone-startup/scenarios/three-workers.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import type { Scenario } from '#simulator/player/scenario.js';
+import { SOUND_DISK } from '#simulator/world/disk/simulated-disk.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import type { SimulationEvent } from '#simulator/world/simulation-event.js';
+import { busyRun } from '#testing/fixtures/sample-simulation.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const { source, prose, table } = chapterText(import.meta.dirname);
 

@@ -5,11 +5,11 @@ import fs from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { RealLog } from '#00-introduction/real-log.node.js';
-import { realWorld } from '#00-introduction/real-world.node.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import { type Address, type Connection, DiskError, type DiskFile, type World } from '#00-introduction/world.js';
-import { isLinux } from '#testing/platform.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { isLinux } from '#testing/harness/platform.node.js';
 
 interface Place {
   readonly world: World;

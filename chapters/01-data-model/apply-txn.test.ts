@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { DataNode } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { anyChoice, type Choice, describeTree, type Kind, ModelTree } from '#01-data-model/model-tree.js';
 import type { ACL } from '#05-jute/records/data.js';
 import type { TxnHeader } from '#05-jute/records/txn.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
-import { proves } from '#testing/proves.js';
+import { anyChoice, type Choice, describeTree, type Kind, ModelTree } from '#testing/fixtures/model-tree.js';
+import { proves } from '#testing/harness/proves.js';
 
 const EXTENDED = { extendedTypes: true };
 

@@ -5,10 +5,9 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import type { Stat } from '#05-jute/records/data.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { proves } from '#testing/proves.js';
-import { openSession, type RawSession } from '#testing/raw-session.node.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import {
   createNode,
   createRequest,
@@ -17,8 +16,9 @@ import {
   OPEN_ACL,
   setDataRequest,
   statOf,
-} from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+} from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 const zeroStat = {
   czxid: 0n,

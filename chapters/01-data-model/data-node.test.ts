@@ -1,11 +1,11 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { DataNode, newStat, SHORT_DATA_BYTES } from '#01-data-model/data-node.js';
-import { nodeDigest, TreeDigest } from '#01-data-model/tree-digest.js';
+import { nodeDigest, TreeDigest } from '#01-data-model/digest/tree-digest.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import { NO_SESSION, NO_ZXID, sessionId, zxid } from '#06-network-protocol/ids.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 function nodeAt(path: string): DataNode {
   const node = new DataNode(null, 1, newStat(NO_ZXID, 0, NO_SESSION));

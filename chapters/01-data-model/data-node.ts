@@ -10,9 +10,9 @@
  * @apache server.DataNode
  */
 import type { Buffer } from 'node:buffer';
-import { updateCrc32 } from '#01-data-model/crc32.js';
-import { noteMemoryGrowth } from '#01-data-model/memory-growth.js';
-import { copyBytes, MAX_SLAB_DATA_BYTES, NodeMemory, unshared } from '#01-data-model/node-memory.js';
+import { updateCrc32 } from '#01-data-model/digest/crc32.js';
+import { noteMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
+import { copyBytes, MAX_SLAB_DATA_BYTES, NodeMemory, unshared } from '#01-data-model/memory/slab.js';
 import { lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';

@@ -6,10 +6,10 @@ import { CONTAINER_OWNER, MAX_TTL_MS, ttlOwner } from '#01-data-model/ephemeral-
 import { CONFIG_PATH, isReservedPath } from '#01-data-model/reserved-paths.js';
 import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { READ_ACL_UNSAFE } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
-import { proves } from '#testing/proves.js';
+import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { proves } from '#testing/harness/proves.js';
 
 const PLAIN = { extendedTypes: false };
 const EXTENDED = { extendedTypes: true };

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CONTAINER_OWNER, MAX_TTL_MS, nodeKind, ttlMsOf, ttlOwner } from '#01-data-model/ephemeral-owner.js';
 import { NO_SESSION, type SessionId, sessionId } from '#06-network-protocol/ids.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const owner = (unsigned: bigint): SessionId => sessionId(BigInt.asIntN(64, unsigned));
 

@@ -1,20 +1,20 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
+import { twoUpdates } from '#01-data-model/scenarios/two-updates.js';
 import type { Stat } from '#05-jute/records/data.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { errorCodeName, type KeeperException } from '#06-network-protocol/error-codes.js';
 import { hex, zxid } from '#06-network-protocol/ids.js';
-import { twoUpdates } from '#07-standalone-startup/scenarios/two-updates.js';
-import type { ServerConfig } from '#07-standalone-startup/server-config.js';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { newFinal, newRequest, newState, TestRequester } from '#12-request-processors/loose-parts.js';
 import { create } from '#12-request-processors/operations/create.js';
 import { exists } from '#12-request-processors/operations/reads.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
-import { chapterText, signed } from '#testing/chapter-text.node.js';
-import { createRequest } from '#testing/requests.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { createRequest } from '#testing/clients/requests.js';
+import { newFinal, newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
+import { chapterText, signed } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -1,10 +1,10 @@
 /** The memory that a tree pins is proportional to its live data, whatever the order of the writes. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const STAT_BYTES = 60;
 /** Slabs that are being filled, or that the compactor has yet to reach. */

@@ -11,18 +11,18 @@
 import { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
+import { TreeDigest } from '#01-data-model/digest/tree-digest.js';
 import { type NodeKind, nodeKind } from '#01-data-model/ephemeral-owner.js';
 import { NodeCompactor } from '#01-data-model/node-compactor.js';
 import { parentPath } from '#01-data-model/node-path.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { Quotas } from '#01-data-model/quota.js';
 import { CONFIG_PATH, RESERVED_PATHS } from '#01-data-model/reserved-paths.js';
-import { TreeDigest } from '#01-data-model/tree-digest.js';
 import { AclCache, OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, NO_ZXID, type SessionId } from '#06-network-protocol/ids.js';
+import { OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
 const NO_PATHS: ReadonlySet<string> = new Set();
 

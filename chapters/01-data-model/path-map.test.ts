@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { PathMap } from '#01-data-model/path-map.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const KEYS = 500;
 const pathOf = (key: number): string => `/locks/${key}`;

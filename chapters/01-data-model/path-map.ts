@@ -16,7 +16,7 @@
  * Invariants: at least half of the slots are free; between the slot that a hash names and the one where it stands, none
  * is; at most half of each list, and a few places more, are gaps.
  */
-import { noteMemoryGrowth } from '#01-data-model/memory-growth.js';
+import { noteMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import { pathHash } from '#01-data-model/node-path.js';
 
 /** A map of changes under way is filled and emptied all the time: it should not grow and shrink with them. */

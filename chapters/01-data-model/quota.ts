@@ -14,7 +14,13 @@ import { Buffer } from 'node:buffer';
 import { nodeName, parentPath } from '#01-data-model/node-path.js';
 import { PathTrie } from '#01-data-model/path-trie.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
-import { formatQuota, parseQuota, QUOTA_PATH, type QuotaNumbers, UNLIMITED } from '#06-network-protocol/quota-text.js';
+import {
+  formatQuota,
+  parseQuota,
+  QUOTA_PATH,
+  type QuotaNumbers,
+  UNLIMITED,
+} from '#06-network-protocol/znode/stats-track.js';
 
 const BELOW_QUOTA_PATH = `${QUOTA_PATH}/`;
 const LIMITS = 'zookeeper_limits';

@@ -1,5 +1,5 @@
 /** Nodes that every tree has and that nobody may delete. */
-import { QUOTA_PATH } from '#06-network-protocol/quota-text.js';
+import { QUOTA_PATH } from '#06-network-protocol/znode/stats-track.js';
 
 export const CONFIG_PATH = '/zookeeper/config';
 

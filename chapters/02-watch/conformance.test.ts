@@ -6,9 +6,8 @@ import { expect, test } from 'vitest';
 import { EventType, KeeperState } from '#06-network-protocol/event-types.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { proves } from '#testing/proves.js';
-import { openSession, type RawSession } from '#testing/raw-session.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import {
   createNode,
   createRequest,
@@ -18,8 +17,9 @@ import {
   OPEN_ACL,
   setData,
   setDataRequest,
-} from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+} from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 const { NodeCreated, NodeDeleted, NodeDataChanged, NodeChildrenChanged } = EventType;
 

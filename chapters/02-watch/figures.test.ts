@@ -1,12 +1,12 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { ScenarioRun } from '#07-standalone-startup/scenarios/scenario-run.js';
-import { watchAndReadAgain } from '#07-standalone-startup/scenarios/watch-and-read-again.js';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
-import type { TranscriptEntry } from '#07-standalone-startup/simulation/transcript.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { watchAndReadAgain } from '#02-watch/scenarios/watch-and-read-again.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+import { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 type Act = (client: ZooKeeper) => Promise<unknown>;
 

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parentPath } from '#01-data-model/node-path.js';
 import { WatchManager, WatchMode } from '#02-watch/watch-manager.js';
-import { WatchRecorder } from '#02-watch/watch-recorder.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import { proves } from '#testing/proves.js';
+import { WatchRecorder } from '#testing/fixtures/watch-recorder.js';
+import { proves } from '#testing/harness/proves.js';
 
 const { standard, persistent, recursive } = WatchMode;
 const { NodeDataChanged, NodeDeleted } = EventType;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { AccessControl } from '#03-acl/access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
-import { withDefaults } from '#07-standalone-startup/server-settings.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 
 const access = new AccessControl(withDefaults({ dataDir: '/data', clientPort: 0, juteMaxBufferBytes: 1000 }));
 

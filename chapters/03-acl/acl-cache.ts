@@ -7,9 +7,9 @@
  *
  * @apache server.ReferenceCountedACLCache
  */
-import { noteMemoryGrowth } from '#01-data-model/memory-growth.js';
+import { noteMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { ANYONE_ID_UNSAFE } from '#06-network-protocol/acls.js';
+import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
 /** The number of "no list": anyone may do anything. */
 export const OPEN_UNSAFE_ACL_ID = -1;

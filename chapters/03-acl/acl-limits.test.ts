@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { MAX_ACL_ENTRIES } from '#03-acl/bounded-access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const aclOf = (length: number): ACL[] =>
   Array.from({ length }, (_, i) => ({

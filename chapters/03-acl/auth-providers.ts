@@ -8,11 +8,11 @@ import { Buffer } from 'node:buffer';
 import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { sha224, sha256, sha384, sha512 } from '@noble/hashes/sha2.js';
 import { sha3_224, sha3_256, sha3_384, sha3_512 } from '@noble/hashes/sha3.js';
-import { DerError } from '#00-introduction/tls/der.js';
-import { isX500Name, subjectOf } from '#00-introduction/tls/x500-name.js';
 import type { Connection } from '#00-introduction/world.js';
 import { isInNetwork, isNetwork } from '#03-acl/ip-address.js';
 import type { Id } from '#05-jute/records/data.js';
+import { DerError } from '#security/tls/der.js';
+import { isX500Name, subjectOf } from '#security/tls/x500-name.js';
 
 /** Who has connected, as far as the connection shows it. */
 export interface Caller extends Pick<Connection, 'peerCertificate'> {

@@ -5,9 +5,9 @@
  * @apache server.auth.AuthenticationProvider
  */
 import { Buffer } from 'node:buffer';
-import { inWords } from '#00-introduction/options.js';
 import type { World } from '#00-introduction/world.js';
 import { type AuthProvider, type Caller, ipIdentity, SUPER_SCHEME } from '#03-acl/auth-providers.js';
+import { inWords } from '#runtime/option-validation.js';
 
 /**
  * A way to say who somebody is, for `startServer({ authSchemes })`, or as the default export of a module that zoo.cfg names:

@@ -4,14 +4,14 @@ import { AccessControl, type AccessSettings } from '#03-acl/access-control.js';
 import { type AuthProvider, ipProvider, saslProvider } from '#03-acl/auth-providers.js';
 import { BoundedAccessControl, MAX_ACL_ENTRIES } from '#03-acl/bounded-access-control.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { withDefaults } from '#07-standalone-startup/server-settings.js';
-import { newState } from '#12-request-processors/loose-parts.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { multi } from '#12-request-processors/operations/multi.js';
-import { createRequest } from '#testing/requests.js';
+import { createRequest } from '#testing/clients/requests.js';
+import { newState } from '#testing/fixtures/processor-fixtures.js';
 
 const INVALID_ACL = KeeperException.of(ErrorCode.InvalidACL);
 

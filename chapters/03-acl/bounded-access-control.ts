@@ -9,8 +9,8 @@ import { AccessControl, type AccessSettings, type Identities } from '#03-acl/acc
 import { AclIndex } from '#03-acl/acl-index.js';
 import { type AuthProvider, digestProvider, x509Provider } from '#03-acl/auth-providers.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { ANYONE_ID_UNSAFE } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
 /** Applies to the list that a client sends, and to the list that results from expanding `auth`. */
 export const MAX_ACL_ENTRIES = 1000;

@@ -6,12 +6,12 @@ import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { digestOf } from '#03-acl/auth-providers.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { proves } from '#testing/proves.js';
-import { openSession, type RawSession } from '#testing/raw-session.node.js';
-import { createNode, createRequest, deleteRequest, setDataRequest } from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
+import { createNode, createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 const READ = 1;
 const WRITE = 2;

@@ -7,23 +7,23 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { RealRandom } from '#00-introduction/real-random.node.js';
 import { digestOf } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
-import { ANYONE_ID_UNSAFE, Perms } from '#06-network-protocol/acls.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { CLIENT_SERVICE, DigestMd5Client } from '#06-network-protocol/sasl/digest-md5.js';
-import { CertificateAuthority } from '#testing/certificates.node.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import type { OperationName } from '#testing/operations.js';
-import { proves } from '#testing/proves.js';
-import { openSession, type RawSession } from '#testing/raw-session.node.js';
-import { createNode, createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#testing/requests.js';
-import { describeServers, type ServerUnderTest, startedOnce } from '#testing/servers.js';
+import { ANYONE_ID_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { RealRandom } from '#runtime/node/real-random.node.js';
+import { CLIENT_SERVICE, DigestMd5Client } from '#security/sasl/digest-md5.js';
+import type { OperationName } from '#testing/clients/operations.js';
+import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
+import { createNode, createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#testing/clients/requests.js';
+import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { describeServers, type ServerUnderTest, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 // -------------------------------------------------------------------------------------------- the operations
 

@@ -1,21 +1,21 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { afterEach, expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { RealLog } from '#00-introduction/real-log.node.js';
 import { digestOf } from '#03-acl/auth-providers.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { AuthPacket } from '#05-jute/records/proto.js';
-import { CREATOR_ALL_ACL, Perms } from '#06-network-protocol/acls.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
-import { settings } from '#07-standalone-startup/server-settings.js';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
-import { startServer } from '#07-standalone-startup/start-server.node.js';
-import { entryText } from '#10-client-cnxn/cli/acl-text.js';
+import { CREATOR_ALL_ACL, Perms } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { settings } from '#07-standalone-startup/config/server-settings.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import { entryText } from '#commands/shell/acl-parser.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -11,7 +11,7 @@ import type { Random } from '#00-introduction/world.js';
 import type { AccessSettings, Identities } from '#03-acl/access-control.js';
 import { SASL_SCHEME, SUPER_SCHEME } from '#03-acl/auth-providers.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { CLIENT_SERVICE, DigestMd5Server, SaslError } from '#06-network-protocol/sasl/digest-md5.js';
+import { CLIENT_SERVICE, DigestMd5Server, SaslError } from '#security/sasl/digest-md5.js';
 
 export interface SaslSettings extends Pick<AccessSettings, 'enforceAuthEnabled' | 'enforceAuthSchemes'> {
   /** Users and their passwords. Null: nobody can log in. */

@@ -1,8 +1,6 @@
 /** The figures of this chapter's text, from the code and the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import {
   ArchiveError,
   BinaryInputArchive,
@@ -19,10 +17,12 @@ import {
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { chapterText, grouped, signed } from '#testing/chapter-text.node.js';
-import { createRequest, setDataRequest } from '#testing/requests.js';
-import { thrownBy } from '#testing/thrown-by.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { createRequest, setDataRequest } from '#testing/clients/requests.js';
+import { chapterText, grouped, signed } from '#testing/harness/chapter-text.node.js';
+import { thrownBy } from '#testing/harness/thrown-by.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const CONFIG = '/payout/config';

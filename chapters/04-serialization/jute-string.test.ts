@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { juteStringByteLength, readJuteString, writeJuteString } from '#04-serialization/binary-archive.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const GUARD = 0xee;
 

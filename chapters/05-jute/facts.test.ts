@@ -3,12 +3,12 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { KEYWORDS, tokenize } from '#05-jute/lexer.js';
 import { parseJute } from '#05-jute/parser.js';
+import { textForm } from '#05-jute/record-format.js';
 import { Stat } from '#05-jute/records/data.js';
 import { CreateRequest } from '#05-jute/records/proto.js';
 import { qualifiedName, type Schema, type Type } from '#05-jute/schema.js';
 import { signature } from '#05-jute/signature.js';
-import { textForm } from '#05-jute/text-form.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const others = new Map([['other.jute', 'module o.p { class Known { int i; } }']]);
 

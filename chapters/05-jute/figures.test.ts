@@ -4,14 +4,14 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { RecordType } from '#04-serialization/record-type.js';
-import { compileJute } from '#05-jute/compile-files.js';
+import { compileJute } from '#05-jute/codegen/compile-files.js';
 import * as elements from '#05-jute/elements.js';
 import { JuteError } from '#05-jute/jute-error.js';
 import { type Token, tokenize } from '#05-jute/lexer.js';
+import { textForm } from '#05-jute/record-format.js';
 import { CreateRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { signature } from '#05-jute/signature.js';
-import { textForm } from '#05-jute/text-form.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname).source;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { JuteError } from '#05-jute/jute-error.js';
 import { type Token, tokenize } from '#05-jute/lexer.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 /** Kind and text of each token; the end of the file is left out. */
 function words(text: string): string[] {

@@ -3,8 +3,8 @@
  * by jute-compiler.ts.
  */
 import { RecordParser } from '#05-jute/jute-compiler.js';
-import { KnownRecords } from '#05-jute/known-records.js';
 import type { Module, Schema } from '#05-jute/schema.js';
+import { KnownRecords } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 
 export interface Source {

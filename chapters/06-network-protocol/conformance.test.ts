@@ -4,17 +4,24 @@
  */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { readFacts } from '#testing/facts.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { proves } from '#testing/proves.js';
-import { connectRaw, framed } from '#testing/raw-connection.node.js';
-import { openSession } from '#testing/raw-session.node.js';
-import { createNode, createRequest, deleteRequest, OPEN_ACL, setDataRequest, statOf } from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { connectRaw, framed } from '#testing/clients/raw-connection.node.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import {
+  createNode,
+  createRequest,
+  deleteRequest,
+  OPEN_ACL,
+  setDataRequest,
+  statOf,
+} from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { readFacts } from '#testing/harness/facts.node.js';
+import { proves } from '#testing/harness/proves.js';
 
 describe('tables of constants', () => {
   const facts = [...readFacts().values()];

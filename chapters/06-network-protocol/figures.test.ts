@@ -1,7 +1,6 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { CALM_NETWORK, ORDINARY_NETWORK } from '#00-introduction/network-conditions.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Stat } from '#05-jute/records/data.js';
 import {
@@ -12,13 +11,14 @@ import {
   ReplyHeader,
   RequestHeader,
 } from '#05-jute/records/proto.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { MultiException } from '#10-client-cnxn/client-errors.js';
-import { chapterText, grouped, signed } from '#testing/chapter-text.node.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import { CALM_NETWORK, ORDINARY_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, grouped, signed } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const CONFIG = '/payout/config';

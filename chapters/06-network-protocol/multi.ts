@@ -28,10 +28,10 @@ import {
   SetDataRequest,
   SetDataResponse,
 } from '#05-jute/records/proto.js';
-import { readCreateRequest } from '#06-network-protocol/create-request.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { readSteps, writeSteps } from '#06-network-protocol/framing.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
+import { readCreateRequest } from '#06-network-protocol/znode/create-request.js';
 
 /** One operation that a client asks for. */
 export type MultiStep =

@@ -21,8 +21,6 @@ import {
   SetWatches,
   WatcherEvent,
 } from '#05-jute/records/proto.js';
-import { OPEN_ACL_UNSAFE } from '#06-network-protocol/acls.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { EventType, KeeperState } from '#06-network-protocol/event-types.js';
 import { writeConnectResponse } from '#06-network-protocol/handshake.js';
@@ -31,6 +29,8 @@ import { writeMultiRequest, writeMultiResponse } from '#06-network-protocol/mult
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { type Packet, PacketDecoder } from '#06-network-protocol/packet-decoder.js';
 import { Xid } from '#06-network-protocol/xids.js';
+import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 
 const stat: Stat = {
   czxid: zxid(1n),

@@ -8,12 +8,7 @@
 import { Buffer } from 'node:buffer';
 import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { ReplyHeader, RequestHeader, WatcherEvent } from '#05-jute/records/proto.js';
-import { errorCodeName } from '#06-network-protocol/error-codes.js';
-import { FrameLengthError, FrameParser } from '#06-network-protocol/framing.js';
-import { readConnectRequest, readConnectResponse } from '#06-network-protocol/handshake.js';
-import { MultiTypeError } from '#06-network-protocol/multi.js';
-import { OpCode } from '#06-network-protocol/opcodes.js';
-import { packetRecords } from '#06-network-protocol/packet-records.js';
+import { packetRecords } from '#06-network-protocol/decoder/packet-records.js';
 import {
   connectRequestSummary,
   connectResponseSummary,
@@ -21,7 +16,12 @@ import {
   eventSummary,
   replySummary,
   requestSummary,
-} from '#06-network-protocol/packet-summary.js';
+} from '#06-network-protocol/decoder/packet-summary.js';
+import { errorCodeName } from '#06-network-protocol/error-codes.js';
+import { FrameLengthError, FrameParser } from '#06-network-protocol/framing.js';
+import { readConnectRequest, readConnectResponse } from '#06-network-protocol/handshake.js';
+import { MultiTypeError } from '#06-network-protocol/multi.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 
 export interface Packet {

@@ -7,18 +7,18 @@ import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { RequestHeader } from '#05-jute/records/proto.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { openCClient } from '#testing/c-client.node.js';
-import { type Conversation, converse } from '#testing/conversation.node.js';
-import { openGate } from '#testing/gate.node.js';
-import { openNodeClient } from '#testing/node-client.node.js';
-import { peers, systemPython, zkCliScript } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { connectRaw } from '#testing/raw-connection.node.js';
-import { handshake, openSession } from '#testing/raw-session.node.js';
-import { setData, statOf } from '#testing/requests.js';
-import { describeServerProcesses, type ServerProgram } from '#testing/server-processes.js';
-import { describeWithPeers } from '#testing/servers.js';
-import { zkCliEnvironment } from '#testing/zk-cli.node.js';
+import { connectRaw } from '#testing/clients/raw-connection.node.js';
+import { handshake, openSession } from '#testing/clients/raw-session.node.js';
+import { setData, statOf } from '#testing/clients/requests.js';
+import { describeServerProcesses, type ServerProgram } from '#testing/harness/describe-server-processes.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { openCClient } from '#testing/peers/c-client.node.js';
+import { openNodeClient } from '#testing/peers/node-client.node.js';
+import { peers, systemPython, zkCliScript } from '#testing/peers/peers.node.js';
+import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
+import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+import { openGate } from '#testing/processes/switchable-proxy.node.js';
 
 /** A server behind a gate, which clients connect to. */
 interface Behind extends AsyncDisposable {

@@ -1,26 +1,26 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import { ScenarioRun } from '#07-standalone-startup/scenarios/scenario-run.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { writeOvertakenByPowerCut } from '#07-standalone-startup/scenarios/write-overtaken-by-power-cut.js';
-import {
-  SimulatedServer,
-  type SimulatedServerOptions,
-  type ZooKeeper,
-} from '#07-standalone-startup/simulation/simulated-server.js';
 import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import { readConfiguration } from '#08-cluster-startup/configuration.js';
+import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
 import { SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
 import { TxnLog } from '#32-storage/txn-log.js';
-import { chapterText, grouped } from '#testing/chapter-text.node.js';
+import {
+  SimulatedServer,
+  type SimulatedServerOptions,
+  type ZooKeeper,
+} from '#simulator/cluster/server/simulated-server.js';
+import { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const CONFIG = '/payout/config';

@@ -11,12 +11,12 @@ import type { Address, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Watcher, WatchManager } from '#02-watch/watch-manager.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { ServerConfig } from '#07-standalone-startup/server-config.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { ConnectionThrottle } from '#09-session-creation/connection-throttle.js';
 import type { Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
-import type { Latencies } from '#12-request-processors/latencies.js';
 import type { RoleReport } from '#12-request-processors/request-chain.js';
-import type { ServerStats } from '#12-request-processors/server-stats.js';
+import type { Latencies } from '#12-request-processors/stats/latencies.js';
+import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
 
 /** The words by their letters. */

@@ -1,10 +1,10 @@
 /** kazoo, the Python client, with a server that is a process of its own: the same with Apache's server and ours. */
 import { expect, test } from 'vitest';
-import { runKazoo } from '#testing/kazoo.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeServerProcesses } from '#testing/server-processes.js';
-import { describeWithPeers, startedOnce } from '#testing/servers.js';
+import { describeServerProcesses } from '#testing/harness/describe-server-processes.js';
+import { describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { runKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
 
 describeWithPeers([peers.kazoo], 'the Python client', () => {
   describeServerProcesses('kazoo with', (server) => {

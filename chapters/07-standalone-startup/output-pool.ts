@@ -2,7 +2,7 @@
  * Memory that replies are written into. A connection needs it from its first reply of a turn until they are sent, which
  * is a moment; thousands of idle ones need none. So it is lent, and the same few pieces go round.
  */
-import { ReplyArchive } from '#12-request-processors/reply-archive.js';
+import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 
 const FIRST_BYTES = 4096;
 const KEPT_BYTES = 0x4_0000;

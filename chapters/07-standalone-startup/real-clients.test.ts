@@ -7,16 +7,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type CClient, openCClient, runCClient } from '#testing/c-client.node.js';
-import { converse } from '#testing/conversation.node.js';
-import { type NodeClientError, openNodeClient } from '#testing/node-client.node.js';
-import { peers, zkCliScript } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { openSession } from '#testing/raw-session.node.js';
-import { setData } from '#testing/requests.js';
-import { describeServerProcesses } from '#testing/server-processes.js';
-import { describeWithPeers, startedOnce } from '#testing/servers.js';
-import { runZkCli, runZkCliCommand, zkCliEnvironment } from '#testing/zk-cli.node.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import { setData } from '#testing/clients/requests.js';
+import { describeServerProcesses } from '#testing/harness/describe-server-processes.js';
+import { describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { type CClient, openCClient, runCClient } from '#testing/peers/c-client.node.js';
+import { type NodeClientError, openNodeClient } from '#testing/peers/node-client.node.js';
+import { peers, zkCliScript } from '#testing/peers/peers.node.js';
+import { runZkCli, runZkCliCommand, zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
+import { converse } from '#testing/processes/interactive-process.node.js';
 
 describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {

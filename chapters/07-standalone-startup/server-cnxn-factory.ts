@@ -2,7 +2,7 @@
  * All connections of clients: accepts them, keeps to the limits, knows which one speaks for which session, and sends
  * what was written when a turn ends.
  */
-import { addressText, isWildcard } from '#00-introduction/network-error.js';
+
 import type {
   Address,
   Connection,
@@ -14,11 +14,12 @@ import type {
   World,
 } from '#00-introduction/world.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
-import { BacklogLimit } from '#07-standalone-startup/backlog-limit.js';
+import { BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
+import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { OutputPool } from '#07-standalone-startup/output-pool.js';
 import { type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
-import { NO_PORT, type ServerConfig } from '#07-standalone-startup/server-config.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
+import { addressText, isWildcard } from '#runtime/network-error.js';
 
 /** By which ways clients come in. */
 export interface ClientNetworks {

@@ -10,7 +10,6 @@
  * @apache server.NIOServerCnxn
  */
 import { Buffer } from 'node:buffer';
-import { addressText } from '#00-introduction/network-error.js';
 import type { Clock, Connection, ConnectionHandler, Log } from '#00-introduction/world.js';
 import type { Watcher } from '#02-watch/watch-manager.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
@@ -25,7 +24,6 @@ import {
   SetSASLResponse,
   WatcherEvent,
 } from '#05-jute/records/proto.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { KeeperState } from '#06-network-protocol/event-types.js';
 import { FrameLengthError, FrameParser } from '#06-network-protocol/framing.js';
@@ -33,18 +31,20 @@ import { readConnectRequest, writeConnectResponse } from '#06-network-protocol/h
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import type { Backlogged, BacklogLimit } from '#07-standalone-startup/backlog-limit.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import type { Backlogged, BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
+import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
+import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
 import type { MonitoredConnection, WordAnswer } from '#07-standalone-startup/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/output-pool.js';
-import { ReplyBudget } from '#07-standalone-startup/reply-budget.js';
-import { SendQueue } from '#07-standalone-startup/send-queue.js';
 import { connectResponse } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { Latencies } from '#12-request-processors/latencies.js';
-import type { ReplyArchive } from '#12-request-processors/reply-archive.js';
+import type { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 import type { Request, Requester } from '#12-request-processors/request.js';
 import { RequestOrder } from '#12-request-processors/request-order.js';
-import type { ServerStats } from '#12-request-processors/server-stats.js';
+import { Latencies } from '#12-request-processors/stats/latencies.js';
+import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import { addressText } from '#runtime/network-error.js';
 
 /** What a connection needs of the server behind it. */
 export interface CnxnServer {

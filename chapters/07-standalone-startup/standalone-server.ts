@@ -7,20 +7,20 @@
  */
 import type { Address, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
-import type { ServerConfig } from '#07-standalone-startup/server-config.js';
 import { maxElementBytes, ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import { auditServer } from '#12-request-processors/audit-log.js';
-import { DecidingChain } from '#12-request-processors/deciding-chain.js';
+import { auditServer } from '#12-request-processors/audit/audit-log.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
+import { DecidingChain } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner } from '#12-request-processors/request-chain.js';
 import { SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { endIsInPieces } from '#32-storage/recovery-error.js';
+import { endIsInPieces } from '#32-storage/startup/recovery-error.js';
 
 /** Its number, as it goes into the ids of sessions. */
 const SERVER_ID = 1n;

@@ -8,7 +8,6 @@
  * @apache server.ZooKeeperServer
  */
 import type { Buffer } from 'node:buffer';
-import { addressText } from '#00-introduction/network-error.js';
 import type { Clock, Log, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { TreeWatches } from '#02-watch/watch-manager.js';
@@ -20,6 +19,7 @@ import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { AuthPacket, ConnectRequest } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
   type FourLetterWords,
   fourLetterAnswer,
@@ -28,21 +28,21 @@ import {
 } from '#07-standalone-startup/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
-import type { ServerConfig } from '#07-standalone-startup/server-config.js';
 import { ConnectionThrottle } from '#09-session-creation/connection-throttle.js';
 import { decideHandshake, type ElsewhereReason } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { AuditLog } from '#12-request-processors/audit-log.js';
-import type { Operation } from '#12-request-processors/operation.js';
-import { type DecodedRequest, decodeRequest } from '#12-request-processors/operation-table.js';
+import { AuditLog } from '#12-request-processors/audit/audit-log.js';
+import type { Operation } from '#12-request-processors/operations/operation.js';
+import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
 import type { Request, Reservation, SentRequest } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
-import { RequestsInProcess } from '#12-request-processors/requests-in-process.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
-import { ServerStats } from '#12-request-processors/server-stats.js';
+import { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
+import { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
+import { addressText } from '#runtime/network-error.js';
 
 /** Of one connection: an ACL for `auth` names them all, and each request is compared with all. */
 const MAX_IDENTITIES = 64;

@@ -1,15 +1,15 @@
 /** A member of an ensemble that has no leader, ours and Apache's; and one of ours among Apache's. */
 import { afterEach, expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
 import type { Log } from '#00-introduction/world.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { eventually } from '#testing/apache-ensemble.node.js';
-import { type ApacheServer, startApacheServer } from '#testing/apache-server.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeServers, describeWithPeers } from '#testing/servers.js';
-import { startZoowalkProcess, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { describeServers, describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { type ApacheServer, startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 const SILENT: Log = { info() {}, warn() {}, error() {} };
 const started: AsyncDisposable[] = [];

@@ -1,9 +1,9 @@
 /** Real server processes whose server lines have host names, while DNS fails, hangs or changes. */
 import { describe, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
-import { FakeDns } from '#testing/fake-dns.node.js';
-import { programArguments, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
+import { FakeDns } from '#testing/processes/fake-dns.node.js';
+import { programArguments, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 const namesAt = (answer: string, ...ids: number[]): Record<string, string> =>
   Object.fromEntries(ids.map((id) => [`zoo${id}.test`, answer]));

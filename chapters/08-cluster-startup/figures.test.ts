@@ -1,17 +1,17 @@
 /** The figures of this chapter's text, and its transcripts, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { Simulation } from '#00-introduction/simulation.js';
-import { readConfiguration } from '#08-cluster-startup/configuration.js';
-import { peerConfig } from '#08-cluster-startup/peer-config.js';
+import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { peerConfig } from '#08-cluster-startup/config/peer-config.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
+import { serverId } from '#14-leader-election/server-id.js';
 import {
   QUORUM_PORT,
   SimulatedEnsemble,
   type SimulatedMember,
-} from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { serverId } from '#14-leader-election/server-id.js';
-import { chapterText, wholeMs } from '#testing/chapter-text.node.js';
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);

@@ -1,8 +1,8 @@
 /** Sessions that one member of an ensemble keeps to itself, until they need the others. */
 import { beforeEach, describe, expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { CLIENT_PORT, SimulatedEnsemble, type ZooKeeper } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { proves } from '#testing/proves.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { CLIENT_PORT, SimulatedEnsemble, type ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { proves } from '#testing/harness/proves.js';
 
 const FOLLOWER = 1;
 const LEADER = 3;

@@ -1,14 +1,14 @@
 /**
  * A member that is sent a snapshot for the whole ensemble: it steps down as the leader, and keeps the snapshot for its next
- * epoch. What happens there is in `29-zab/restore.ts`.
+ * epoch. What happens there is in `29-zab/member/ensemble-restore.ts`.
  */
 import type { Timer, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { PeerConfiguration } from '#08-cluster-startup/configuration.js';
+import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import type { Role, Roles } from '#08-cluster-startup/role.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
-import { Restore, RestoreError } from '#29-zab/restore.js';
+import { Restore, RestoreError } from '#29-zab/member/ensemble-restore.js';
 import type { Database } from '#32-storage/database.js';
 
 interface Peer {

@@ -1,7 +1,7 @@
 /** Two of three servers have lost their disks. Whether they may forget for all is what `db.autocreate` says. */
 import { expect, test } from 'vitest';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { proves } from '#testing/proves.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { proves } from '#testing/harness/proves.js';
 
 /** Says that there are no data yet, as somebody who sets up a new ensemble. */
 function initialize(zoo: SimulatedEnsemble): void {

@@ -8,7 +8,7 @@
  * @apache server.persistence.FileTxnSnapLog#restore, zkServer-initialize.sh
  */
 import type { Disk } from '#00-introduction/world.js';
-import type { ServerConfig } from '#07-standalone-startup/server-config.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { sortLogNames, sortSnapshotNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
 import { makeDirectory } from '#32-storage/database.js';
 

@@ -5,11 +5,11 @@
 import type { Clock, Log, World } from '#00-introduction/world.js';
 import { AccessControl } from '#03-acl/access-control.js';
 import { NO_LOGIN, type SaslAnswer } from '#03-acl/sasl-login.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { type FourLetterWords, fourLetterAnswer, type WordAnswer } from '#07-standalone-startup/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
-import type { ServerConfig } from '#07-standalone-startup/server-config.js';
-import { ServerStats } from '#12-request-processors/server-stats.js';
+import { ServerStats } from '#12-request-processors/stats/server-stats.js';
 
 export class NotServingServer implements CnxnServer {
   readonly log: Log;

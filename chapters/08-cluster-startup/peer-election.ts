@@ -1,6 +1,6 @@
 /** The election of a peer: its votes, its connections, and the ports at which it can be reached by others. */
 import type { World } from '#00-introduction/world.js';
-import type { PeerConfiguration } from '#08-cluster-startup/configuration.js';
+import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';

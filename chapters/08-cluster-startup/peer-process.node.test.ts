@@ -5,11 +5,11 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { endingAfter } from '#testing/platform.node.js';
-import { proves } from '#testing/proves.js';
-import { startZoowalkProcess, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { endingAfter } from '#testing/harness/platform.node.js';
+import { proves } from '#testing/harness/proves.js';
+import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 let folder: string;
 beforeEach(() => {

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { InvariantViolation, invariant } from '#00-introduction/invariant.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { PeerStateMachine, type PeerStateParts } from '#08-cluster-startup/peer-state-machine.js';
@@ -8,7 +7,8 @@ import type { Election, Role } from '#08-cluster-startup/role.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import { proves } from '#testing/proves.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { proves } from '#testing/harness/proves.js';
 
 const TICK_MS = 1000;
 

@@ -1,14 +1,11 @@
 /** A peer with an election whose end the test says; the elections themselves are those of chapter 15. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import { NO_ZXID, zxid } from '#06-network-protocol/ids.js';
-import { withDefaults } from '#07-standalone-startup/server-settings.js';
+import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
-import { peerConfig } from '#08-cluster-startup/peer-config.js';
+import { peerConfig } from '#08-cluster-startup/config/peer-config.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import { connect } from '#10-client-cnxn/connect.js';
@@ -16,8 +13,11 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
-import { fourLetterWords } from '#26-monitoring/words.js';
-import { proves } from '#testing/proves.js';
+import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { proves } from '#testing/harness/proves.js';
 
 const TICK_MS = 1000;
 const INIT_LIMIT = 5;

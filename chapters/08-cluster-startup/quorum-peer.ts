@@ -7,25 +7,25 @@
  *
  * @apache server.quorum.QuorumPeer
  */
-import { addressText } from '#00-introduction/network-error.js';
+
 import type { Address, World } from '#00-introduction/world.js';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
-import { NO_PORT } from '#07-standalone-startup/server-config.js';
-import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
 import { maxElementBytes, ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import type { PeerConfiguration } from '#08-cluster-startup/configuration.js';
+import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { MemberRestore } from '#08-cluster-startup/member-restore.js';
 import type { MemberStatus } from '#08-cluster-startup/member-status.js';
 import { dataHaveCome, lacksData } from '#08-cluster-startup/missing-data.js';
-import { MovableElection } from '#08-cluster-startup/movable-election.js';
 import { NotServingServer } from '#08-cluster-startup/not-serving-server.js';
 import { fastLeaderElection } from '#08-cluster-startup/peer-election.js';
 import { PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
-import { readOnlyWhileLooking } from '#08-cluster-startup/read-only-while-looking.js';
+import { readOnlyWhileLooking } from '#08-cluster-startup/read-only-mode.js';
+import { MovableElection } from '#08-cluster-startup/reconfigurable-election.js';
 import type { Election, Roles } from '#08-cluster-startup/role.js';
-import { auditServer } from '#12-request-processors/audit-log.js';
+import { auditServer } from '#12-request-processors/audit/audit-log.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -41,10 +41,11 @@ import { ObserverMaster } from '#19-observer/observer-master.js';
 import { type SnapshotFileName, VERSION_FOLDER } from '#20-data-files/file-names.js';
 import { ConfigurationFiles, type QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
 import { Membership } from '#25-production-ensemble/membership.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { Epochs } from '#29-zab/epochs.js';
-import { MemberMetrics } from '#29-zab/member-metrics.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
+import { addressText } from '#runtime/network-error.js';
 
 export interface QuorumPeerOptions {
   /** The four-letter words that it answers. Default: none. */

@@ -1,8 +1,8 @@
 /** What the state machine of a peer is put together from. */
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import type { Role } from '#29-zab/ensemble-member.js';
+import type { Role } from '#29-zab/member/ensemble-member.js';
 
-export type { Role } from '#29-zab/ensemble-member.js';
+export type { Role } from '#29-zab/member/ensemble-member.js';
 
 /** How a leader is found. It goes on answering other servers while this one is not looking. */
 export interface Election {

@@ -4,11 +4,11 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
-import { proves } from '#testing/proves.js';
-import { connectRaw } from '#testing/raw-connection.node.js';
-import { handshake, openSession } from '#testing/raw-session.node.js';
-import { createNode, createRequest, exists } from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { connectRaw } from '#testing/clients/raw-connection.node.js';
+import { handshake, openSession } from '#testing/clients/raw-session.node.js';
+import { createNode, createRequest, exists } from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 const nobodys = sessionId(0x1234n);
 

@@ -1,14 +1,14 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import type { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { CALM_NETWORK, type NetworkConditions, ORDINARY_NETWORK } from '#00-introduction/network-conditions.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { sessionId } from '#06-network-protocol/ids.js';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
-import type { PacketEntry } from '#07-standalone-startup/simulation/transcript.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sessionPassword } from '#09-session-creation/session-handshake.js';
 import { VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { chapterText, grouped } from '#testing/chapter-text.node.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
+import { CALM_NETWORK, type NetworkConditions, ORDINARY_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const SEED = 11;

@@ -16,7 +16,7 @@ import {
   serverIdOf,
   sessionPassword,
 } from '#09-session-creation/session-handshake.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 /** As a signed 64-bit number. */
 const signed = (unsigned: bigint): bigint => BigInt.asIntN(64, unsigned);

@@ -1,7 +1,6 @@
 /** The client against a server that does what the test says, in a simulated world. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { ROUGH_NETWORK } from '#00-introduction/network-conditions.js';
 import type { Connection, Network } from '#00-introduction/world.js';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import {
@@ -15,12 +14,13 @@ import {
 import { ErrorCode, type KeeperException } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { dataReply, Stage, stat } from '#10-client-cnxn/client-stage.js';
 import { connect } from '#10-client-cnxn/connect.js';
 import { nextXid } from '#10-client-cnxn/outstanding-requests.js';
-import type { ScriptedConnection, SentRequest } from '#10-client-cnxn/scripted-server.js';
-import type { WatchedEvent } from '#10-client-cnxn/watched-event.js';
-import { proves } from '#testing/proves.js';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
+import { ROUGH_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { dataReply, Stage, stat } from '#testing/fixtures/client-fixture.js';
+import type { ScriptedConnection, SentRequest } from '#testing/fixtures/scripted-server.js';
+import { proves } from '#testing/harness/proves.js';
 
 describe('the handshake', () => {
   test('is what Apache sends, and takes an answer of 37 or 36 bytes', async () => {

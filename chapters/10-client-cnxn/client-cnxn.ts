@@ -12,7 +12,6 @@
  * which they came; nothing happens after `expired`, `closed` or `authFailed`.
  */
 import { Buffer } from 'node:buffer';
-import { addressText } from '#00-introduction/network-error.js';
 import { type Address, NetworkError, type Timer, type World } from '#00-introduction/world.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import {
@@ -29,24 +28,25 @@ import { FrameLengthError } from '#06-network-protocol/framing.js';
 import { readConnectResponse, SESSION_PASSWORD_BYTES } from '#06-network-protocol/handshake.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { SaslError } from '#06-network-protocol/sasl/digest-md5.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import { type CallOptions, limitCall } from '#10-client-cnxn/call-limits.js';
-import { Chroot } from '#10-client-cnxn/chroot.js';
-import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/client-cnxn-options.js';
 import { ClientCnxnSocket, type FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
-import { ClientLogin } from '#10-client-cnxn/client-login.js';
-import { type ClientRequest, Packet } from '#10-client-cnxn/client-request.js';
-import { ClientWatchRegistry, type WatchKind } from '#10-client-cnxn/client-watch-registry.js';
-import { ConnectionFailures, throwRefusal } from '#10-client-cnxn/connection-failures.js';
 import { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
 import { Heartbeat } from '#10-client-cnxn/heartbeat.js';
 import { HostProvider } from '#10-client-cnxn/host-provider.js';
 import { OutstandingRequests } from '#10-client-cnxn/outstanding-requests.js';
+import { type CallOptions, limitCall } from '#10-client-cnxn/requests/call-limits.js';
+import { Chroot } from '#10-client-cnxn/requests/chroot.js';
+import { type ClientRequest, Packet } from '#10-client-cnxn/requests/client-request.js';
+import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
+import { ConnectionFailures, throwRefusal } from '#10-client-cnxn/session/connection-failures.js';
+import { ClientLogin } from '#10-client-cnxn/session/sasl-client-login.js';
+import { WritableServerSearch } from '#10-client-cnxn/session/writable-server-search.js';
 import { SessionExpiry } from '#10-client-cnxn/session-expiry.js';
-import type { Watcher } from '#10-client-cnxn/watched-event.js';
-import { WritableServerSearch } from '#10-client-cnxn/writable-server-search.js';
+import { ClientWatchRegistry, type WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
+import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { addressText } from '#runtime/network-error.js';
+import { SaslError } from '#security/sasl/digest-md5.js';
 
 type State =
   /** Between two attempts. */

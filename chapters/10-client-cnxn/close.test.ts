@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { dataReply, Stage } from '#10-client-cnxn/client-stage.js';
-import type { ScriptedConnection, ScriptedServer, ScriptedServerOptions } from '#10-client-cnxn/scripted-server.js';
-import { proves } from '#testing/proves.js';
+import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import type { ScriptedConnection, ScriptedServer, ScriptedServerOptions } from '#testing/fixtures/scripted-server.js';
+import { proves } from '#testing/harness/proves.js';
 
 /** A server that does nothing else. */
 const ENDS_SESSIONS: ScriptedServerOptions = {

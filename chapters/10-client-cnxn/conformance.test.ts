@@ -1,25 +1,25 @@
 /** The client with real servers over TCP: every call, watches in their order, sessions that end and that move. */
 import { Buffer } from 'node:buffer';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
-import { realWorld } from '#00-introduction/real-world.node.js';
 import type { Address, Connection, ConnectionHandler, World } from '#00-introduction/world.js';
-import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/acls.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Packet, PacketDecoder } from '#06-network-protocol/packet-decoder.js';
+import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
 import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import { connect as connectOnNode } from '#10-client-cnxn/connect.node.js';
-import type { WatchedEvent } from '#10-client-cnxn/watched-event.js';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { openGate } from '#testing/gate.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { openSession } from '#testing/raw-session.node.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/servers.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { openGate } from '#testing/processes/switchable-proxy.node.js';
 
 const world = realWorld({ log: { info() {}, warn() {}, error() {} } });
 

@@ -1,13 +1,13 @@
 /** `connect` for programs that run on Node. */
 import tls from 'node:tls';
-import { isClosed } from '#00-introduction/closed-servers.node.js';
-import { RealLog } from '#00-introduction/real-log.node.js';
-import { realWorld } from '#00-introduction/real-world.node.js';
-import { TlsNetwork } from '#00-introduction/tls/tls-network.node.js';
 import type { Log, Network } from '#00-introduction/world.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { type ConnectOptions, connect as connectIn } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { isClosed } from '#runtime/node/closed-servers.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { TlsNetwork } from '#security/tls/tls-network.node.js';
 
 export interface NodeConnectOptions extends ConnectOptions {
   /**

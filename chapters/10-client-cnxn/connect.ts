@@ -1,20 +1,26 @@
 /**
  * How a program gets a client: `connect` gives one that is connected.
  */
-import { aBoolean, anything, aText, type OptionTable, required, wholeNumber } from '#00-introduction/options.js';
-import { withStackOfCaller } from '#00-introduction/stack-of-caller.js';
+
 import type { Address, Log, World } from '#00-introduction/world.js';
 import { DEFAULT_MAX_BUFFER_BYTES } from '#04-serialization/binary-archive.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
-import { CALL_OPTIONS, milliseconds } from '#10-client-cnxn/call-limits.js';
 import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
-import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/client-cnxn-options.js';
 import { AbortError, ConnectError, type FailedOperation } from '#10-client-cnxn/client-errors.js';
-import { parseConnectString } from '#10-client-cnxn/connect-string.js';
-import { checkAuthInfo, checkOptions, checkSession, WATCHER_OR_NONE } from '#10-client-cnxn/request-arguments.js';
-import type { Watcher } from '#10-client-cnxn/watched-event.js';
+import { CALL_OPTIONS, milliseconds } from '#10-client-cnxn/requests/call-limits.js';
+import {
+  checkAuthInfo,
+  checkOptions,
+  checkSession,
+  WATCHER_OR_NONE,
+} from '#10-client-cnxn/requests/request-arguments.js';
+import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
+import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
+import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { withStackOfCaller } from '#runtime/caller-stack.js';
+import { aBoolean, anything, aText, type OptionTable, required, wholeNumber } from '#runtime/option-validation.js';
 
 export interface ConnectOptions {
   /** What to ask for; the server decides (`minSessionTimeout` to `maxSessionTimeout`). Default: 30 000. */

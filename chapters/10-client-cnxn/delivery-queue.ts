@@ -9,9 +9,9 @@
  * @apache ClientCnxn.EventThread
  */
 
-import { Fifo } from '#00-introduction/fifo.js';
 import type { Clock, Log } from '#00-introduction/world.js';
-import type { WatchedEvent, Watcher } from '#10-client-cnxn/watched-event.js';
+import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { Fifo } from '#runtime/fifo.js';
 
 export interface Settleable {
   settle(): void;

@@ -1,14 +1,14 @@
 /** A client that knows several servers: whom it asks, in which order, and what goes along to the next one. */
 import { describe, expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode, type KeeperException } from '#06-network-protocol/error-codes.js';
-import { Stage } from '#10-client-cnxn/client-stage.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { Stage } from '#testing/fixtures/client-fixture.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 
 const codeOf = (error: KeeperException): ErrorCode => error.code;
 

@@ -1,10 +1,10 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { paidTwice } from '#07-standalone-startup/scenarios/paid-twice.js';
-import { ScenarioRun } from '#07-standalone-startup/scenarios/scenario-run.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { paidTwice } from '#10-client-cnxn/scenarios/paid-twice.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 /** As many as the page runs. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { HostProvider } from '#10-client-cnxn/host-provider.js';
-import { proves } from '#testing/proves.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { proves } from '#testing/harness/proves.js';
 
 const addresses = ['a', 'b', 'c'].map((host) => ({ host, port: 2181 }));
 

@@ -6,8 +6,8 @@
  * @apache client.StaticHostProvider
  */
 import { invariant } from '#00-introduction/invariant.js';
-import { addressText } from '#00-introduction/network-error.js';
 import type { Address, Random } from '#00-introduction/world.js';
+import { addressText } from '#runtime/network-error.js';
 
 export interface Attempt {
   readonly address: Address;

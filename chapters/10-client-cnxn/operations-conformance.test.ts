@@ -1,14 +1,14 @@
 /** The calls that most programs need less often: of administrators, and those that take watches away. */
 import { expect, onTestFinished, test } from 'vitest';
-import { READ_ACL_UNSAFE } from '#06-network-protocol/acls.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ConnectOptions } from '#10-client-cnxn/connect.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import type { WatchedEvent } from '#10-client-cnxn/watched-event.js';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { proves } from '#testing/proves.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 describeServers('calls', (server) => {
   const running = startedOnce(server);

@@ -15,16 +15,17 @@
  *
  * @apache ClientCnxn.SendThread
  */
-import { Fifo } from '#00-introduction/fifo.js';
+
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ReplyHeader } from '#05-jute/records/proto.js';
 import type { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
-import { Packet } from '#10-client-cnxn/client-request.js';
-import type { ClientWatchRegistry } from '#10-client-cnxn/client-watch-registry.js';
 import type { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
-import { setWatchesBatches } from '#10-client-cnxn/set-watches-batches.js';
+import { Packet } from '#10-client-cnxn/requests/client-request.js';
+import type { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-registry.js';
+import { setWatchesBatches } from '#10-client-cnxn/watches/set-watches-batches.js';
+import { Fifo } from '#runtime/fifo.js';
 
 /** Where requests go. */
 export interface RequestSocket {

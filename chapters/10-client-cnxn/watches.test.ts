@@ -4,7 +4,7 @@ import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { SetWatches } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { dataReply, Stage } from '#10-client-cnxn/client-stage.js';
+import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
 
 test('are set again where they were: below the chroot, but for the configuration', async () => {
   const stage = new Stage();

@@ -1,18 +1,14 @@
 /** The API that programs use: one method for each request, each with a promise. */
 import type { Buffer } from 'node:buffer';
-import { aFunction, anArray } from '#00-introduction/options.js';
-import { withStackOfCaller } from '#00-introduction/stack-of-caller.js';
 import type { World } from '#00-introduction/world.js';
 import type { ACL, ClientInfo, Stat } from '#05-jute/records/data.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
 import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import type { ClientRequest } from '#10-client-cnxn/client-request.js';
-import { addressesFor } from '#10-client-cnxn/connect-string.js';
-import { followServers } from '#10-client-cnxn/follow-servers.js';
-import { type Step, type StepResults, toStepResults } from '#10-client-cnxn/multi-steps.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
+import { type Step, type StepResults, toStepResults } from '#10-client-cnxn/requests/multi-steps.js';
 import {
   existsRequest,
   getAclRequest,
@@ -23,7 +19,8 @@ import {
   getEphemeralsRequest,
   syncRequest,
   whoAmIRequest,
-} from '#10-client-cnxn/read-requests.js';
+} from '#10-client-cnxn/requests/read-requests.js';
+import { deleteRecursive, ensurePath } from '#10-client-cnxn/requests/recursive-operations.js';
 import {
   type AddWatchOptions,
   CREATE_CALL_OPTIONS,
@@ -36,19 +33,7 @@ import {
   WATCH_OPTIONS,
   WATCHER_OR_NONE,
   type WatchOptions,
-} from '#10-client-cnxn/request-arguments.js';
-import {
-  lostSignal,
-  onStatus,
-  type SessionStatus,
-  STATUS,
-  statusOf,
-  untilStatus,
-} from '#10-client-cnxn/session-status.js';
-import { deleteRecursive, ensurePath } from '#10-client-cnxn/subtrees.js';
-import { type ChangesOptions, watchChanges } from '#10-client-cnxn/watch-changes.js';
-import { addWatchRequest, type RemoveWatchesOptions, removeWatches } from '#10-client-cnxn/watch-requests.js';
-import type { WatchedEvent, Watcher } from '#10-client-cnxn/watched-event.js';
+} from '#10-client-cnxn/requests/request-arguments.js';
 import {
   createRequest,
   createWithStatRequest,
@@ -57,7 +42,22 @@ import {
   reconfigureRequest,
   setAclRequest,
   setDataRequest,
-} from '#10-client-cnxn/write-requests.js';
+} from '#10-client-cnxn/requests/write-requests.js';
+import { addressesFor } from '#10-client-cnxn/session/connect-string.js';
+import { followServers } from '#10-client-cnxn/session/ensemble-tracker.js';
+import {
+  lostSignal,
+  onStatus,
+  type SessionStatus,
+  STATUS,
+  statusOf,
+  untilStatus,
+} from '#10-client-cnxn/session/session-status.js';
+import { type ChangesOptions, watchChanges } from '#10-client-cnxn/watches/watch-changes.js';
+import { addWatchRequest, type RemoveWatchesOptions, removeWatches } from '#10-client-cnxn/watches/watch-requests.js';
+import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { withStackOfCaller } from '#runtime/caller-stack.js';
+import { aFunction, anArray } from '#runtime/option-validation.js';
 
 /** For `version`: whatever the version is. */
 export const ANY_VERSION = -1;

@@ -1,13 +1,13 @@
 /** The figures of this chapter's text, from the queue and the runs that it tells of. */
 import { describe, expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { ScenarioRun } from '#07-standalone-startup/scenarios/scenario-run.js';
-import { sessionExpiresTakesEphemerals } from '#07-standalone-startup/scenarios/session-expires-takes-ephemerals.js';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
-import type { PacketEntry } from '#07-standalone-startup/simulation/transcript.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { sessionExpiresTakesEphemerals } from '#11-session-buckets/scenarios/session-expires-takes-ephemerals.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
+import { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const SEED = 11;

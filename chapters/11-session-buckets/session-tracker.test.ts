@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { Simulation } from '#00-introduction/simulation.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { type Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
-import { proves } from '#testing/proves.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { proves } from '#testing/harness/proves.js';
 
 const TICK_MS = 2000;
 const FIRST_ID = sessionId(0x0100_0000_0000_0000n);

@@ -1,11 +1,11 @@
 /** Nodes that a server deletes on its own, on our server and on Apache's. */
 import { expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { proves } from '#testing/proves.js';
-import { openSession, type RawSession } from '#testing/raw-session.node.js';
-import { createNode, createRequest, deleteNode, exists } from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
+import { createNode, createRequest, deleteNode, exists } from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 const NodeCreated = 1;
 const NodeDeleted = 2;

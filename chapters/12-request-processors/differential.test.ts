@@ -4,15 +4,19 @@
  * its own; what is compared, and what is not, stands in `chapters/testing/differential/`.
  */
 import { expect, test } from 'vitest';
-import { startServer } from '#07-standalone-startup/start-server.node.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import {
+  DifferentialRunner,
+  differentialConfig,
+  differentialProperties,
+} from '#testing/differential/differential-runner.node.js';
 import { generateSequence } from '#testing/differential/generate.js';
 import { knownDifferences } from '#testing/differential/known-differences.js';
 import { differentialReport } from '#testing/differential/report.js';
-import { DifferentialRunner, differentialConfig, differentialProperties } from '#testing/differential/run.node.js';
 import { explainFailure } from '#testing/differential/transcript.js';
-import { apacheVersion, peers } from '#testing/peers.node.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { apacheVersion, peers } from '#testing/peers/peers.node.js';
 
 const SEQUENCES = 60;
 const STEPS = 150;

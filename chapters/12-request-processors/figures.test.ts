@@ -1,24 +1,24 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { hex, zxid } from '#06-network-protocol/ids.js';
-import { notThereYet } from '#07-standalone-startup/scenarios/not-there-yet.js';
-import { ScenarioRun } from '#07-standalone-startup/scenarios/scenario-run.js';
-import { shownFiles } from '#07-standalone-startup/shown-data.js';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
 import type { ChangeRecord } from '#12-request-processors/change-record.js';
-import { newFinal, newRequest, newState } from '#12-request-processors/loose-parts.js';
-import type { Operation } from '#12-request-processors/operation.js';
 import { create } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
+import type { Operation } from '#12-request-processors/operations/operation.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { createRequest, deleteRequest, setDataRequest } from '#testing/requests.js';
+import { notThereYet } from '#12-request-processors/scenarios/not-there-yet.js';
+import { shownFiles } from '#simulator/cluster/server/data-views.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
+import { newFinal, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -8,7 +8,7 @@ import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import type { ReadOperation, WriteOperation } from '#12-request-processors/operation.js';
+import type { ReadOperation, WriteOperation } from '#12-request-processors/operations/operation.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request, Requester } from '#12-request-processors/request.js';
 import type { ServerState } from '#12-request-processors/server-state.js';

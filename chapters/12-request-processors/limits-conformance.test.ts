@@ -1,11 +1,11 @@
 /** Limits that an administrator sets, on our server and on Apache's: who is turned away, and that nothing is lost. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { proves } from '#testing/proves.js';
-import { ConnectionClosedError, connectRaw, type RawConnection } from '#testing/raw-connection.node.js';
-import { handshake, openSession, type RawSession } from '#testing/raw-session.node.js';
-import { createNode, createRequest, setDataRequest, statOf } from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { ConnectionClosedError, connectRaw, type RawConnection } from '#testing/clients/raw-connection.node.js';
+import { handshake, openSession, type RawSession } from '#testing/clients/raw-session.node.js';
+import { createNode, createRequest, setDataRequest, statOf } from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
 
 /** @returns null when the server closes the connection instead of answering */
 async function openedSession(port: number): Promise<RawConnection | null> {

@@ -1,25 +1,25 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { newRequest, newState } from '#12-request-processors/loose-parts.js';
-import type { Operation, WriteOperation } from '#12-request-processors/operation.js';
 import { create, sequenceSuffix } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import { deleteContainer } from '#12-request-processors/operations/delete-container.js';
 import { multi } from '#12-request-processors/operations/multi.js';
+import type { Operation, WriteOperation } from '#12-request-processors/operations/operation.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import { setAcl } from '#12-request-processors/operations/set-acl.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
-import { proves } from '#testing/proves.js';
-import { createRequest, deleteRequest, setDataRequest } from '#testing/requests.js';
+import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
+import { newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
+import { proves } from '#testing/harness/proves.js';
 
 const LAST_ZXID = zxid(0x5_0000_0007n);
 

@@ -7,7 +7,7 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
-import { refused } from '#12-request-processors/refused.js';
+import { refused } from '#12-request-processors/operations/rejected-request.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 

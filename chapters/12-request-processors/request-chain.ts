@@ -3,11 +3,12 @@
  * is alone decides and stores, a leader asks the others besides, a follower asks the leader. The server that speaks to the
  * clients (chapter 07) is handed a chain, and knows no more of the role than this.
  */
-import type { Summary } from '#00-introduction/summary.js';
+
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
+import type { Summary } from '#runtime/summary.js';
 
 export interface RequestChain {
   /** The role, as four-letter words name it. */

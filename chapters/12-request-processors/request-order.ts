@@ -7,8 +7,9 @@
  *
  * @apache server.quorum.CommitProcessor
  */
-import { Fifo } from '#00-introduction/fifo.js';
+
 import { invariant } from '#00-introduction/invariant.js';
+import { Fifo } from '#runtime/fifo.js';
 
 /** All that matters here about a request. */
 interface Ordered {

@@ -1,14 +1,14 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { newFinal, newRequest, newState, TestRequester } from '#12-request-processors/loose-parts.js';
-import type { Operation } from '#12-request-processors/operation.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
+import type { Operation } from '#12-request-processors/operations/operation.js';
 import { exists, ping } from '#12-request-processors/operations/reads.js';
 import { closeSession } from '#12-request-processors/operations/session.js';
 import type { Request } from '#12-request-processors/request.js';
 import { RequestThrottler, type ThrottleSettings } from '#12-request-processors/request-throttler.js';
-import { proves } from '#testing/proves.js';
+import { newFinal, newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
+import { proves } from '#testing/harness/proves.js';
 
 const DEFAULTS: ThrottleSettings = {
   requestThrottleMaxRequests: 2,

@@ -10,14 +10,15 @@
  *
  * @apache server.RequestThrottler
  */
-import { Fifo } from '#00-introduction/fifo.js';
+
 import type { Clock, Timer } from '#00-introduction/world.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { ReadOperation } from '#12-request-processors/operation.js';
+import type { ReadOperation } from '#12-request-processors/operations/operation.js';
 import type { Request, Requester } from '#12-request-processors/request.js';
-import type { RequestsInProcess } from '#12-request-processors/requests-in-process.js';
-import type { ServerStats } from '#12-request-processors/server-stats.js';
+import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
+import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import { Fifo } from '#runtime/fifo.js';
 
 export interface ThrottleSettings {
   /** How many requests may be in process; 0: any number, and nothing waits here. */

@@ -10,7 +10,7 @@ import type { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import type { Operation } from '#12-request-processors/operation.js';
+import type { Operation } from '#12-request-processors/operations/operation.js';
 import type { RequestOrder } from '#12-request-processors/request-order.js';
 
 /** Where a request came from and its reply goes: a client's connection. */

@@ -6,10 +6,10 @@ import type { AccessControl } from '#03-acl/access-control.js';
 import type { ReconfigRequest } from '#05-jute/records/proto.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { SessionTracker } from '#11-session-buckets/session-tracker.js';
-import type { AuditLog } from '#12-request-processors/audit-log.js';
+import type { AuditLog } from '#12-request-processors/audit/audit-log.js';
 import type { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
-import type { RequestsInProcess } from '#12-request-processors/requests-in-process.js';
-import type { ServerStats } from '#12-request-processors/server-stats.js';
+import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
+import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 
 export interface ServerState {
   readonly clock: Clock;

@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { ManualClock, newRequest, newState } from '#12-request-processors/loose-parts.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import type { Request } from '#12-request-processors/request.js';
 import {
@@ -9,7 +8,8 @@ import {
   type DurableLog,
   SyncRequestProcessor,
 } from '#12-request-processors/sync-request-processor.js';
-import { proves } from '#testing/proves.js';
+import { ManualClock, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
+import { proves } from '#testing/harness/proves.js';
 
 /** A log whose disk works when the test says so. */
 class TestLog implements DurableLog<Request> {

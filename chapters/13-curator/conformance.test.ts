@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { openCache } from '#13-curator/tree-cache.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
 
 describeServers('a cache', (server) => {
   const running = startedOnce(server);

@@ -1,16 +1,16 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { isPing } from '#07-standalone-startup/simulation/transcript.js';
-import { EnsembleRun } from '#08-cluster-startup/scenarios/ensemble-run.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { answerIsLost } from '#13-curator/scenarios/answer-is-lost.js';
-import { cacheIsLate } from '#13-curator/scenarios/cache-is-late.js';
+import { answerIsLost } from '#13-curator/scenarios/lost-reply.js';
+import { cacheIsLate } from '#13-curator/scenarios/stale-cache.js';
 import { openCache } from '#13-curator/tree-cache.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { isPing } from '#simulator/cluster/server/transcript.js';
+import { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -1,11 +1,11 @@
 /** A create whose answer is lost: is there one node in the end, and none that nobody wants? */
 import { describe, expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
-import { proves } from '#testing/proves.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { proves } from '#testing/harness/proves.js';
 
 const OPTIONS = { mode: CreateMode.persistentSequential };
 const NAME = /^\/jobs\/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-job-\d{10}$/;

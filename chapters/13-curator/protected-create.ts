@@ -7,13 +7,14 @@
  *
  * @apache curator.CreateBuilder.withProtection
  */
-import { aText } from '#00-introduction/options.js';
+
 import type { Random } from '#00-introduction/world.js';
 import type { Stat } from '#05-jute/records/data.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
-import { type CreateOptions, checkArgument, type Data } from '#10-client-cnxn/request-arguments.js';
+import { type CreateOptions, checkArgument, type Data } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { deleteSurely, persist } from '#13-curator/persistence.js';
+import { deleteSurely, persist } from '#13-curator/retry-loop.js';
+import { aText } from '#runtime/option-validation.js';
 
 export interface ProtectedCreateOptions extends CreateOptions {
   /** Gives it up when it is aborted. What was created all the same is deleted, as soon as that is possible. */

@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { SyncResponse } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { dataReply, Stage } from '#10-client-cnxn/client-stage.js';
-import type { ScriptedConnection, SentRequest } from '#10-client-cnxn/scripted-server.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type RetryOptions, retry } from '#13-curator/retry.js';
+import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import type { ScriptedConnection, SentRequest } from '#testing/fixtures/scripted-server.js';
 
 const { delete: erase, sync } = OpCode;
 const { NoNode, OK, SessionMoved, ThrottledOp } = ErrorCode;

@@ -9,13 +9,14 @@
  *
  * @apache curator.RetryPolicy
  */
-import { aBoolean, aFunction, type OptionTable, wholeNumber } from '#00-introduction/options.js';
+
 import type { World } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { CALL_OPTIONS, milliseconds } from '#10-client-cnxn/call-limits.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
-import { checkArgument, checkOptions } from '#10-client-cnxn/request-arguments.js';
+import { CALL_OPTIONS, milliseconds } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { aBoolean, aFunction, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
 
 /** How long to go on. Without `times` and `withinMs`: as long as there is a session. */
 export interface RetryOptions<T> {

@@ -1,13 +1,13 @@
 /** A cache beside a tree that others change without a break, while connections and servers are lost. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { CREATOR_ALL_ACL } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 import { type CacheOptions, openCache, type TreeCache } from '#13-curator/tree-cache.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 /** What a program makes of the changes that it is told. It finds those that don't fit. */
 class Copy {

@@ -1,11 +1,12 @@
 /** A node and all below it, held in memory and kept as they are on the server: as a Map, and as changes to loop over. */
-import { aBoolean, type OptionTable } from '#00-introduction/options.js';
-import { checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+
+import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type CacheChange, CacheChanges, type CachedNode } from '#13-curator/cache-changes.js';
 import { CachedTree } from '#13-curator/cached-tree.js';
 import { pause } from '#13-curator/retry.js';
 import { TreeReader } from '#13-curator/tree-reader.js';
+import { aBoolean, type OptionTable } from '#runtime/option-validation.js';
 
 export interface CacheOptions {
   /** Whether it has all nodes below, too. Default: true. */

@@ -5,14 +5,15 @@
  * An answer that was asked for on an earlier connection is none: it may be newer than what the cache still believes of the
  * nodes above it.
  */
-import { Fifo } from '#00-introduction/fifo.js';
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import type { WatchedEvent } from '#10-client-cnxn/watched-event.js';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CachedNode } from '#13-curator/cache-changes.js';
 import type { TreeSource } from '#13-curator/cached-tree.js';
-import { isCode, persist } from '#13-curator/persistence.js';
 import { isPassing } from '#13-curator/retry.js';
+import { isCode, persist } from '#13-curator/retry-loop.js';
+import { Fifo } from '#runtime/fifo.js';
 
 /** So many requests are under way at once: others use the same client. */
 const MAX_UNDER_WAY = 1000;

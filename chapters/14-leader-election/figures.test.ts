@@ -1,17 +1,17 @@
 /** The figures of this chapter's text, from the functions and the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { Simulation } from '#00-introduction/simulation.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import { readConfiguration } from '#08-cluster-startup/configuration.js';
-import { SimulatedEnsemble, SimulatedMember } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { ElectionRound } from '#15-fast-leader-election/election-round.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { Epochs } from '#29-zab/epochs.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const WORDS = 'none one two three four five six seven eight nine ten eleven twelve'.split(' ');

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
-import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { parseQuorum, type QuorumOptions } from '#14-leader-election/quorum-config.js';
 import { QuorumHierarchical } from '#14-leader-election/quorum-hierarchical.js';
@@ -9,10 +8,11 @@ import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
 
 const ids = (...numbers: number[]): Set<ServerId> => new Set(numbers.map((number) => serverId(BigInt(number))));
 const parse = (text: string, options?: QuorumOptions): QuorumVerifier => parseQuorum(text, 'servers', options);

@@ -2,9 +2,9 @@
  * Reads the configuration of an ensemble: the keys `server.N`, `group.N`, `weight.N` and `version`, wherever they stand.
  * That is zoo.cfg, a dynamic configuration file, the node `/zookeeper/config`, or what another server has sent.
  */
-import { entriesOfFile } from '#07-standalone-startup/config-entries.js';
-import { INT_MAX } from '#07-standalone-startup/server-config-values.js';
-import { ConfigError, type Entry, wrongValue } from '#07-standalone-startup/zoo-cfg-entry.js';
+import { entriesOfFile } from '#07-standalone-startup/config/config-entries.js';
+import { ConfigError, type Entry, wrongValue } from '#07-standalone-startup/config/config-entry.js';
+import { INT_MAX } from '#07-standalone-startup/config/value-types.js';
 import { QuorumHierarchical } from '#14-leader-election/quorum-hierarchical.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import { rolesOf } from '#14-leader-election/quorum-members.js';

@@ -10,7 +10,7 @@ import {
   weightIn,
 } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const ids = (...numbers: number[]): Set<ServerId> => new Set(numbers.map((number) => serverId(BigInt(number))));
 const oneTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { formatQuorumServer, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { parseServerLine } from '#14-leader-election/server-line.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const parse = (value: string, multiAddressEnabled = false): QuorumServer =>
   parseServerLine(serverId(1n), { key: 'server.1', value, label: 'zoo.cfg, line 3: server.1' }, multiAddressEnabled);

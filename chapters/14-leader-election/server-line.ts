@@ -9,7 +9,7 @@
  */
 import type { Address } from '#00-introduction/world.js';
 import { canonicalIpv6 } from '#03-acl/ip-address.js';
-import { ConfigError, type Entry, quoted, wrongValue } from '#07-standalone-startup/zoo-cfg-entry.js';
+import { ConfigError, type Entry, quoted, wrongValue } from '#07-standalone-startup/config/config-entry.js';
 import type { PeerRole, QuorumServer, ServerAddress } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const LOOKING: Vote = {
   leader: serverId(3n),

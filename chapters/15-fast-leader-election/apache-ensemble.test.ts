@@ -7,15 +7,15 @@ import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import { encodeInitialMessage } from '#15-fast-leader-election/initial-message.js';
+import { encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import { encodeNotification } from '#15-fast-leader-election/notification.js';
-import { EnsembleUnderTest, eventually } from '#testing/apache-ensemble.node.js';
-import type { ApacheServer } from '#testing/apache-server.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { connectRaw, framed } from '#testing/raw-connection.node.js';
-import { describeWithPeers } from '#testing/servers.js';
-import { VotingMember } from '#testing/voting-member.node.js';
+import { connectRaw, framed } from '#testing/clients/raw-connection.node.js';
+import { VotingMember } from '#testing/fixtures/voting-member.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import type { ApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { EnsembleUnderTest, eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 /** How often the server has come to the end of an election as a leader, or as a follower. */
 function elections(server: ApacheServer, as: 'LEADING' | 'FOLLOWING'): number {

@@ -5,19 +5,19 @@
 import { Buffer } from 'node:buffer';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import { decodeInitialMessage, encodeInitialMessage } from '#15-fast-leader-election/initial-message.js';
+import { decodeInitialMessage, encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import { decodeNotification, encodeNotification } from '#15-fast-leader-election/notification.js';
-import { eventually } from '#testing/apache-ensemble.node.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
-import { GUARD_MS } from '#testing/child-process.node.js';
-import { proves } from '#testing/proves.js';
-import { connectRaw, framed, type RawConnection } from '#testing/raw-connection.node.js';
-import { describeServers } from '#testing/servers.js';
-import { startZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { connectRaw, framed, type RawConnection } from '#testing/clients/raw-connection.node.js';
+import { describeServers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 const HOST = '127.0.0.1';
 const sid = (id: number | bigint): ServerId => serverId(BigInt(id));

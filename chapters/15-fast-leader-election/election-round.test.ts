@@ -14,7 +14,7 @@ import {
   owesAnswer,
   totalOrderPredicate,
 } from '#15-fast-leader-election/election-round.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const sid = (id: number): ServerId => serverId(BigInt(id));
 

@@ -1,7 +1,6 @@
 /** An election with nobody but the test at the other end of its connections. */
 import type { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { Simulation } from '#00-introduction/simulation.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
@@ -11,7 +10,8 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { type ElectionConnections, FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import { decodeNotification, encodeNotification } from '#15-fast-leader-election/notification.js';
-import { proves } from '#testing/proves.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { proves } from '#testing/harness/proves.js';
 
 const sid = (id: number): ServerId => serverId(BigInt(id));
 

@@ -30,7 +30,7 @@ import {
   NotificationError,
 } from '#15-fast-leader-election/notification.js';
 import type { QuorumCnxPeer } from '#15-fast-leader-election/quorum-cnx-manager.js';
-import { candidateText, NOBODY_ID } from '#15-fast-leader-election/vote-text.js';
+import { candidateText, NOBODY_ID } from '#15-fast-leader-election/vote-format.js';
 
 /** What brings messages to other servers, and theirs here: a `QuorumCnxManager`. */
 export interface ElectionConnections {

@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import type { Vote } from '#14-leader-election/vote.js';
 import { encodeNotification } from '#15-fast-leader-election/notification.js';
-import { type ElectionAction, ElectionRun } from '#15-fast-leader-election/scenarios/election-run.js';
-import { type ElectionScenario, electionScenarios } from '#15-fast-leader-election/scenarios/election-scenario.js';
-import type { PlannedServer } from '#15-fast-leader-election/simulation/election-plan.js';
-import type { ElectionEntry, ElectionMessageEntry } from '#15-fast-leader-election/simulation/election-transcript.js';
-import { SimulatedElection } from '#15-fast-leader-election/simulation/simulated-election.js';
-import { chapterText, wholeMs } from '#testing/chapter-text.node.js';
-import { proves } from '#testing/proves.js';
+import type { PlannedServer } from '#simulator/cluster/election/election-plan.js';
+import type { ElectionEntry, ElectionMessageEntry } from '#simulator/cluster/election/election-transcript.js';
+import { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
+import { type ElectionAction, ElectionRun } from '#simulator/player/election-run.js';
+import { type ElectionScenario, electionScenarios } from '#simulator/player/election-scenarios.js';
+import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
+import { proves } from '#testing/harness/proves.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

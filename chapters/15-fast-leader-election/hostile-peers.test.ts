@@ -1,13 +1,13 @@
 /** Somebody who talks nonsense to the election ports of an ensemble, and what comes of it: nothing. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import { encodeInitialMessage } from '#15-fast-leader-election/initial-message.js';
+import { encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import { encodeNotification } from '#15-fast-leader-election/notification.js';
-import { makePlan } from '#15-fast-leader-election/simulation/election-plan.js';
-import { ELECTION_PORT, SimulatedElection } from '#15-fast-leader-election/simulation/simulated-election.js';
+import { makePlan } from '#simulator/cluster/election/election-plan.js';
+import { ELECTION_PORT, SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const EXTREMES = [0n, 1n, -1n, 2n ** 63n - 1n, -(2n ** 63n), 1n << 32n];
 

@@ -10,7 +10,7 @@ import {
   encodeNotification,
   NotificationError,
 } from '#15-fast-leader-election/notification.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const vote: Vote = {
   leader: serverId(3n),

@@ -8,7 +8,7 @@
  * @apache quorum.QuorumCnxManager.SendWorker
  */
 import { Buffer } from 'node:buffer';
-import type { ElectionConnection } from '#15-fast-leader-election/election-connection.js';
+import type { ElectionConnection } from '#15-fast-leader-election/connections/election-connection.js';
 
 const LENGTH_BYTES = 4;
 

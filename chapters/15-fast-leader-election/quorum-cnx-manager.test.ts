@@ -1,18 +1,18 @@
 /** Connections between election ports, in a simulation. Machines are called s1, s2 …; `raw` is nobody's server. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import type { Address, Connection } from '#00-introduction/world.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { decodeInitialMessage, encodeInitialMessage } from '#15-fast-leader-election/initial-message.js';
+import { decodeInitialMessage, encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import {
   QuorumCnxManager,
   type QuorumCnxNotice,
   type QuorumCnxOptions,
 } from '#15-fast-leader-election/quorum-cnx-manager.js';
-import { ElectionTranscript } from '#15-fast-leader-election/simulation/election-transcript.js';
-import { proves } from '#testing/proves.js';
+import { ElectionTranscript } from '#simulator/cluster/election/election-transcript.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { proves } from '#testing/harness/proves.js';
 
 const PORT = 3888;
 const MAX_ID = 2n ** 63n - 1n;

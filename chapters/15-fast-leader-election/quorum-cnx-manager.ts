@@ -12,16 +12,19 @@
  * @apache quorum.QuorumCnxManager
  */
 import type { Buffer } from 'node:buffer';
-import { addressText } from '#00-introduction/network-error.js';
 import type { Address, Connection, World } from '#00-introduction/world.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { AddressRace, type RaceLimits } from '#15-fast-leader-election/address-race.js';
-import { ConnectBackoff } from '#15-fast-leader-election/connect-backoff.js';
-import { ElectionConnection, type ElectionConnectionOwner } from '#15-fast-leader-election/election-connection.js';
-import { ElectionListener } from '#15-fast-leader-election/election-listener.js';
-import { encodeInitialMessage, type InitialMessage } from '#15-fast-leader-election/initial-message.js';
+import { ConnectBackoff } from '#15-fast-leader-election/connections/connect-backoff.js';
+import { AddressRace, type RaceLimits } from '#15-fast-leader-election/connections/connect-first-reachable.js';
+import {
+  ElectionConnection,
+  type ElectionConnectionOwner,
+} from '#15-fast-leader-election/connections/election-connection.js';
+import { ElectionListener } from '#15-fast-leader-election/connections/election-listener.js';
+import { encodeInitialMessage, type InitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
+import { UnknownCallers } from '#15-fast-leader-election/connections/pending-handshakes.js';
 import { PeerLink } from '#15-fast-leader-election/peer-link.js';
-import { UnknownCallers } from '#15-fast-leader-election/unknown-callers.js';
+import { addressText } from '#runtime/network-error.js';
 
 export interface QuorumCnxOptions {
   readonly id: ServerId;

@@ -4,12 +4,12 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { EnsembleUnderTest, eventually, type Maker } from '#testing/apache-ensemble.node.js';
-import { treeOfAll } from '#testing/ensemble-trees.node.js';
-import { peers } from '#testing/peers.node.js';
-import { openSession } from '#testing/raw-session.node.js';
-import { createRequest } from '#testing/requests.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import { createRequest } from '#testing/clients/requests.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, eventually, type Maker } from '#testing/processes/ensemble-under-test.node.js';
 
 interface Case {
   readonly leads: Maker;

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { SimulatedEnsemble, type SimulatedMember } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 test.each([
   ['under the same leader', false],

@@ -3,9 +3,9 @@ import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { planSync } from '#16-leader-follower-sync/synchronization.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { defectStory } from '#testing/defect-story.js';
-import { ServingEnsemble } from '#testing/serving-ensemble.js';
+import { ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { defectStory } from '#testing/fixtures/reproduce-defect.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -2,8 +2,8 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
 import { ProxiedNetwork } from '#testing/faults/proxied-network.node.js';
+import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 
 const LIMITS = { tickTime: '500', initLimit: '4', syncLimit: '4', 'admin.enableServer': 'false' };
 const NODE_BYTES = 500_000;

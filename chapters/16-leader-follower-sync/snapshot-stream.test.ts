@@ -1,15 +1,15 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { describeTree } from '#01-data-model/model-tree.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { receiveTree, sendTree } from '#16-leader-follower-sync/snapshot-stream.js';
-import { createNode } from '#20-data-files/sample-log.js';
-import { type ChannelPair, channelPair } from '#29-zab/channel-pair.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { applyTo, type TreeAndSessions } from '#32-storage/database.js';
-import { proves } from '#testing/proves.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { type ChannelPair, channelPair } from '#testing/fixtures/channel-pair.js';
+import { describeTree } from '#testing/fixtures/model-tree.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
+import { proves } from '#testing/harness/proves.js';
 
 const OPTIONS = { extendedTypes: true, digest: true };
 

@@ -1,7 +1,10 @@
 /** Members that are in two networks: either may fail. */
 import { expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { peers } from '#testing/peers/peers.node.js';
 import {
   type EnsembleMember,
   EnsembleUnderTest,
@@ -9,11 +12,8 @@ import {
   GENEROUS_LIMITS,
   type Maker,
   type MemberPorts,
-} from '#testing/apache-ensemble.node.js';
-import { type Gate, openGate } from '#testing/gate.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeWithPeers } from '#testing/servers.js';
+} from '#testing/processes/ensemble-under-test.node.js';
+import { type Gate, openGate } from '#testing/processes/switchable-proxy.node.js';
 
 const MULTI_ADDRESS = { 'multiAddress.enabled': 'true' };
 const SILENT = { info() {}, warn() {}, error() {} };

@@ -4,12 +4,12 @@
  */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { EnsembleUnderTest, type Maker } from '#testing/apache-ensemble.node.js';
-import { EnsembleLoad } from '#testing/ensemble-load.node.js';
-import { treeOfAll } from '#testing/ensemble-trees.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { peers } from '#testing/peers.node.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const KILLS = 7;
 /** More than the 500 proposals that a leader keeps in memory for a DIFF. */

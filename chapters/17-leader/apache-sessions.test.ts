@@ -1,12 +1,17 @@
 /** Sessions that one member keeps to itself, and a member that is cut off, where Apache's servers and ours are one ensemble. */
 import { expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest, eventually, GENEROUS_LIMITS, type Maker } from '#testing/apache-ensemble.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { peers } from '#testing/peers/peers.node.js';
+import {
+  EnsembleUnderTest,
+  eventually,
+  GENEROUS_LIMITS,
+  type Maker,
+} from '#testing/processes/ensemble-under-test.node.js';
 
 const SETTINGS = { ...GENEROUS_LIMITS, localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' };
 const SILENT = { info() {}, warn() {}, error() {} };

@@ -4,12 +4,12 @@ import { rmSync } from 'node:fs';
 import { connect as connectSocket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
 import { digestOf } from '#03-acl/auth-providers.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { fourLetterWords } from '#26-monitoring/words.js';
-import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
-import { programArguments, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
+import { programArguments, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 const TRACER = new URL('../testing/faults/trace-blocking-io.node.mjs', import.meta.url).href;
 const SUPER_USER = 'super:secret';

@@ -4,13 +4,13 @@
  */
 import { expect, test } from 'vitest';
 import type { Stat } from '#05-jute/records/data.js';
-import { startEnsemble } from '#08-cluster-startup/start-ensemble.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { converse } from '#testing/conversation.node.js';
-import { openNodeClient } from '#testing/node-client.node.js';
-import { cClientBinary, peers, systemPython, zkCliScript } from '#testing/peers.node.js';
-import { describeWithPeers } from '#testing/servers.js';
-import { zkCliEnvironment } from '#testing/zk-cli.node.js';
+import { startEnsemble } from '#commands/server/start-ensemble.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { openNodeClient } from '#testing/peers/node-client.node.js';
+import { cClientBinary, peers, systemPython, zkCliScript } from '#testing/peers/peers.node.js';
+import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
+import { converse } from '#testing/processes/interactive-process.node.js';
 
 /** The nodes of kazoo, cli_mt, zkCli.sh and node-zookeeper-client: each has made its own. */
 const NODES = ['/kazoo', '/c', '/shell', '/node'] as const;

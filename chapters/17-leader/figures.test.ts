@@ -1,8 +1,8 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
-import { chapterText, wholeMs } from '#testing/chapter-text.node.js';
-import { median, ServingEnsemble } from '#testing/serving-ensemble.js';
+import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

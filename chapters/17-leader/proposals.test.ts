@@ -8,7 +8,7 @@ import { serverId } from '#14-leader-election/server-id.js';
 import { Proposals } from '#17-leader/proposals.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const SERVERS = ['participant', 'participant', 'participant', 'observer'].map(
   (role, index) => `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`,

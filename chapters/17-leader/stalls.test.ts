@@ -1,12 +1,12 @@
 /** A stalled disk, a paused process or a slow link costs an ensemble no healthy session and no unbounded memory. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
   type SimulatedMember,
-} from '#08-cluster-startup/simulation/simulated-ensemble.js';
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const SYNC_LIMIT_MS = 10_000;
 const SESSION_TIMEOUT_MS = 4000;

@@ -5,7 +5,7 @@
  * @apache server.quorum.Follower
  */
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import { mastersAt } from '#18-follower/joining.js';
+import { mastersAt } from '#18-follower/leader-connector.js';
 import type { LearnerKind, LearnerPart, LearnerPlace } from '#18-follower/learner.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType, txnOf } from '#29-zab/quorum-packets.js';

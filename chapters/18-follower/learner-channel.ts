@@ -16,15 +16,15 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction } from '#06-network-protocol/txn.js';
-import { ConfigError } from '#07-standalone-startup/zoo-cfg-entry.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { PROGRESS_STEP_BYTES } from '#16-leader-follower-sync/sync-progress.js';
 import { isWhereItWas } from '#25-production-ensemble/membership.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { epochOf } from '#29-zab/epochs.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 

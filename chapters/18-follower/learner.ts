@@ -11,14 +11,14 @@ import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import { type Joined, Joining, type LearnerMaster } from '#18-follower/joining.js';
-import { LearnerChain } from '#18-follower/learner-chain.js';
-import type { EnsembleMember, Role } from '#29-zab/ensemble-member.js';
-import { LogStalledError, MemberLog } from '#29-zab/member-log.js';
-import { memberServer } from '#29-zab/member-server.js';
+import { type Joined, Joining, type LearnerMaster } from '#18-follower/leader-connector.js';
+import { LearnerChain } from '#18-follower/learner-commit-processor.js';
+import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
+import { LogStalledError, MemberLog } from '#29-zab/member/member-log.js';
+import { memberServer } from '#29-zab/member/quorum-zookeeper-server.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { OutOfOrderError, type ProposedTxns } from '#31-two-phase-commit-in-zookeeper/proposed-txns.js';
+import { OutOfOrderError, type ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 /** A way to learn. */

@@ -4,15 +4,15 @@
  */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
-import { EnsembleUnderTest, eventually, type Maker } from '#testing/apache-ensemble.node.js';
-import { GUARD_MS } from '#testing/child-process.node.js';
-import { EnsembleLoad } from '#testing/ensemble-load.node.js';
-import { treeOfAll } from '#testing/ensemble-trees.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, eventually, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };
 /** More than the 500 proposals that a leader keeps in memory for a DIFF. */

@@ -1,8 +1,8 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { median, ServingEnsemble } from '#testing/serving-ensemble.js';
+import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const WRITES = 20;

@@ -2,11 +2,11 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { SimulatedEnsemble, SimulatedMember } from '#08-cluster-startup/simulation/simulated-ensemble.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodeInt, encodeLearnerInfo, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
-import { proves } from '#testing/proves.js';
+import { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { proves } from '#testing/harness/proves.js';
 
 const MASTER_PORT = 2191;
 const OBSERVERS = [4, 5, 6, 7, 8, 9, 10, 11, 12, 13];

@@ -11,25 +11,25 @@
  * @apache server.quorum.ObserverMaster
  */
 import { Buffer } from 'node:buffer';
-import { Fifo } from '#00-introduction/fifo.js';
 import type { Listener, Timer } from '#00-introduction/world.js';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { sessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
 import type { LearnerHandler, MasterOfLearners } from '#17-leader/learner-handler.js';
-import type { Asking } from '#17-leader/learner-requests.js';
-import { Learners } from '#17-leader/learners.js';
-import { listenForLearners } from '#17-leader/listen-for-learners.js';
+import type { Asking } from '#17-leader/learner-packet-processor.js';
+import { Learners } from '#17-leader/learner-registry.js';
 import type { Company } from '#18-follower/follower.js';
 import type { LearnerPlace } from '#18-follower/learner.js';
 import { isChange } from '#18-follower/learner-channel.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { epochOf } from '#29-zab/epochs.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodeInt, encodePacket, epochZxid, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { Fifo } from '#runtime/fifo.js';
 
 export class ObserverMaster implements Company, MasterOfLearners {
   readonly member: EnsembleMember;

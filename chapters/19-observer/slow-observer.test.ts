@@ -1,6 +1,6 @@
 /** An observer that is slow, or does not move at all: what it costs the others, and how it comes back. */
 import { expect, test } from 'vitest';
-import { median, ServingEnsemble } from '#testing/serving-ensemble.js';
+import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 
 const OBSERVER = 4;
 const LIMIT_BYTES = 200_000;

@@ -7,8 +7,8 @@
  * @apache common.AtomicFileOutputStream
  */
 import { Buffer } from 'node:buffer';
-import { replaceFile } from '#00-introduction/replace-file.js';
 import { type Disk, DiskError } from '#00-introduction/world.js';
+import { replaceFile } from '#runtime/atomic-file.js';
 
 /** A file that says something else than an epoch. */
 export class EpochFileError extends Error {

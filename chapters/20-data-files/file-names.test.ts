@@ -10,7 +10,7 @@ import {
   sortSnapshotNames,
   VERSION_FOLDER,
 } from '#20-data-files/file-names.js';
-import { proves } from '#testing/proves.js';
+import { proves } from '#testing/harness/proves.js';
 
 const FOLDER = [
   'acceptedEpoch',

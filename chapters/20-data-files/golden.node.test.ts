@@ -2,19 +2,19 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { RealDisk } from '#00-introduction/real-disk.node.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
-import { type ByteSource, bufferSource } from '#20-data-files/byte-source.js';
-import { unpacked } from '#20-data-files/packed-snapshot.js';
+import { type ByteSource, bufferSource } from '#20-data-files/io/byte-source.js';
+import { unpacked } from '#20-data-files/io/snapshot-compression.js';
 import { isPlausibleSnapshot, isValidSnapshotTail } from '#20-data-files/snapshot-format.js';
 import { readSnapshot, type SnapshotSections } from '#20-data-files/snapshot-reader.js';
 import { type SnapshotEnd, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { encodeEntry, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { proves } from '#testing/proves.js';
+import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { proves } from '#testing/harness/proves.js';
 
 const golden = (name: string) => fileURLToPath(new URL(`golden/${name}`, import.meta.url));
 

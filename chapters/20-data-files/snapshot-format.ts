@@ -33,7 +33,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { DiskFile } from '#00-introduction/world.js';
-import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/tree-digest.js';
+import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 

@@ -8,19 +8,19 @@
 
 import type { Buffer } from 'node:buffer';
 import { DataNode, SHORT_DATA_BYTES } from '#01-data-model/data-node.js';
-import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/tree-digest.js';
+import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
 import { ArchiveError, type BinaryInputArchive, DEFAULT_MAX_ELEMENT_BYTES } from '#04-serialization/binary-archive.js';
 import { ACL, StatPersisted } from '#05-jute/records/data.js';
 import { FileHeader } from '#05-jute/records/persistence.js';
 import { type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import type { ByteSource } from '#20-data-files/byte-source.js';
+import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
 import {
   fromSnapshotPath,
   LAST_ZXID_SECTION_BYTES,
   SNAPSHOT_MAGIC,
   TERMINATOR,
 } from '#20-data-files/snapshot-format.js';
-import { SourceInputArchive } from '#20-data-files/source-input-archive.js';
 
 /** Gets the contents of a snapshot: all sessions, then all lists, then the nodes, parents before children. */
 export interface SnapshotVisitor {

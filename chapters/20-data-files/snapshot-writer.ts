@@ -12,12 +12,12 @@
  */
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
-import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/tree-digest.js';
+import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { ACL, StatPersisted } from '#05-jute/records/data.js';
 import { FileHeader } from '#05-jute/records/persistence.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
-import { Adler32 } from '#20-data-files/adler32.js';
+import { Adler32 } from '#20-data-files/io/adler32.js';
 import { SNAPSHOT_DBID, SNAPSHOT_MAGIC, TERMINATOR, toSnapshotPath } from '#20-data-files/snapshot-format.js';
 import { DATA_FILE_VERSION } from '#20-data-files/txn-log-format.js';
 

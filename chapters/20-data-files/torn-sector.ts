@@ -6,8 +6,8 @@
  * nonzero bytes. A tear that affects only the data of a long entry looks like corruption, and is treated as corruption.
  */
 import { Buffer } from 'node:buffer';
-import { adler32 } from '#20-data-files/adler32.js';
-import { type ByteSource, ByteWindow } from '#20-data-files/byte-source.js';
+import { adler32 } from '#20-data-files/io/adler32.js';
+import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
 import { ENTRY_OVERHEAD_BYTES, ENTRY_PREFIX_BYTES, MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 
 /** The unit in which a disk writes. */

@@ -24,8 +24,8 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import { adler32 } from '#20-data-files/adler32.js';
-import { type ByteSource, ByteWindow, DEFAULT_WINDOW_BYTES } from '#20-data-files/byte-source.js';
+import { adler32 } from '#20-data-files/io/adler32.js';
+import { type ByteSource, ByteWindow, DEFAULT_WINDOW_BYTES } from '#20-data-files/io/byte-source.js';
 import { hasTornSector, SECTOR_BYTES } from '#20-data-files/torn-sector.js';
 import {
   END_OF_ENTRY,

@@ -1,8 +1,8 @@
 /** What is wrong with a log, and what to do about it. */
 import { ArchiveError } from '#04-serialization/binary-archive.js';
 import { TxnError } from '#06-network-protocol/txn.js';
-import { adler32 } from '#20-data-files/adler32.js';
-import type { ByteWindow } from '#20-data-files/byte-source.js';
+import { adler32 } from '#20-data-files/io/adler32.js';
+import type { ByteWindow } from '#20-data-files/io/byte-source.js';
 import type { Tail } from '#20-data-files/torn-tail.js';
 import { ENTRY_PREFIX_BYTES, type NoEntry } from '#20-data-files/txn-log-format.js';
 

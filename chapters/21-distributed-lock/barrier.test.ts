@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Barrier } from '#21-distributed-lock/barrier.js';
-import { converseWithCurator } from '#testing/curator.node.js';
-import { converseWithKazoo } from '#testing/kazoo.node.js';
-import { peers } from '#testing/peers.node.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/servers.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
 
 test('holds up who comes, until it is removed, for a moment or without a connection', async () => {
   const zoo = new SimulatedServer({ seed: 1 });

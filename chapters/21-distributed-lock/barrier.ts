@@ -3,11 +3,11 @@
  *
  * @apache curator.DistributedBarrier
  */
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
-import { checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { deleteSurely, persist } from '#13-curator/persistence.js';
-import { withinLimits } from '#21-distributed-lock/within-limits.js';
+import { deleteSurely, persist } from '#13-curator/retry-loop.js';
+import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
  * Holds programs up until somebody lets them go on.

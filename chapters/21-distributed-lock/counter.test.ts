@@ -1,9 +1,9 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { Counter } from '#21-distributed-lock/counter.js';
-import { disturbAtEachStep } from '#testing/each-step.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { disturbAtEachStep } from '#testing/workloads/fault-at-each-step.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });

@@ -5,17 +5,17 @@
  * @apache curator.DistributedAtomicLong, curator.SharedCount
  */
 import { Buffer } from 'node:buffer';
-import { type OptionKind, type OptionTable, wholeNumber } from '#00-introduction/options.js';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import type { Step } from '#10-client-cnxn/multi-steps.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist } from '#13-curator/persistence.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/within-limits.js';
-import { writeOnce } from '#21-distributed-lock/write-once.js';
+import { isCode, persist } from '#13-curator/retry-loop.js';
+import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { writeOnce } from '#21-distributed-lock/support/write-once.js';
+import { type OptionKind, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
 
 export interface CounterOptions {
   /**

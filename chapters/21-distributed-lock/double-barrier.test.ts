@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { DoubleBarrier, type Participation } from '#21-distributed-lock/double-barrier.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });

@@ -9,15 +9,16 @@
  *
  * @apache curator.DistributedDoubleBarrier
  */
-import { aText, wholeNumber } from '#00-introduction/options.js';
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist, unlessGone } from '#13-curator/persistence.js';
+import { isCode, persist, unlessGone } from '#13-curator/retry-loop.js';
 import { Barrier } from '#21-distributed-lock/barrier.js';
-import { createNode, type Line, PlaceInLine, pathIn } from '#21-distributed-lock/place-in-line.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/within-limits.js';
+import { createNode, type Line, PlaceInLine, pathIn } from '#21-distributed-lock/lock-internals.js';
+import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { aText, wholeNumber } from '#runtime/option-validation.js';
 
 const READY = 'ready';
 

@@ -1,15 +1,15 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { isPing, type PacketEntry } from '#07-standalone-startup/simulation/transcript.js';
-import { EnsembleRun } from '#08-cluster-startup/scenarios/ensemble-run.js';
-import type { EnsembleStage } from '#08-cluster-startup/scenarios/ensemble-scenario.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { lockSplits } from '#21-distributed-lock/scenarios/lock-splits.js';
-import { whoWakesUp } from '#21-distributed-lock/scenarios/who-wakes-up.js';
+import { whoWakesUp } from '#21-distributed-lock/scenarios/herd-effect.js';
+import { lockSplits } from '#21-distributed-lock/scenarios/paused-lock-holder.js';
 import { Fence } from '#21-distributed-lock/simulation/fence.js';
-import { chapterText, grouped, wholeMs } from '#testing/chapter-text.node.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { isPing, type PacketEntry } from '#simulator/cluster/server/transcript.js';
+import { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import type { EnsembleStage } from '#simulator/player/ensemble-scenario.js';
+import { chapterText, grouped, wholeMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -1,9 +1,10 @@
 /** What somebody has who has a lock. */
-import type { CallOptions } from '#10-client-cnxn/call-limits.js';
+
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { type Line, type PlaceInLine, takeTurn } from '#21-distributed-lock/place-in-line.js';
-import { withinLimits } from '#21-distributed-lock/within-limits.js';
+import { type Line, type PlaceInLine, takeTurn } from '#21-distributed-lock/lock-internals.js';
+import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
  * Waits in line until it is the turn of this one.

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { LeaderElection } from '#21-distributed-lock/leader-election.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 describe('a leader', () => {
   test('is followed by the next candidate when its machine is gone', async () => {

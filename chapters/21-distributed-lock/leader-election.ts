@@ -4,14 +4,15 @@
  *
  * @apache curator.LeaderLatch
  */
-import { aText } from '#00-introduction/options.js';
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/persistence.js';
+import { isCode } from '#13-curator/retry-loop.js';
 import { type HeldLock, hold } from '#21-distributed-lock/held-lock.js';
-import { inOrder, type Line, lastBefore, numberOf, pathIn } from '#21-distributed-lock/place-in-line.js';
+import { inOrder, type Line, lastBefore, numberOf, pathIn } from '#21-distributed-lock/lock-internals.js';
+import { aText } from '#runtime/option-validation.js';
 
 const NAME = 'latch-';
 

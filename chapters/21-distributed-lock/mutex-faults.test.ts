@@ -1,9 +1,9 @@
 /** Programs that take a lock in turns while servers and connections fail. */
 import { expect, test } from 'vitest';
-import { EnsembleFaults } from '#08-cluster-startup/simulation/ensemble-faults.js';
-import { makeEnsemblePlan } from '#08-cluster-startup/simulation/ensemble-plan.js';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { LockUsers } from '#21-distributed-lock/simulation/lock-users.js';
+import { LockUsers } from '#21-distributed-lock/simulation/lock-workload.js';
+import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const CLIENTS = ['alice', 'bob', 'carol'];
 const SESSION_TIMEOUT_MS = 4000;

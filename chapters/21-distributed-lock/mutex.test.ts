@@ -1,8 +1,8 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import type { HeldLock } from '#21-distributed-lock/held-lock.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 const PATH = '/locks/orders';
 

@@ -4,12 +4,13 @@
  *
  * @apache curator.InterProcessMutex
  */
-import { anything, aText, type OptionTable } from '#00-introduction/options.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type HeldLock, heldOf, hold } from '#21-distributed-lock/held-lock.js';
-import { type Line, lastBefore, numberOf } from '#21-distributed-lock/place-in-line.js';
+import { type Line, lastBefore, numberOf } from '#21-distributed-lock/lock-internals.js';
+import { anything, aText, type OptionTable } from '#runtime/option-validation.js';
 
 export interface AcquireOptions extends CallOptions {
   /** A lock that the caller may have already. Unless it was released, it is taken once more, without waiting. */

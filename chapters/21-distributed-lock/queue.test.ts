@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { Queue, type QueueItem } from '#21-distributed-lock/queue.js';
-import { disturbAtEachStep } from '#testing/each-step.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { disturbAtEachStep } from '#testing/workloads/fault-at-each-step.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });

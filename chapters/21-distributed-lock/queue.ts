@@ -10,23 +10,23 @@
  * @apache curator.DistributedQueue
  */
 import { Buffer } from 'node:buffer';
-import { type OptionTable, wholeNumber } from '#00-introduction/options.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import type { Step } from '#10-client-cnxn/multi-steps.js';
-import { checkedPath, checkOptions, type Data, newDataBytes } from '#10-client-cnxn/request-arguments.js';
-import type { WatchedEvent } from '#10-client-cnxn/watched-event.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import { checkedPath, checkOptions, type Data, newDataBytes } from '#10-client-cnxn/requests/request-arguments.js';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { deleteSurely, isCode, persist, unlessGone } from '#13-curator/persistence.js';
 import { type CreatedNode, randomUuid } from '#13-curator/protected-create.js';
 import { retry } from '#13-curator/retry.js';
-import { readCuratorItems, writeCuratorItem } from '#21-distributed-lock/curator-items.js';
+import { deleteSurely, isCode, persist, unlessGone } from '#13-curator/retry-loop.js';
 import { HeldLock } from '#21-distributed-lock/held-lock.js';
-import { numberOf, PlaceInLine, pathIn } from '#21-distributed-lock/place-in-line.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/within-limits.js';
-import { MAX_PAUSE_MS, writeOnce } from '#21-distributed-lock/write-once.js';
+import { numberOf, PlaceInLine, pathIn } from '#21-distributed-lock/lock-internals.js';
+import { readCuratorItems, writeCuratorItem } from '#21-distributed-lock/support/item-serializer.js';
+import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { MAX_PAUSE_MS, writeOnce } from '#21-distributed-lock/support/write-once.js';
+import { type OptionTable, wholeNumber } from '#runtime/option-validation.js';
 
 export interface QueueOptions {
   /**

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import type { HeldLock } from '#21-distributed-lock/held-lock.js';
 import { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });

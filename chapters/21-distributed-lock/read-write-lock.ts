@@ -4,19 +4,20 @@
  *
  * @apache curator.InterProcessReadWriteLock
  */
-import { aText } from '#00-introduction/options.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import type { CallOptions } from '#10-client-cnxn/call-limits.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
 import { HeldLock, heldOf, hold } from '#21-distributed-lock/held-lock.js';
+import { type Line, lastBefore, numberOf, PlaceInLine, pathIn } from '#21-distributed-lock/lock-internals.js';
 import { ACQUIRE_OPTIONS, type AcquireOptions } from '#21-distributed-lock/mutex.js';
-import { type Line, lastBefore, numberOf, PlaceInLine, pathIn } from '#21-distributed-lock/place-in-line.js';
-import { withinLimits } from '#21-distributed-lock/within-limits.js';
+import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { aText } from '#runtime/option-validation.js';
 
 const READ = '__READ__';
 const WRITE = '__WRIT__';

@@ -4,7 +4,7 @@ import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
 import { Queue } from '#21-distributed-lock/queue.js';
-import { throughFaults } from '#testing/through-faults.js';
+import { throughFaults } from '#testing/workloads/run-under-faults.js';
 
 const names = ['alice', 'bob', 'carol'];
 const SEEDS = [1, 2, 3];

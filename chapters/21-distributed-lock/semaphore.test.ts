@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { Semaphore } from '#21-distributed-lock/semaphore.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 test('so many have it at a time, and the others follow in their order', async () => {
   const zoo = new SimulatedServer({ seed: 1 });

@@ -8,13 +8,14 @@
  *
  * @apache curator.InterProcessSemaphoreV2
  */
-import { aText, wholeNumber } from '#00-introduction/options.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { HeldLock } from '#21-distributed-lock/held-lock.js';
-import { inOrder, type Line, lastBefore, numberOf, pathIn, takeTurn } from '#21-distributed-lock/place-in-line.js';
-import { withinLimits } from '#21-distributed-lock/within-limits.js';
+import { inOrder, type Line, lastBefore, numberOf, pathIn, takeTurn } from '#21-distributed-lock/lock-internals.js';
+import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { aText, wholeNumber } from '#runtime/option-validation.js';
 
 const TURN = 'lock-';
 const LEASE = 'lease-';

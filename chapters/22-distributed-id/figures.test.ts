@@ -1,16 +1,16 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { EnsembleRun } from '#08-cluster-startup/scenarios/ensemble-run.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ReservedNumbers } from '#22-distributed-id/reserved-numbers.js';
+import { ReservedNumbers } from '#22-distributed-id/id-block-allocator.js';
 import { clockSetBack } from '#22-distributed-id/scenarios/clock-set-back.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
-import { numberOfNewNode } from '#22-distributed-id/simulation/counted-nodes.js';
+import { numberOfNewNode } from '#22-distributed-id/simulation/sequential-node-id.js';
 import { snowflakeParts, WORKERS } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import { chapterText, wholeMs } from '#testing/chapter-text.node.js';
-import { ServingEnsemble } from '#testing/serving-ensemble.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 const PATH = '/payout/orders';
 

@@ -4,11 +4,12 @@
  *
  * @apache curator.CachedAtomicLong
  */
-import { type OptionTable, wholeNumber } from '#00-introduction/options.js';
-import type { CallOptions } from '#10-client-cnxn/call-limits.js';
-import { checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ReservedNumbers, Supply } from '#22-distributed-id/reserved-numbers.js';
+import { ReservedNumbers, Supply } from '#22-distributed-id/id-block-allocator.js';
+import { type OptionTable, wholeNumber } from '#runtime/option-validation.js';
 
 export interface SequenceOptions {
   /**

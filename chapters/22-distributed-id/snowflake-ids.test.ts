@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { IDS_PER_MS, snowflakeOf, snowflakeParts, snowflakeText, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 const PATH = '/payout/ids';
 const HOUR_MS = 3_600_000;

@@ -9,15 +9,16 @@
  * that, whatever the clocks say; and a worker that was stopped, and does not know that its number is somebody else's, can only
  * use what it had reserved.
  */
-import { aText } from '#00-introduction/options.js';
-import type { CallOptions } from '#10-client-cnxn/call-limits.js';
-import { checkArgument, checkedPath } from '#10-client-cnxn/request-arguments.js';
+
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { deleteSurely } from '#13-curator/persistence.js';
-import { pathIn } from '#21-distributed-lock/place-in-line.js';
-import { ReservedNumbers, Supply } from '#22-distributed-id/reserved-numbers.js';
+import { deleteSurely } from '#13-curator/retry-loop.js';
+import { pathIn } from '#21-distributed-lock/lock-internals.js';
+import { ReservedNumbers, Supply } from '#22-distributed-id/id-block-allocator.js';
 import { IDS_PER_MS, snowflakeOf, tickAt, WORKERS } from '#22-distributed-id/snowflake.js';
-import { takeWorkerNumber, type WorkerNumber } from '#22-distributed-id/worker-number.js';
+import { takeWorkerNumber, type WorkerNumber } from '#22-distributed-id/worker-id.js';
+import { aText } from '#runtime/option-validation.js';
 
 /** So much time is reserved at once. Without a server, a worker can make ids for at least half of it. */
 const BLOCK_MS = 30_000;

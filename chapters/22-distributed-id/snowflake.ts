@@ -5,7 +5,7 @@
  *
  * The time comes first, so ids sort by it. Twitter's Snowflake has the same bits, and another first year.
  */
-import { checkArgument } from '#10-client-cnxn/request-arguments.js';
+import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 
 /** 2025-01-01. 41 bits last for 69 years from there. */
 const EPOCH_MS = 1_735_689_600_000;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import type { World } from '#00-introduction/world.js';
 import { Balancer, type BalancerOptions } from '#23-load-balancing/balancer.js';
-import { NoInstanceError } from '#23-load-balancing/members.js';
+import { NoInstanceError } from '#23-load-balancing/instance-pool.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const instance = (id: string, changes: Partial<ServiceInstance> = {}): ServiceInstance => ({
   ...{ name: 'payout', id, address: id, port: 8080, sslPort: null, payload: null, registeredMs: 1, enabled: true },

@@ -3,13 +3,14 @@
  *
  * @apache curator.ServiceProvider
  */
-import { aFunction, aText, type OptionTable, wholeNumber } from '#00-introduction/options.js';
+
 import type { World } from '#00-introduction/world.js';
-import { milliseconds } from '#10-client-cnxn/call-limits.js';
-import { checkArgument, checkOptions } from '#10-client-cnxn/request-arguments.js';
-import { Members } from '#23-load-balancing/members.js';
+import { milliseconds } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { Members } from '#23-load-balancing/instance-pool.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 import { type Strategy, type StrategyName, strategies } from '#23-load-balancing/strategies.js';
+import { aFunction, aText, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
 
 export interface BalancerOptions {
   /** Who is asked next: one of ours by its name, or your own. Default: `twoChoices`. */

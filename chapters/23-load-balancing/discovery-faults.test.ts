@@ -1,10 +1,10 @@
 /** Programs that offer a service and one that looks for them, while servers, connections and the programs themselves fail. */
 import { expect, test } from 'vitest';
-import { EnsembleFaults } from '#08-cluster-startup/simulation/ensemble-faults.js';
-import { makeEnsemblePlan } from '#08-cluster-startup/simulation/ensemble-plan.js';
-import { ConnectError, SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service-discovery.js';
+import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { ConnectError, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const WORKERS = ['w1', 'w2', 'w3', 'w4'];
 const CALLER = 'alice';

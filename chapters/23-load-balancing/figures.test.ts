@@ -1,12 +1,12 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import type { Balancer, BalancerOptions } from '#23-load-balancing/balancer.js';
 import { HashRing } from '#23-load-balancing/hash-ring.js';
 import { askWorkers, type Trouble } from '#23-load-balancing/simulation/payout-service.js';
-import type { Answers, Worker } from '#23-load-balancing/simulation/questions.js';
+import type { Answers, Worker } from '#23-load-balancing/simulation/request-workload.js';
 import { type Strategy, type StrategyName, strategies } from '#23-load-balancing/strategies.js';
-import { chapterText, grouped } from '#testing/chapter-text.node.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const LASTS_MS = 20_000;

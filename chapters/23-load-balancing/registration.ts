@@ -4,14 +4,15 @@
  * Invariant: as long as the program lives and reaches ZooKeeper, the node is there, with what the program last said. A session
  * that was lost takes its node along, or leaves it there for a while; in both cases the next session puts its own there.
  */
-import { aBoolean, type OptionTable } from '#00-introduction/options.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { checkOptions } from '#10-client-cnxn/request-arguments.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist, unlessGone } from '#13-curator/persistence.js';
-import type { LastingSession } from '#23-load-balancing/lasting-session.js';
+import { isCode, persist, unlessGone } from '#13-curator/retry-loop.js';
+import type { LastingSession } from '#23-load-balancing/renewing-session.js';
 import { instanceJson, type ServiceInstance } from '#23-load-balancing/service-instance.js';
+import { aBoolean, type OptionTable } from '#runtime/option-validation.js';
 
 /** What may change while a program is registered. */
 export interface InstanceChanges {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service-discovery.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 const SESSION_TIMEOUT_MS = 4000;
 

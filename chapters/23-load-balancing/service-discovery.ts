@@ -8,15 +8,16 @@
  *
  * @apache curator.ServiceDiscovery
  */
-import { aFunction, aText, type OptionTable, required, wholeNumber } from '#00-introduction/options.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/request-arguments.js';
+
+import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CachedNode } from '#13-curator/cache-changes.js';
 import { openCache, type TreeCache } from '#13-curator/tree-cache.js';
 import { Balancer, type BalancerOptions } from '#23-load-balancing/balancer.js';
-import { type Connect, LastingSession } from '#23-load-balancing/lasting-session.js';
 import { INSTANCE_CHANGES, type InstanceChanges, Registration } from '#23-load-balancing/registration.js';
+import { type Connect, LastingSession } from '#23-load-balancing/renewing-session.js';
 import { placeOf, readInstance, type ServiceInstance } from '#23-load-balancing/service-instance.js';
+import { aFunction, aText, type OptionTable, required, wholeNumber } from '#runtime/option-validation.js';
 
 /** A program that offers a service. */
 export interface NewInstance extends InstanceChanges {

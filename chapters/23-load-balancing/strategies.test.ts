@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { HashRing } from '#23-load-balancing/hash-ring.js';
 import { type Candidate, type StrategyName, strategies } from '#23-load-balancing/strategies.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const candidate = (id: string, underWay = 0): Candidate => ({ instance: { id } as Candidate['instance'], underWay });
 

@@ -3,10 +3,6 @@ import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
 import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
-import { EnsembleFaults } from '#08-cluster-startup/simulation/ensemble-faults.js';
-import { makeEnsemblePlan } from '#08-cluster-startup/simulation/ensemble-plan.js';
-import { witnessedRoles } from '#08-cluster-startup/simulation/planned-ensemble.js';
-import { ConnectError, SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
 import type { Order } from '#24-kafka-and-dubbo/controller.js';
 import {
@@ -19,6 +15,10 @@ import {
   topicPath,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
 import { ZabChecker } from '#29-zab/simulation/zab-checker.js';
+import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { witnessedRoles } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { ConnectError, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const IDS = [1, 2, 3];
 const NAMES = IDS.map((id) => `w${id}`);

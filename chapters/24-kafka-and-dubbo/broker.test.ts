@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { SimulatedServer, type ZooKeeper } from '#07-standalone-startup/simulation/simulated-server.js';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
 import type { Order } from '#24-kafka-and-dubbo/controller.js';
 import { CONTROLLER, CONTROLLER_EPOCH, statePath, topicJson, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
+import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
 const SESSION_TIMEOUT_MS = 4000;
 

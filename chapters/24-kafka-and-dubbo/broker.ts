@@ -8,8 +8,8 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/persistence.js';
-import { LastingSession } from '#23-load-balancing/lasting-session.js';
+import { isCode } from '#13-curator/retry-loop.js';
+import { LastingSession } from '#23-load-balancing/renewing-session.js';
 import { Controller, type Order, type Tell } from '#24-kafka-and-dubbo/controller.js';
 import { becomeController } from '#24-kafka-and-dubbo/controller-election.js';
 import {
@@ -22,7 +22,7 @@ import {
   statePath,
   TOPICS,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
-import { keepNode } from '#24-kafka-and-dubbo/kept-node.js';
+import { keepNode } from '#24-kafka-and-dubbo/persistent-node.js';
 
 export interface BrokerOptions extends BrokerAddress {
   /** No other broker has it. */

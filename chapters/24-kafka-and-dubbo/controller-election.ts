@@ -7,10 +7,11 @@
  *
  * @apache kafka.zk.KafkaZkClient.registerControllerAndIncrementControllerEpoch
  */
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/persistence.js';
+import { isCode } from '#13-curator/retry-loop.js';
 import { CONTROLLER, CONTROLLER_EPOCH, controllerJson, readEpoch } from '#24-kafka-and-dubbo/kafka-layout.js';
 
 /** The time in which one broker is the controller. */

@@ -1,15 +1,15 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { isPing } from '#07-standalone-startup/simulation/transcript.js';
-import { EnsembleRun } from '#08-cluster-startup/scenarios/ensemble-run.js';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
 import { topicJson, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
-import { controllerWakesUp } from '#24-kafka-and-dubbo/scenarios/controller-wakes-up.js';
+import { controllerWakesUp } from '#24-kafka-and-dubbo/scenarios/zombie-controller.js';
 import { ServiceRegistry } from '#24-kafka-and-dubbo/service-registry.js';
 import { decoded, encoded } from '#24-kafka-and-dubbo/service-url.js';
-import { chapterText, grouped, wholeMs } from '#testing/chapter-text.node.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { isPing } from '#simulator/cluster/server/transcript.js';
+import { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, grouped, wholeMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const SESSION_TIMEOUT_MS = 6000;

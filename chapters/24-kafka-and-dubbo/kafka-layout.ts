@@ -10,7 +10,7 @@
  * @apache kafka.zk.ZkData
  */
 import type { Buffer } from 'node:buffer';
-import { wholeNumber } from '#00-introduction/options.js';
+import { wholeNumber } from '#runtime/option-validation.js';
 
 export const CONTROLLER = '/controller';
 export const CONTROLLER_EPOCH = '/controller_epoch';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { ServiceRegistry } from '#24-kafka-and-dubbo/service-registry.js';
 import { type Category, decoded, encoded } from '#24-kafka-and-dubbo/service-url.js';
-import { proves } from '#testing/proves.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { proves } from '#testing/harness/proves.js';
 
 const SESSION_TIMEOUT_MS = 4000;
 

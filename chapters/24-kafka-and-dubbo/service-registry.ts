@@ -12,8 +12,8 @@
  * @apache dubbo.registry.zookeeper.ZookeeperRegistry
  */
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { LastingSession } from '#23-load-balancing/lasting-session.js';
-import { keepNode } from '#24-kafka-and-dubbo/kept-node.js';
+import { LastingSession } from '#23-load-balancing/renewing-session.js';
+import { keepNode } from '#24-kafka-and-dubbo/persistent-node.js';
 import { type Category, decoded, directoryOf, encoded } from '#24-kafka-and-dubbo/service-url.js';
 
 /** Is called with each list when it has changed: URLs, in no order. */

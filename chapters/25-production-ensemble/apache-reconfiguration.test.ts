@@ -5,15 +5,15 @@
 import { expect, test } from 'vitest';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import type { Reconfiguration } from '#10-client-cnxn/request-arguments.js';
-import { EnsembleUnderTest, eventually, type Maker } from '#testing/apache-ensemble.node.js';
-import { GUARD_MS } from '#testing/child-process.node.js';
-import { EnsembleLoad } from '#testing/ensemble-load.node.js';
-import { treeOfAll } from '#testing/ensemble-trees.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeWithPeers } from '#testing/servers.js';
-import { runZkCliCommand } from '#testing/zk-cli.node.js';
+import type { Reconfiguration } from '#10-client-cnxn/requests/request-arguments.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { runZkCliCommand } from '#testing/peers/zk-cli.node.js';
+import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, eventually, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const SETTINGS = {
   tickTime: '300',

@@ -18,17 +18,17 @@
 
 import { Buffer } from 'node:buffer';
 import { PropertiesEditor } from 'properties-file/editor';
-import { isWildcard } from '#00-introduction/network-error.js';
-import { probeReplacement, replaceFileAsync } from '#00-introduction/replace-file.js';
 import { type Address, type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
-import { textOfFile } from '#07-standalone-startup/config-entries.js';
-import { escapeProperty } from '#07-standalone-startup/properties-text.js';
+import { textOfFile } from '#07-standalone-startup/config/config-entries.js';
+import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { isQuorumKey } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { ConfigurationStore } from '#25-production-ensemble/membership.js';
 import type { WriteBarrier } from '#32-storage/txn-log.js';
+import { probeReplacement, replaceFileAsync } from '#runtime/atomic-file.js';
+import { isWildcard } from '#runtime/network-error.js';
 
 /** Where a configuration is that was proposed, and not known to be agreed to when the server went down. */
 export const nextFile = (zooCfg: string): string => `${zooCfg}.dynamic.next`;

@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { DiskError } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedEnsemble, type SimulatedMember } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 /** Adds an observer that does not run, so that the quorum stays the same. */
 const CHANGE = { joining: ['server.4=zoo4:2888:3888:observer;2181'] };

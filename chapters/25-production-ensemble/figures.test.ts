@@ -5,9 +5,9 @@ import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
   type SimulatedMember,
-} from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { median, ServingEnsemble } from '#testing/serving-ensemble.js';
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

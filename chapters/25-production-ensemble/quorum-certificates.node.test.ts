@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#00-introduction/throwaway-folder.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
-import { CertificateAuthority } from '#testing/certificates.node.js';
-import { runProgram } from '#testing/child-process.node.js';
+import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { runProgram } from '#testing/processes/child-process.node.js';
+import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 
 const folder = makeThrowawayFolder();
 afterAll(() => removeThrowawayFolder(folder));

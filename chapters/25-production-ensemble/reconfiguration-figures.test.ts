@@ -1,15 +1,15 @@
 /** What a change of the ensemble looks like from outside: who may decide, what is said, and how long clients wait. */
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { SimulatedMember } from '#08-cluster-startup/simulation/simulated-ensemble.js';
 import type { OperationError } from '#10-client-cnxn/client-errors.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { Membership } from '#25-production-ensemble/membership.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { proves } from '#testing/proves.js';
-import { median, ServingEnsemble } from '#testing/serving-ensemble.js';
+import { SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { proves } from '#testing/harness/proves.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -1,22 +1,22 @@
 /** Ensembles that change while they run: who is in them, what each may do, and where it is. */
 import { describe, expect, test } from 'vitest';
-import { addressText } from '#00-introduction/network-error.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import { configurationOnDisk } from '#08-cluster-startup/simulation/configured-disk.js';
+import type { OperationError } from '#10-client-cnxn/client-errors.js';
+import type { Reconfiguration } from '#10-client-cnxn/requests/request-arguments.js';
+import { clientAddressesIn } from '#10-client-cnxn/session/ensemble-tracker.js';
+import { parseQuorum } from '#14-leader-election/quorum-config.js';
+import { serverId } from '#14-leader-election/server-id.js';
+import { ConfigurationChange } from '#17-leader/reconfig/reconfig-coordinator.js';
+import { addressText } from '#runtime/network-error.js';
+import { configurationOnDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
 import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
   SimulatedMember,
   type ZooKeeper,
-} from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import type { OperationError } from '#10-client-cnxn/client-errors.js';
-import { clientAddressesIn } from '#10-client-cnxn/follow-servers.js';
-import type { Reconfiguration } from '#10-client-cnxn/request-arguments.js';
-import { parseQuorum } from '#14-leader-election/quorum-config.js';
-import { serverId } from '#14-leader-election/server-id.js';
-import { ConfigurationChange } from '#17-leader/configuration-change.js';
-import { proves } from '#testing/proves.js';
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { proves } from '#testing/harness/proves.js';
 
 const line = (id: number, role = 'participant', port = 2181): string =>
   `server.${id}=zoo${id}:2888:3888:${role};0.0.0.0:${port}`;

@@ -1,11 +1,11 @@
 /** The steps by which this chapter's text exchanges the program of each member, with the check that it has after each. */
 import { expect, test } from 'vitest';
-import { EnsembleUnderTest, eventually } from '#testing/apache-ensemble.node.js';
-import { EnsembleLoad } from '#testing/ensemble-load.node.js';
-import { treeOfAll } from '#testing/ensemble-trees.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { peers } from '#testing/peers.node.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const SETTINGS = { tickTime: '500', initLimit: '30', syncLimit: '15', maxSessionTimeout: '20000' };
 

@@ -1,11 +1,7 @@
 /** Ensembles whose quorum needs a server that is connected as an observer. */
 import { expect, test } from 'vitest';
-import {
-  SimulatedEnsemble,
-  SimulatedMember,
-  type ZooKeeper,
-} from '#08-cluster-startup/simulation/simulated-ensemble.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
+import { SimulatedEnsemble, SimulatedMember, type ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const line = (id: number | bigint, role = 'participant'): string => `server.${id}=zoo${id}:2888:3888:${role};2181`;
 

@@ -1,17 +1,17 @@
 /** What the words say of a server that has been used a little: the same of Apache's and of ours. */
 import { expect, test } from 'vitest';
-import { realWorld } from '#00-introduction/real-world.node.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { EnsembleView } from '#26-monitoring/ensemble-view.js';
-import { GUARD_MS } from '#testing/child-process.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import type { OperationName, RequestOf } from '#testing/operations.js';
-import { proves } from '#testing/proves.js';
-import { openSession, type RawSession } from '#testing/raw-session.node.js';
-import { createNode } from '#testing/requests.js';
-import { describeServers, startedOnce } from '#testing/servers.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import type { OperationName, RequestOf } from '#testing/clients/operations.js';
+import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
+import { createNode } from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { GUARD_MS } from '#testing/processes/child-process.node.js';
 
 describeServers('the words', (server) => {
   const running = startedOnce(server, { config: { tickTime: '2000', maxClientCnxns: '0' } });

@@ -3,14 +3,15 @@
  * clients. Only members of its own configuration are asked, whoever wants to know; and not more often than once in a second,
  * however many do.
  */
-import { addressText, isLoopback, isWildcard } from '#00-introduction/network-error.js';
+
 import type { Address, World } from '#00-introduction/world.js';
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { PeerRole, QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { askWord } from '#26-monitoring/ask-word.js';
+import { askWord } from '#26-monitoring/four-letter-words/four-letter-word-client.js';
+import { addressText, isLoopback, isWildcard } from '#runtime/network-error.js';
 
 /** The member that looks, as far as it is one. */
 export interface Viewer {

@@ -1,9 +1,9 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { metrics } from '#26-monitoring/metrics.js';
-import { chapterText, grouped } from '#testing/chapter-text.node.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -5,8 +5,8 @@
  */
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import type { NamedSummary } from '#12-request-processors/request-chain.js';
-import { fraction } from '#26-monitoring/lines.js';
-import type { MemberMetrics } from '#29-zab/member-metrics.js';
+import { fraction } from '#26-monitoring/text-format.js';
+import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 /** Whose numbers they are. */
 export interface Measured {

@@ -7,9 +7,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { arch, freemem, homedir, hostname, platform, release, tmpdir, totalmem, userInfo } from 'node:os';
-
-import { memoryMetrics } from '#26-monitoring/memory-monitor.node.js';
-import type { ProcessView } from '#26-monitoring/words.js';
+import type { ProcessView } from '#26-monitoring/four-letter-words/command-table.js';
+import { memoryMetrics } from '#26-monitoring/memory/memory-monitor.node.js';
 
 const MEBIBYTE = 0x10_0000;
 

@@ -6,17 +6,17 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { memoryMetrics } from '#26-monitoring/memory-monitor.node.js';
-import { MetricsServer } from '#26-monitoring/metrics-server.node.js';
-import { prometheusText } from '#26-monitoring/prometheus-text.js';
-import { eventually } from '#testing/apache-ensemble.node.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { spawnTied } from '#testing/child-process.node.js';
-import { peers, prometheusBinary } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { memoryMetrics } from '#26-monitoring/memory/memory-monitor.node.js';
+import { MetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
+import { prometheusText } from '#26-monitoring/prometheus/prometheus-format.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { peers, prometheusBinary } from '#testing/peers/peers.node.js';
+import { spawnTied } from '#testing/processes/child-process.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 /** Of ZooKeeper's dashboard for Grafana (10465), and of the alarms in its guide. */
 const ASKED_FOR = `

@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePort } from '#00-introduction/free-port.node.js';
-import { Perms } from '#06-network-protocol/acls.js';
-import { startServer } from '#07-standalone-startup/start-server.node.js';
-import { startEnsemble } from '#08-cluster-startup/start-ensemble.node.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/apache-ensemble.node.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { runProgram } from '#testing/child-process.node.js';
-import { programArguments, startZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { startEnsemble } from '#commands/server/start-ensemble.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { runProgram } from '#testing/processes/child-process.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
+import { programArguments, startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -1,7 +1,7 @@
 /** The backup that the text tells of: of one server that goes on writing, for a whole ensemble. */
 import type { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const DIRECTORY = '/data/version-2';
 

@@ -1,10 +1,10 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import { DataFolders } from '#27-log-purging/data-folders.js';
+import { DataFolders } from '#27-log-purging/data-dirs.js';
 import { judge, newestWhole, purge } from '#27-log-purging/purge.js';
-import { damage } from '#27-log-purging/simulation/history-check.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { damage } from '#27-log-purging/simulation/log-gap-check.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

@@ -1,16 +1,16 @@
 /** What a purge leaves, whatever happens meanwhile: every start finds all that was acknowledged. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
-import { createNode } from '#20-data-files/sample-log.js';
-import { DataFolders } from '#27-log-purging/data-folders.js';
+import { DataFolders } from '#27-log-purging/data-dirs.js';
 import { judge, newestWhole, purge } from '#27-log-purging/purge.js';
-import { damage, findGap } from '#27-log-purging/simulation/history-check.js';
+import { damage, findGap } from '#27-log-purging/simulation/log-gap-check.js';
 import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/database.js';
-import { DATABASE_SETTINGS } from '#32-storage/stored-data.js';
-import { proves } from '#testing/proves.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
+import { proves } from '#testing/harness/proves.js';
 
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 6 };
 const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/logs/version-2' };

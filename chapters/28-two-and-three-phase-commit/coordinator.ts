@@ -8,8 +8,8 @@
  * commit would know it.
  */
 import type { Timer } from '#00-introduction/world.js';
-import type { CommitLetter, CoordinatorEntry, Decision } from '#28-two-and-three-phase-commit/commit-letters.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/party.js';
+import type { CommitLetter, CoordinatorEntry, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
+import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 /** Who has not answered by then has said no. */
 export const VOTE_WITHIN_MS = 300;

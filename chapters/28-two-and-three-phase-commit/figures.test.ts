@@ -5,8 +5,8 @@ import {
   CommitTrial,
   type Outcome,
   type Protocol,
-} from '#28-two-and-three-phase-commit/simulation/commit-trial.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+} from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const LONG_MS = 20_000;

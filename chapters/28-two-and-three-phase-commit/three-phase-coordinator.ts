@@ -6,9 +6,9 @@
  * So nobody commits before everybody knows that it will come to that, and whoever is left alone knows what the others will do.
  */
 import type { Timer } from '#00-introduction/world.js';
-import type { CommitLetter, Decision } from '#28-two-and-three-phase-commit/commit-letters.js';
+import type { CommitLetter, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
 import { VOTE_WITHIN_MS } from '#28-two-and-three-phase-commit/coordinator.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/party.js';
+import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 interface Ballot {
   readonly others: readonly string[];

@@ -8,10 +8,10 @@
  * This is right as long as who does not answer is dead. If the network is cut, each half takes the other one for dead, and the two may
  * have come to different places.
  */
-import type { CommitLetter, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-letters.js';
+import type { CommitLetter, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
 import { VOTE_WITHIN_MS } from '#28-two-and-three-phase-commit/coordinator.js';
 import type { Work } from '#28-two-and-three-phase-commit/participant.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/party.js';
+import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 /** After so much silence the first participant takes over; the second one after twice as much, if nothing has come of it. */
 const SILENCE_MS = 1000;

@@ -5,8 +5,8 @@ import {
   CommitTrial,
   PARTICIPANTS,
   type Protocol,
-} from '#28-two-and-three-phase-commit/simulation/commit-trial.js';
-import { UnluckyNight } from '#28-two-and-three-phase-commit/simulation/unlucky-night.js';
+} from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
+import { UnluckyNight } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
 
 test('whatever dies and whatever is cut, all of them do the same in the end', async () => {
   let committed = 0;

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { InvariantViolation } from '#00-introduction/invariant.js';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
-import { watchedDisk } from '#00-introduction/watched-disk.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { Epochs } from '#29-zab/epochs.js';
-import { proves } from '#testing/proves.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { watchedDisk } from '#testing/fixtures/intercepted-disk.js';
+import { proves } from '#testing/harness/proves.js';
 
 const FOLDER = '/data/version-2';
 

@@ -1,12 +1,12 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { EnsembleRun } from '#08-cluster-startup/scenarios/ensemble-run.js';
-import { leaderDies } from '#08-cluster-startup/scenarios/leader-dies.js';
-import { ENSEMBLE_DEFECTS } from '#08-cluster-startup/simulation/ensemble-defects.js';
-import { SESSION_DEFECTS } from '#08-cluster-startup/simulation/session-defects.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { defectStory } from '#testing/defect-story.js';
-import { ServingEnsemble } from '#testing/serving-ensemble.js';
+import { leaderDies } from '#29-zab/scenarios/leader-crash.js';
+import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
+import { SESSION_DEFECTS } from '#simulator/cluster/ensemble/session-defects.js';
+import { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { defectStory } from '#testing/fixtures/reproduce-defect.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 /** As many as the page runs. */

@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { Simulation } from '#00-introduction/simulation.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { Epochs } from '#29-zab/epochs.js';
 import { type Knowledge, NewEpoch } from '#29-zab/new-epoch.js';
-import { proves } from '#testing/proves.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { proves } from '#testing/harness/proves.js';
 
 const SERVERS = ['participant', 'participant', 'participant', 'observer'].map(
   (role, index) => `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`,

@@ -7,9 +7,9 @@
  * @apache server.quorum.LearnerHandler#queuedPackets
  */
 import type { Buffer } from 'node:buffer';
-import { Fifo } from '#00-introduction/fifo.js';
 import type { Connection } from '#00-introduction/world.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { Fifo } from '#runtime/fifo.js';
 
 export const CHUNK_BYTES = 0x4_0000;
 const INITIAL_TAIL_BYTES = 0x1000;

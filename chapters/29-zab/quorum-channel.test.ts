@@ -1,12 +1,12 @@
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
-import type { Simulation } from '#00-introduction/simulation.js';
 import type { Connection } from '#00-introduction/world.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import { channelPair } from '#29-zab/channel-pair.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { Simulation } from '#simulator/world/simulation.js';
+import { channelPair } from '#testing/fixtures/channel-pair.js';
 
 const MEGABYTE = 0x10_0000;
 

@@ -9,11 +9,11 @@
  * What is sent in one turn leaves with one write.
  */
 import { Buffer } from 'node:buffer';
-import { addressText } from '#00-introduction/network-error.js';
 import type { Address, Clock, Connection, ConnectionHandler, Network, Timer } from '#00-introduction/world.js';
 import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/packet-queue.js';
+import { addressText } from '#runtime/network-error.js';
 
 /** The connection has ended, or nothing more may come over it. The message says why, of the other side: "has hung up". */
 export class ChannelError extends Error {

@@ -1,10 +1,10 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { QUORUM_PORT, SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { QuorumTranscript } from '#16-leader-follower-sync/simulation/quorum-transcript.js';
-import { LogTrial } from '#30-zab-and-paxos/simulation/log-trial.js';
-import { PaxosTrial } from '#30-zab-and-paxos/simulation/paxos-trial.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { LogTrial } from '#30-zab-and-paxos/simulation/multi-paxos-cluster.js';
+import { PaxosTrial } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
+import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

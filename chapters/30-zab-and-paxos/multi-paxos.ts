@@ -5,8 +5,8 @@
  * Several slots are decided at the same time, in any order. What takes effect is what stands in the log without a gap. Where a new leader
  * finds a gap, it may put there whatever it likes, as nobody can have chosen anything: it puts `NOTHING`.
  */
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/party.js';
-import type { Accepted } from '#30-zab-and-paxos/paxos-letters.js';
+import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { Accepted } from '#30-zab-and-paxos/paxos-messages.js';
 
 export type SlotLetter =
   | { readonly kind: 'prepare'; readonly ballot: number }

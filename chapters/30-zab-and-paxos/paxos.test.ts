@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { PaxosTrial } from '#30-zab-and-paxos/simulation/paxos-trial.js';
-import { Quarrel } from '#30-zab-and-paxos/simulation/quarrel.js';
+import { PaxosTrial } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
+import { Quarrel } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
 import { SingleDecree } from '#30-zab-and-paxos/single-decree.js';
 
 test('one value is chosen, whoever dies and whatever is cut', async () => {

@@ -8,8 +8,8 @@
  * propose just that.
  */
 import type { Timer } from '#00-introduction/world.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/party.js';
-import type { Accepted, PaxosEntry, PaxosLetter } from '#30-zab-and-paxos/paxos-letters.js';
+import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { Accepted, PaxosEntry, PaxosLetter } from '#30-zab-and-paxos/paxos-messages.js';
 
 /** Of several servers in a ballot: more than any ensemble has. */
 const BALLOTS_APART = 100;

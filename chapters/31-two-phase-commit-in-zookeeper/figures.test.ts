@@ -1,16 +1,16 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { SimulationError } from '#00-introduction/simulation.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
-import { allThreeAgree } from '#08-cluster-startup/scenarios/who-has-to-agree.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { Proposals } from '#17-leader/proposals.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { median, ServingEnsemble } from '#testing/serving-ensemble.js';
+import { allThreeAgree } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
+import { SimulationError } from '#simulator/world/simulation.js';
+import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

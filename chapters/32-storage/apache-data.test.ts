@@ -6,11 +6,19 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { RealDisk } from '#00-introduction/real-disk.node.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { recover } from '#32-storage/recovery.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
+import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
+import { createNode, exists } from '#testing/clients/requests.js';
+import { readTree } from '#testing/clients/tree-image.js';
+import type { ServerProcess } from '#testing/harness/describe-server-processes.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
 import {
   filesOf,
   type Name,
@@ -19,17 +27,9 @@ import {
   show,
   start,
   untilSnapshotIsWritten,
-} from '#testing/either-server.node.js';
-import { writeEveryTxn } from '#testing/every-txn.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import { openSession, type RawSession } from '#testing/raw-session.node.js';
-import { createNode, exists } from '#testing/requests.js';
-import type { ServerProcess } from '#testing/server-processes.js';
-import { describeWithPeers } from '#testing/servers.js';
-import { readTree } from '#testing/tree-image.js';
-import { startZoowalkProcess } from '#testing/zoowalk-process.node.js';
+} from '#testing/processes/server-on-data-dir.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { writeEveryTxn } from '#testing/workloads/all-txn-types.js';
 
 /**
  * Reads the data as a start does, and cuts off what was half written. What the server has written since its last snapshot

@@ -2,13 +2,13 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { EnsembleUnderTest, type Maker } from '#testing/apache-ensemble.node.js';
-import { treeOfAll } from '#testing/ensemble-trees.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { peers } from '#testing/peers.node.js';
-import { describeWithPeers } from '#testing/servers.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, type Maker } from '#testing/processes/ensemble-under-test.node.js';
 
 const SETTINGS = { initLimit: '40', syncLimit: '20' };
 

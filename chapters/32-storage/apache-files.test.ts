@@ -1,7 +1,13 @@
 /** The tools of Apache's and ours read the logs and snapshots of both servers, and see the same in them. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
-import { runProgram } from '#testing/child-process.node.js';
+import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import type { ServerProcess } from '#testing/harness/describe-server-processes.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { jvmOptions } from '#testing/peers/java.node.js';
+import { javaBinary, peers } from '#testing/peers/peers.node.js';
+import { runProgram } from '#testing/processes/child-process.node.js';
 import {
   filesOf,
   type Name,
@@ -10,14 +16,8 @@ import {
   show,
   start,
   untilSnapshotIsWritten,
-} from '#testing/either-server.node.js';
-import { writeEveryTxn } from '#testing/every-txn.js';
-import { runFiles } from '#testing/files-command.node.js';
-import { jvmOptions } from '#testing/java.node.js';
-import { javaBinary, peers } from '#testing/peers.node.js';
-import { proves } from '#testing/proves.js';
-import type { ServerProcess } from '#testing/server-processes.js';
-import { describeWithPeers } from '#testing/servers.js';
+} from '#testing/processes/server-on-data-dir.node.js';
+import { writeEveryTxn } from '#testing/workloads/all-txn-types.js';
 
 describeWithPeers([peers.apacheServer], 'the tools of both', () => {
   describe.each<Name>(['zoowalk', 'apache'])('with files of %s', (writer) => {

@@ -4,14 +4,14 @@ import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { anyChoice, type Choice, describeTree, ModelTree } from '#01-data-model/model-tree.js';
-import { DIGEST_VERSION } from '#01-data-model/tree-digest.js';
+import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { NO_SESSION, NO_ZXID, zxid } from '#06-network-protocol/ids.js';
-import { createNode } from '#20-data-files/sample-log.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { DATABASE_SETTINGS, SNAPSHOTS, StoredData } from '#32-storage/stored-data.js';
+import { DATABASE_SETTINGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { anyChoice, type Choice, describeTree, ModelTree } from '#testing/fixtures/model-tree.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
 
 const SLICE_BYTES = 0x4_0000;
 const DENY_ALL: ACL[] = [{ perms: 0, id: { scheme: 'world', id: 'anyone' } }];

@@ -8,9 +8,9 @@
  * @apache server.ZKDatabase#committedLog
  */
 import { Buffer } from 'node:buffer';
-import { Fifo } from '#00-introduction/fifo.js';
-import { unshared } from '#01-data-model/node-memory.js';
+import { unshared } from '#01-data-model/memory/slab.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
+import { Fifo } from '#runtime/fifo.js';
 
 export interface LoggedTxn {
   readonly zxid: Zxid;

@@ -3,15 +3,15 @@
  * count these steps, and then once more for each of them, with something going wrong right there; then the server starts again.
  */
 import { expect, test } from 'vitest';
-import type { UnsyncedFate } from '#00-introduction/power-cut.js';
-import { SOUND_DISK } from '#00-introduction/simulated-disk.js';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
-import { CHANGING_CALLS, type DiskCall, READING_CALLS, watchedDisk } from '#00-introduction/watched-disk.js';
 import { Epochs } from '#29-zab/epochs.js';
-import { KnownHistory } from '#32-storage/simulation/known-history.js';
-import { LostData, StoredWork } from '#32-storage/simulation/stored-work.js';
-import { DATABASE_SETTINGS, SNAPSHOTS } from '#32-storage/stored-data.js';
+import type { UnsyncedFate } from '#simulator/world/disk/power-loss.js';
+import { SOUND_DISK } from '#simulator/world/disk/simulated-disk.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { DATABASE_SETTINGS, SNAPSHOTS } from '#testing/fixtures/data-dir-fixture.js';
+import { LostData, StoredWork } from '#testing/fixtures/database-workload.js';
+import { CHANGING_CALLS, type DiskCall, READING_CALLS, watchedDisk } from '#testing/fixtures/intercepted-disk.js';
+import { KnownHistory } from '#testing/fixtures/model-history.js';
 
 /** Short files, so that there are several, and a snapshot now and then. */
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 8, txnLogSizeLimitBytes: 900, preAllocSizeBytes: 512 };

@@ -1,18 +1,18 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import { type Disk, DiskError } from '#00-introduction/world.js';
 import { applyTxn } from '#01-data-model/apply-txn.js';
-import { anyChoice, type Choice, describeTree, ModelTree } from '#01-data-model/model-tree.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { parseLogName, parseSnapshotName, sortLogNames } from '#20-data-files/file-names.js';
-import { createNode } from '#20-data-files/sample-log.js';
 import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/database.js';
-import { DATABASE_SETTINGS } from '#32-storage/stored-data.js';
-import { proves } from '#testing/proves.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
+import { anyChoice, type Choice, describeTree, ModelTree } from '#testing/fixtures/model-tree.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
+import { proves } from '#testing/harness/proves.js';
 
 const SNAPSHOTS = '/data/version-2';
 const LOGS = '/logs/version-2';

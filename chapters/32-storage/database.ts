@@ -3,13 +3,12 @@
  *
  * @apache server.ZKDatabase
  */
-import { parentDirectory } from '#00-introduction/disk-path.js';
-import { Summary } from '#00-introduction/summary.js';
+
 import { type Clock, type Disk, DiskError, type Log, type Random, type World } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
+import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { NodeStoreOptions } from '#01-data-model/node-store.js';
-import { DIGEST_VERSION } from '#01-data-model/tree-digest.js';
 import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
@@ -21,33 +20,35 @@ import {
   VERSION_FOLDER,
 } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import { BackgroundFolders } from '#27-log-purging/background-folders.js';
+import { BackgroundFolders } from '#27-log-purging/async-data-dirs.js';
 import { Autopurge, type AutopurgeSettings } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
-import {
-  beginReplacement,
-  type DataDirectories,
-  finishReplacement,
-  REPLACEMENT,
-  removeAfter,
-} from '#32-storage/cut-back.js';
+import { type LoadedSnapshot, maxStoredBytes, type RecoverySettings, StoredFiles } from '#32-storage/data-files.js';
+import { relateHistories } from '#32-storage/discarded/history-relation.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
-import { History, type HistorySources } from '#32-storage/history.js';
-import { relateHistories } from '#32-storage/history-relation.js';
-import { lockNodesWithLostAcl } from '#32-storage/lost-acls.js';
 import { type Recovered, recover } from '#32-storage/recovery.js';
-import { RecoveryError } from '#32-storage/recovery-error.js';
-import { SnapshotPace } from '#32-storage/snapshot-pace.js';
 import {
   approximateSnapshotBytes,
   removeUnfinishedSnapshots,
   type SnapshotSettings,
   takeSnapshot,
 } from '#32-storage/snapshot-task.js';
-import { StartProgress } from '#32-storage/start-progress.js';
-import { type LoadedSnapshot, maxStoredBytes, type RecoverySettings, StoredFiles } from '#32-storage/stored-files.js';
+import { SnapshotPace } from '#32-storage/snapshot-throttle.js';
+import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { StartProgress } from '#32-storage/startup/startup-progress.js';
 import { applyTo, noteSession, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import {
+  beginReplacement,
+  type DataDirectories,
+  finishReplacement,
+  REPLACEMENT,
+  removeAfter,
+} from '#32-storage/truncate-log.js';
+import { History, type HistorySources } from '#32-storage/txn-log/txn-history.js';
 import { TxnLog, type TxnLogSettings, writeNewestLogAgain } from '#32-storage/txn-log.js';
+import { parentDirectory } from '#runtime/disk-path.js';
+import { Summary } from '#runtime/summary.js';
 
 export { applyTo, type TreeAndSessions };
 

@@ -4,11 +4,11 @@ import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import { SimulatedEnsemble, type SimulatedMember } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import { createNode } from '#20-data-files/sample-log.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { applyAll, DATABASE_SETTINGS, newTree, StoredData } from '#32-storage/stored-data.js';
-import { proves } from '#testing/proves.js';
+import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { applyAll, DATABASE_SETTINGS, newTree, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
+import { proves } from '#testing/harness/proves.js';
 
 const mismatches = ({ peer }: SimulatedMember): number | undefined => peer?.database.digestMismatches;
 const errors = ({ machine }: SimulatedMember): string[] =>

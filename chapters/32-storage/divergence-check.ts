@@ -7,7 +7,7 @@
  */
 import type { Clock, Log } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { DIGEST_VERSION } from '#01-data-model/tree-digest.js';
+import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 

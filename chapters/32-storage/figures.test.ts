@@ -5,11 +5,11 @@ import type { DataTree } from '#01-data-model/data-tree.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
-import { applyAll, newTree, SNAPSHOTS, StoredData } from '#32-storage/stored-data.js';
-import { chapterText } from '#testing/chapter-text.node.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { applyAll, newTree, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const WRITES_EACH = 20;

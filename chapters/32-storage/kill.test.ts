@@ -7,18 +7,18 @@ import { mkdtempSync, readdirSync, rmSync, statSync, watch, writeFileSync } from
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
-import { peers } from '#testing/peers.node.js';
-import { PipelinedWriter, type WrittenNode } from '#testing/pipelined-writer.js';
-import { openSession } from '#testing/raw-session.node.js';
-import { createNode } from '#testing/requests.js';
-import type { ServerProcess } from '#testing/server-processes.js';
-import { describeWithPeers } from '#testing/servers.js';
-import { testSeed } from '#testing/test-seed.node.js';
-import { readTree } from '#testing/tree-image.js';
-import { type Ending, startZoowalkProcess, type ZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import { createNode } from '#testing/clients/requests.js';
+import { readTree } from '#testing/clients/tree-image.js';
+import type { ServerProcess } from '#testing/harness/describe-server-processes.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { testSeed } from '#testing/harness/test-seed.node.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { type Ending, startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { PipelinedWriter, type WrittenNode } from '#testing/workloads/pipelined-writer.js';
 
 /** A hundred kills, on four folders. */
 const ROUNDS = 25;

@@ -8,14 +8,20 @@
  */
 import type { Disk, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { DigestCheck } from '#01-data-model/digest-check.js';
+import { DigestCheck } from '#01-data-model/digest/digest-verifier.js';
 import { type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import { dueZxid } from '#20-data-files/due-zxid.js';
 import { logsFrom, type SnapshotFileName } from '#20-data-files/file-names.js';
-import { endIsMissing, gapInLogs, noSnapshot, noWholeSnapshot, RecoveryError } from '#32-storage/recovery-error.js';
-import { type LoadedSnapshot, type RecoverySettings, StoredFiles } from '#32-storage/stored-files.js';
+import { dueZxid } from '#20-data-files/next-zxid.js';
+import { type LoadedSnapshot, type RecoverySettings, StoredFiles } from '#32-storage/data-files.js';
+import {
+  endIsMissing,
+  gapInLogs,
+  noSnapshot,
+  noWholeSnapshot,
+  RecoveryError,
+} from '#32-storage/startup/recovery-error.js';
 import { applyTo, noteSession, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 export interface Recovered extends TreeAndSessions {

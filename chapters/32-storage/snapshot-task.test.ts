@@ -3,13 +3,13 @@ import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { anyChoice, type Choice, describeTree, ModelTree } from '#01-data-model/model-tree.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
 import { approximateSnapshotBytes, removeUnfinishedSnapshots, takeSnapshot } from '#32-storage/snapshot-task.js';
-import { applyAll, newTree, SNAPSHOTS, StoredData } from '#32-storage/stored-data.js';
-import { proves } from '#testing/proves.js';
+import { applyAll, newTree, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { anyChoice, type Choice, describeTree, ModelTree } from '#testing/fixtures/model-tree.js';
+import { proves } from '#testing/harness/proves.js';
 
 const WITH_LAST_ZXID = { lastZxid: true };
 

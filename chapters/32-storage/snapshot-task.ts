@@ -7,14 +7,14 @@
  */
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { DIGEST_VERSION } from '#01-data-model/tree-digest.js';
+import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
 import { NO_ZXID, type SessionId } from '#06-network-protocol/ids.js';
 import { formatSnapshotName, type SnapshotCompression } from '#20-data-files/file-names.js';
-import { packerFor } from '#20-data-files/packed-snapshot.js';
+import { packerFor } from '#20-data-files/io/snapshot-compression.js';
 import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
 import { type SnapshotEnd, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
-import type { SnapshotPace } from '#32-storage/snapshot-pace.js';
+import type { SnapshotPace } from '#32-storage/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
 const SLICE_BYTES = 0x4_0000;

@@ -1,15 +1,15 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import type { Disk } from '#00-introduction/world.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
-import { createNode, someTransactions } from '#20-data-files/sample-log.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { TxnLog, type TxnLogSettings } from '#32-storage/txn-log.js';
-import { proves } from '#testing/proves.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { createNode, someTransactions } from '#testing/fixtures/sample-log.js';
+import { proves } from '#testing/harness/proves.js';
 
 const DIRECTORY = '/log';
 const HEADER_BYTES = 16;

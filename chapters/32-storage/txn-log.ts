@@ -18,8 +18,8 @@ import type { Transaction } from '#06-network-protocol/txn.js';
 import { formatLogName, sortLogNames } from '#20-data-files/file-names.js';
 import { FILE_HEADER_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { LogIndex } from '#32-storage/log-index.js';
-import { PendingEntries } from '#32-storage/pending-entries.js';
+import { LogIndex } from '#32-storage/txn-log/log-index.js';
+import { PendingEntries } from '#32-storage/txn-log/pending-entries.js';
 
 /** What is written ahead at a time: not so much that the sync beside it would be waiting for it. */
 const ZEROES = Buffer.alloc(0x2_0000);

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { OlderEntries, RaftEntry } from '#33-outlook/raft-server.js';
 import { earlierTerm } from '#33-outlook/scenarios/raft-scenario.js';
-import { chapterText } from '#testing/chapter-text.node.js';
-import { EtcdUnderTest } from '#testing/etcd.node.js';
-import { openGate } from '#testing/gate.node.js';
-import { peers } from '#testing/peers.node.js';
-import { describeServers, describeWithPeers } from '#testing/servers.js';
+import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { describeServers, describeWithPeers } from '#testing/harness/describe-servers.js';
+import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { openGate } from '#testing/processes/switchable-proxy.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 

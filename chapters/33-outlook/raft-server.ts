@@ -7,7 +7,7 @@
  *
  * An entry remembers the term in which it was made, for ever. Logs are compared by the term of their last entry, and then by their length.
  */
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/party.js';
+import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 export interface RaftLogEntry {
   readonly term: number;

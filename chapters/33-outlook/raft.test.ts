@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { partiesScenarios } from '#28-two-and-three-phase-commit/scenarios/index.js';
-import { PartiesRun, type PartiesScenario } from '#28-two-and-three-phase-commit/scenarios/parties-run.js';
-import { RaftTrial } from '#33-outlook/simulation/raft-trial.js';
+import { RaftTrial } from '#33-outlook/simulation/raft-cluster.js';
+import { PartiesRun, type PartiesScenario } from '#simulator/player/protocol-run.js';
+import { partiesScenarios } from '#simulator/player/protocol-scenarios.js';
 
 const NIGHTS = 150;
 const ROUNDS = 30;

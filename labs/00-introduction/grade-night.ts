@@ -1,13 +1,13 @@
 /** A night of payouts: workers with the learner's file in them, a simulated server, and somebody who notes who pays. */
 import { Buffer } from 'node:buffer';
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
 import { PayoutWorker } from '#00-introduction/payout-worker.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import type { TranscriptEntry } from '#07-standalone-startup/simulation/transcript.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { Attempt } from '../runner/attempt.js';
-import { inWords } from '../runner/show.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
+import { inWords } from '../runner/report/format-value.js';
 
 /** As in the chapter: who is cut off hears of it after 5 s, and the server gives up on it after 10 s. */
 const SESSION_TIMEOUT_MS = 10_000;

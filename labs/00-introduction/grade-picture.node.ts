@@ -5,8 +5,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { startServer } from '#07-standalone-startup/start-server.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
 import { paint, say, startWorker } from './grade-workers.node.js';
 
 const SESSION_TIMEOUT_MS = 2000;

@@ -3,8 +3,8 @@ import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { spawnTied } from '#testing/child-process.node.js';
-import { endWithReader, terminalPaint } from '../runner/terminal.node.js';
+import { spawnTied } from '#testing/processes/child-process.node.js';
+import { endWithReader, terminalPaint } from '../runner/report/terminal.node.js';
 
 endWithReader();
 export const paint = terminalPaint({ ascii: process.argv.includes('--ascii') });

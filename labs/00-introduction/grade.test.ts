@@ -1,7 +1,7 @@
 /** The checks of lab 0, in the order of the text. Each unit check needs only gaps up to its own. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { isCode } from '#13-curator/persistence.js';
-import { simulated, unit } from '../runner/checks.node.js';
+import { isCode } from '#13-curator/retry-loop.js';
+import { simulated, unit } from '../runner/checks/checks.node.js';
 import { PayoutNight } from './grade-night.js';
 
 const ONE_LEADS = 'At most one worker is the leader.';

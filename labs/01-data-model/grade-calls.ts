@@ -3,10 +3,10 @@ import type { DataNode } from '#01-data-model/data-node.js';
 import type { TreeListener } from '#01-data-model/data-tree.js';
 import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/ephemeral-owner.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { CREATOR_ALL_ACL, READ_ACL_UNSAFE } from '#06-network-protocol/acls.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import { CREATOR_ALL_ACL, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
 
 type TreeModule = typeof import('#01-data-model/data-tree.js');

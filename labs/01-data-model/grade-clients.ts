@@ -1,11 +1,12 @@
 /** Clients of the simulated checks: what they do, what they are told, and what they should have been told. */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
+
 import type { Stat } from '#05-jute/records/data.js';
-import { OPEN_ACL_UNSAFE } from '#06-network-protocol/acls.js';
-import { CreateMode, isEphemeral, isSequential, isTtl } from '#06-network-protocol/create-mode.js';
 import { hex } from '#06-network-protocol/ids.js';
+import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { CreateMode, isEphemeral, isSequential, isTtl } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 /** The numbers of a Stat, without the two times. */
 type Numbers = { -readonly [name in Exclude<keyof Stat, 'ctime' | 'mtime'>]: Stat[name] };

@@ -4,16 +4,16 @@
  * was begun. In the end every node must be as it was before.
  */
 import type { Stat } from '#05-jute/records/data.js';
-import { OPEN_ACL_UNSAFE } from '#06-network-protocol/acls.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
-import type { ShownNode } from '#07-standalone-startup/shown-data.js';
+import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { bufferSource } from '#20-data-files/byte-source.js';
 import { parseLogName } from '#20-data-files/file-names.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { ShownNode } from '#simulator/cluster/server/data-views.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { pick, shownNumber, shuffled } from './grade-clients.js';
 
 /** A snapshot follows after half as many transactions, or up to this many. */

@@ -5,7 +5,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import type { ACL, Stat } from '#05-jute/records/data.js';
 import { type ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export const ALICE = sessionId(0x100000000000001n);
 export const BOB = sessionId(0x100000000000002n);

@@ -4,7 +4,7 @@ import { Buffer } from 'node:buffer';
 import { newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 /** As many end, however many others there are. */
 const ENDED_SESSIONS = 500;

@@ -1,8 +1,8 @@
 /** The checks of lab 01, in the order of the text. Each unit check needs only gaps up to its own. */
 
-import { READ_ACL_UNSAFE } from '#06-network-protocol/acls.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { TREE_GAME } from './grade-calls.js';
 import { randomOperations } from './grade-clients.js';
 import { busyWriters, expectTheSameAfterRestart, sessionsThatEnd } from './grade-restarts.js';

@@ -4,9 +4,9 @@ import type { TreeWatches, Watcher, WatchManager } from '#02-watch/watch-manager
 import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import type { Attempt } from '../runner/attempt.js';
-import { type Game, oneOf } from '../runner/comparison.js';
-import { inWords } from '../runner/show.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { inWords } from '../runner/report/format-value.js';
 import { Listener, namesOf } from './grade-watchers.js';
 
 type WatchModule = typeof import('#02-watch/watch-manager.js');

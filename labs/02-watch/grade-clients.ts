@@ -2,11 +2,12 @@
  * The audience of the simulated checks: alice changes nodes, the others watch. What each of them hears is taken from the
  * packets that the server sends, and compared with what an account of all watches says.
  */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
+
 import type { ACL } from '#05-jute/records/data.js';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 export type Kind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive';
 export const ONE_SHOT: readonly Kind[] = ['data', 'exist', 'child'];

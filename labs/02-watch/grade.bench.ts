@@ -3,7 +3,7 @@
 import { type Watcher, WatchManager } from '#02-watch/watch-manager.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 const AT = zxid(7n);
 const PATHS_EACH = 5;

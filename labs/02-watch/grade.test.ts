@@ -1,9 +1,9 @@
 /** The checks of lab 02, in the order of the text. Each unit check needs only gaps up to its own. */
 
 import { TreeWatches, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
-import { CREATOR_ALL_ACL } from '#06-network-protocol/acls.js';
 import { EventType } from '#06-network-protocol/event-types.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { WATCH_GAME } from './grade-calls.js';
 import { Audience, ONE_SHOT, STAYING } from './grade-clients.js';
 import { AT, type Listener, listeners, namesOf } from './grade-watchers.js';

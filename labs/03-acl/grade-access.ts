@@ -3,9 +3,9 @@ import { AccessControl, type Identities } from '#03-acl/access-control.js';
 import { digestOf, ipIdentity } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
-import { withDefaults } from '#07-standalone-startup/server-settings.js';
-import type { Attempt } from '../runner/attempt.js';
-import { inWords } from '../runner/show.js';
+import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { inWords } from '../runner/report/format-value.js';
 
 export const login = (name: string): Id => ({ scheme: 'digest', id: digestOf(`${name}:secret`) });
 export const network = (id: string): Id => ({ scheme: 'ip', id });

@@ -1,8 +1,8 @@
 /** Everything that can be asked about lists of rights. */
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
-import { Perms } from '#06-network-protocol/acls.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { ANYONE, AUTH, accessControl, clientOf, entry, login, network, outcomeOf, SUPER } from './grade-access.js';
 
 type AccessModule = typeof import('#03-acl/access-control.js');

@@ -2,14 +2,15 @@
  * The staff of the simulated checks: workers and others, who read, write and lock each other out at a few nodes. What each of them
  * may do is written down here by names, without schemes and bits of theirs.
  */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
+
 import { digestOf } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { oneOf } from '../runner/comparison.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import { oneOf } from '../runner/checks/comparison.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { ANYONE, AUTH, entry, login } from './grade-access.js';
 
 /** Under which names each of them has logged in. Both w1 and w2 know the password of the payout. */

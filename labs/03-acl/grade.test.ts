@@ -1,7 +1,7 @@
 /** The checks of lab 03, in the order of the text. Each unit check needs only gaps up to its own. */
 
-import { Perms } from '#06-network-protocol/acls.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { ANYONE, AUTH, accessControl, clientOf, entry, login, network, outcomeOf, SUPER } from './grade-access.js';
 import { ACCESS_GAME } from './grade-calls.js';
 import { Staff } from './grade-staff.js';

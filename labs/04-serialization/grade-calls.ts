@@ -1,9 +1,9 @@
 /** Everything that can be asked of the archives: values written one behind the other, and bytes of any kind to read. */
 import { Buffer } from 'node:buffer';
 import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import type { Attempt } from '../runner/attempt.js';
-import { bytesOf, hexOf, int } from '../runner/bytes.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { bytesOf, hexOf, int } from '../runner/checks/bytes.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 
 type ArchiveModule = typeof import('#04-serialization/binary-archive.js');
 

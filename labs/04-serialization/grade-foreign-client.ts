@@ -1,8 +1,8 @@
 /** A client that was written by somebody else, as far as the checks of lab 4 need one. */
 import type { Buffer } from 'node:buffer';
-import { framed, int, text } from '../runner/bytes.js';
-import { RawPeer } from '../runner/raw-peer.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { framed, int, text } from '../runner/checks/bytes.js';
+import { RawPeer } from '../runner/checks/raw-client.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const CREATE = 1;
 

@@ -1,6 +1,6 @@
 /** How the archives do with much to write. */
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 export default [
   slope({

@@ -9,10 +9,10 @@ import {
 } from '#04-serialization/binary-archive.js';
 import { CreateRequest } from '#05-jute/records/proto.js';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
-import { bufferSource } from '#20-data-files/byte-source.js';
-import { SourceInputArchive } from '#20-data-files/source-input-archive.js';
-import { bytesOf, hexOf, int, text } from '../runner/bytes.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
+import { bytesOf, hexOf, int, text } from '../runner/checks/bytes.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { ARCHIVE_GAME } from './grade-calls.js';
 import { ForeignClient, type Reply } from './grade-foreign-client.js';
 

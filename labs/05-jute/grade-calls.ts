@@ -1,10 +1,10 @@
 /** Texts for the parser, right ones and ones with a slip, and fields of all types for the calls. */
 import { JuteError } from '#05-jute/jute-error.js';
-import { KnownRecords } from '#05-jute/known-records.js';
 import { type FieldDeclaration, qualifiedName, type Type } from '#05-jute/schema.js';
+import { KnownRecords } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
-import type { Attempt } from '../runner/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { canonical } from './grade-canonical.js';
 import { MODULE, mapOf, POSITION, primitive, recordNamed, shownType, typeOf, vectorOf } from './grade-types.js';
 

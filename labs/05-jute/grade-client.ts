@@ -5,8 +5,8 @@ import type { RecordType } from '#04-serialization/record-type.js';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 import { type OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
-import { RawPeer } from '../runner/raw-peer.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { RawPeer } from '../runner/checks/raw-client.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 /** What the compiler makes of proto.jute, if it is right: what stands in the book. */
 export type Proto = typeof import('#05-jute/records/proto.js');

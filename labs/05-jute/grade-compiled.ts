@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RecordType } from '#04-serialization/record-type.js';
-import { compileJute, type GeneratedFile } from '#05-jute/compile-files.js';
+import { compileJute, type GeneratedFile } from '#05-jute/codegen/compile-files.js';
 import * as elements from '#05-jute/elements.js';
 import type { Source } from '#05-jute/parser.js';
 

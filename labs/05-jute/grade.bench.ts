@@ -1,6 +1,6 @@
 /** How long the compiler needs for many classes. */
-import { compileJute } from '#05-jute/compile-files.js';
-import { slope } from '../runner/bench-checks.js';
+import { compileJute } from '#05-jute/codegen/compile-files.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 const IN_PROPORTION = 'The work for a file grows with its length, and no faster.';
 

@@ -2,9 +2,9 @@
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { FrameParser } from '#06-network-protocol/framing.js';
-import type { Attempt } from '../runner/attempt.js';
-import { bytesOf, hexOf, int } from '../runner/bytes.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { bytesOf, hexOf, int } from '../runner/checks/bytes.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 
 type FramingModule = typeof import('#06-network-protocol/framing.js');
 

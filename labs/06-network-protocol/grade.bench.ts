@@ -1,7 +1,7 @@
 /** How the parser does with one large frame in many chunks. */
 import { Buffer } from 'node:buffer';
 import { FrameParser } from '#06-network-protocol/framing.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 const CHUNK_BYTES = 256;
 const SAME_COST = 'A byte costs the same, whatever it is cut into.';

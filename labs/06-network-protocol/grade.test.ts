@@ -2,10 +2,10 @@
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { FrameLengthError, FrameParser, readSteps, writeSteps } from '#06-network-protocol/framing.js';
-import type { Attempt } from '../runner/attempt.js';
-import { bytesOf, hexOf } from '../runner/bytes.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import { RawPeer } from '../runner/raw-peer.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { bytesOf, hexOf } from '../runner/checks/bytes.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { RawPeer } from '../runner/checks/raw-client.js';
 import { FRAMING_GAME, LAST_HEADER, MAX_FRAME_BYTES } from './grade-calls.js';
 
 const EVERY_FRAME = 'Every frame is found, once, in its order, wherever the network has cut.';

@@ -1,8 +1,8 @@
 /** Lives of a peer: searches and roles that end in all ways, one after the other, and a stop at any time. */
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import type { PeerState } from '#14-leader-election/vote.js';
-import type { Attempt } from '../runner/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { Script, TICK_MS, voteFor } from './grade-script.js';
 
 type MachineModule = typeof import('#08-cluster-startup/peer-state-machine.js');

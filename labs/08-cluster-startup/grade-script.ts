@@ -1,5 +1,5 @@
 /** A state machine whose elections and roles end when the check says so. */
-import { Simulation } from '#00-introduction/simulation.js';
+
 import { NetworkError, type Random } from '#00-introduction/world.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { PeerStateMachine, type PeerStateParts } from '#08-cluster-startup/peer-state-machine.js';
@@ -7,7 +7,8 @@ import type { Election, Role } from '#08-cluster-startup/role.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import type { Attempt } from '../runner/attempt.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export const TICK_MS = 1000;
 

@@ -1,10 +1,10 @@
 /** The checks of lab 08, in the order of the text. Each unit check needs only gaps up to its own. */
 
 import { DiskError } from '#00-introduction/world.js';
-import { QUORUM_PORT, SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { LIFE_GAME } from './grade-calls.js';
 import { Script, TICK_MS, voteFor } from './grade-script.js';
 

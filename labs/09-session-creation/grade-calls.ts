@@ -3,9 +3,9 @@ import { Buffer } from 'node:buffer';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import type { HandshakeServer } from '#09-session-creation/session-handshake.js';
-import type { Attempt } from '../runner/attempt.js';
-import { hexOf } from '../runner/bytes.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { hexOf } from '../runner/checks/bytes.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 
 type HandshakeModule = typeof import('#09-session-creation/session-handshake.js');
 

@@ -1,6 +1,6 @@
 /** The data directory of the simulated server: copied, and put back. */
 import type { Buffer } from 'node:buffer';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const DIRECTORY = '/data/version-2';
 

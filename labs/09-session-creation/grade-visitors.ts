@@ -1,11 +1,11 @@
 /** Clients of the simulated checks: some speak as a library does, others send a handshake that is put together by hand. */
 import { Buffer } from 'node:buffer';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { bytesOf, framed, hexOf, int, long } from '../runner/bytes.js';
-import { RawPeer } from '../runner/raw-peer.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { bytesOf, framed, hexOf, int, long } from '../runner/checks/bytes.js';
+import { RawPeer } from '../runner/checks/raw-client.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 export const TICK_MS = 1000;
 

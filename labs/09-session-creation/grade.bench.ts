@@ -1,7 +1,7 @@
 /** How a start over data with many sessions does. */
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { firstSessionId, firstSessionIdAfter, nextSessionId } from '#09-session-creation/session-handshake.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 const START_MS = 1_767_225_600_000;
 

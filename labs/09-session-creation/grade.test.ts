@@ -16,9 +16,9 @@ import {
   serverIdOf,
   sessionPassword,
 } from '#09-session-creation/session-handshake.js';
-import type { Attempt } from '../runner/attempt.js';
-import { bytesOf, hexOf } from '../runner/bytes.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { bytesOf, hexOf } from '../runner/checks/bytes.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { HANDSHAKE_GAME, idOf, partsOf } from './grade-calls.js';
 import { dataOf, putData } from './grade-data.js';
 import { closeSession, join, startServer, Visitor } from './grade-visitors.js';

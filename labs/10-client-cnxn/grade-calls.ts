@@ -1,6 +1,6 @@
 /** A program that asks, a server that answers, and connections that come and go, in any order. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { LoopUnderTest, type RequestsModule } from './grade-requests.js';
 
 const GAPS = {

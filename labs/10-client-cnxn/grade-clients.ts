@@ -1,10 +1,10 @@
 /** Programs whose client has the learner's loop in it, a server, and connections that break. */
 import { Buffer } from 'node:buffer';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const CLIENT = 'w1';
 const SERVER = 'server';

@@ -3,16 +3,16 @@
  * else one of ours. Between them is somebody who listens, and breaks the connection at the worst moments.
  */
 import { Buffer } from 'node:buffer';
-import { RealLog } from '#00-introduction/real-log.node.js';
-import { realWorld } from '#00-introduction/real-world.node.js';
-import { isPing, type PacketEntry, Transcript } from '#07-standalone-startup/simulation/transcript.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { connect } from '#10-client-cnxn/connect.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
-import { peers } from '#testing/peers.node.js';
-import { startZoowalkProcess } from '#testing/zoowalk-process.node.js';
-import { LivePicture } from '../runner/live-picture.node.js';
-import { OVERHEARD_PORT, OverheardConnections } from '../runner/overheard-connections.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { isPing, type PacketEntry, Transcript } from '#simulator/cluster/server/transcript.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { LivePicture } from '../runner/live/live-diagram.node.js';
+import { OVERHEARD_PORT, OverheardConnections } from '../runner/live/recording-proxy.node.js';
 
 const isApaches = peers.apacheServer.isInstalled();
 const YOURS = 'your client';

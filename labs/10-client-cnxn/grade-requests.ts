@@ -7,11 +7,11 @@ import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
-import { Packet } from '#10-client-cnxn/client-request.js';
-import { ClientWatchRegistry } from '#10-client-cnxn/client-watch-registry.js';
 import { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
 import type { OutstandingRequests, RequestSocket } from '#10-client-cnxn/outstanding-requests.js';
-import type { Attempt } from '../runner/attempt.js';
+import { Packet } from '#10-client-cnxn/requests/client-request.js';
+import { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-registry.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export type RequestsModule = typeof import('#10-client-cnxn/outstanding-requests.js');
 

@@ -2,8 +2,8 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
 import * as learners from '#10-client-cnxn/outstanding-requests.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { REQUESTS_GAME } from './grade-calls.js';
 import { answersFindTheirCallers, nothingIsMissed, whatIsToldIsTrue } from './grade-clients.js';
 import { LoopUnderTest } from './grade-requests.js';

@@ -1,6 +1,6 @@
 /** Everything that can be asked of an expiry queue, for random sequences. */
 import type { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 
 const GAPS = {
   bucketAfter: '11.1',

@@ -1,8 +1,8 @@
 /** Clients of the simulated checks: how they come, die, and are missed. */
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { isPing } from '#07-standalone-startup/simulation/transcript.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { isPing } from '#simulator/cluster/server/transcript.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 /** The width of a bucket. */
 export const TICK_MS = 1000;

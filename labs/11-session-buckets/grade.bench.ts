@@ -1,7 +1,7 @@
 /** How the queue does with many sessions. */
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 const INTERVAL_MS = 2000;
 const TIMEOUT_MS = 30_000;

@@ -1,7 +1,7 @@
 /** The checks of lab 11, in the order of the text. Each unit check needs only gaps up to its own. */
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { QUEUE_GAME } from './grade-calls.js';
 import { comeAndGo, expectExpired, expectGone, join, silentFrom, TICK_MS } from './grade-clients.js';
 

@@ -1,23 +1,24 @@
 /** Transactions are decided one after the other, and arrive in the tree when they like. */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
+
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { newStat } from '#01-data-model/data-node.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { ChangeRecord } from '#12-request-processors/change-record.js';
-import { newState } from '#12-request-processors/loose-parts.js';
-import type { TxnContext } from '#12-request-processors/operation.js';
 import { create } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
+import type { TxnContext } from '#12-request-processors/operations/operation.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
 import type { DecidingState } from '#12-request-processors/server-state.js';
-import { createRequest, deleteRequest, setDataRequest } from '#testing/requests.js';
-import type { Attempt } from '../runner/attempt.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
+import { newState } from '#testing/fixtures/processor-fixtures.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 
 type ChangesModule = typeof import('#12-request-processors/outstanding-changes.js');
 

@@ -9,7 +9,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import { type ChangeRecord, newRecord } from '#12-request-processors/change-record.js';
 import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export const ALICE = sessionId(0x100000000000001n);
 export const BOB = sessionId(0x100000000000002n);

@@ -4,17 +4,17 @@
  * difference to the answers.
  */
 import { Buffer } from 'node:buffer';
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
 import type { Stat } from '#05-jute/records/data.js';
-import { OPEN_ACL_UNSAFE } from '#06-network-protocol/acls.js';
-import { CreateMode, isSequential } from '#06-network-protocol/create-mode.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
-import { shownFiles } from '#07-standalone-startup/shown-data.js';
-import type { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
+import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { CreateMode, isSequential } from '#06-network-protocol/znode/create-mode.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
-import type { Step } from '#10-client-cnxn/multi-steps.js';
+import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { shownFiles } from '#simulator/cluster/server/data-views.js';
+import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 /** What can be asked for, as it is drawn. */
 export type Draw = (random: SeededRandom) => Asked;

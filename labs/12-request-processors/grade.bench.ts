@@ -8,7 +8,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import { nextRecord } from '#12-request-processors/change-record.js';
 import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 
 const DONE: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
 const NODES = 16_000;

@@ -1,7 +1,7 @@
 /** The checks of lab 12, in the order of the text. Each unit check needs only gaps up to its own. */
 
 import { zxid } from '#06-network-protocol/ids.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { CHANGES_GAME } from './grade-calls.js';
 import { ALICE, BOB, ChangesUnderTest, DONE, ErrorCode, failed } from './grade-changes.js';
 import { ANY, closing, MULTIS, pipelinedAsOneByOne, SIMPLE, withOthersBetween } from './grade-clients.js';

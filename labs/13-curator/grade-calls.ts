@@ -1,5 +1,5 @@
 /** A server that changes, a connection that comes and goes, and a copy that catches up, in any order. */
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { PaperServer, ROOT, type TreeModule } from './grade-paper-server.js';
 
 /**

@@ -1,10 +1,10 @@
 /** A client whose cache has the learner's file in it, somebody who changes what is there, and a connection that breaks. */
 import { Buffer } from 'node:buffer';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
-import type { ShownNode } from '#07-standalone-startup/shown-data.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { openCache } from '#13-curator/tree-cache.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { ShownNode } from '#simulator/cluster/server/data-views.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { Follower } from './grade-follower.js';
 
 const ROOT = '/payout';

@@ -5,8 +5,8 @@ import type { EventTypeName } from '#06-network-protocol/event-types.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 import type { CachedTree, TreeSource } from '#13-curator/cached-tree.js';
-import type { Attempt } from '../runner/attempt.js';
-import { inWords } from '../runner/show.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { inWords } from '../runner/report/format-value.js';
 import { Follower } from './grade-follower.js';
 
 export type TreeModule = typeof import('#13-curator/cached-tree.js');

@@ -1,7 +1,7 @@
 /** The checks of lab 13, in the order of the text. Each unit check needs only gaps up to its own. */
 import * as learners from '#13-curator/cached-tree.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { TREE_GAME } from './grade-calls.js';
 import { followsTheTree } from './grade-clients.js';
 import { PaperServer } from './grade-paper-server.js';

@@ -1,7 +1,7 @@
 /** Everything that can be asked about a configuration. */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
-import type { Attempt } from '../runner/attempt.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { configOf, ids, sid } from './grade-groups.js';
 
 type QuorumsModule = typeof import('#14-leader-election/quorums.js');

@@ -1,6 +1,6 @@
 /** Ensembles for the checks: started, cut in two, and looked at. */
-import { SimulatedEnsemble, type SimulatedEnsembleOptions } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { SimulatedEnsemble, type SimulatedEnsembleOptions } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const TICK_MS = 2000;
 /** Until an election is over, and until a leader without a quorum has noticed. */

@@ -1,7 +1,7 @@
 /** Ensembles in groups, as the checks describe them. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { inWords } from '../runner/show.js';
+import { inWords } from '../runner/report/format-value.js';
 
 export interface Described {
   readonly voters: readonly number[];

@@ -8,7 +8,7 @@ import {
   isGroupWon,
   weightIn,
 } from '#14-leader-election/quorums.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { QUORUM_GAME } from './grade-calls.js';
 import { crash, cut, cutAgainAndAgain, expectLeaderAmong, settle, startEnsemble } from './grade-ensemble.js';
 import { configOf, type Described, ids, sid } from './grade-groups.js';

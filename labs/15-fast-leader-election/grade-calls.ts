@@ -2,9 +2,9 @@
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
-import { voteText } from '#15-fast-leader-election/vote-text.js';
-import type { Attempt } from '../runner/attempt.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import { voteText } from '#15-fast-leader-election/vote-format.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { candidate, candidateOf, ensemble, roundOf, says, sid, withoutWeight } from './grade-elections.js';
 
 type ElectionModule = typeof import('#15-fast-leader-election/election-round.js');

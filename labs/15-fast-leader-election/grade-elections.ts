@@ -8,13 +8,13 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { Candidate, ElectionRound } from '#15-fast-leader-election/election-round.js';
-import type { ElectionPlan, PlannedFault } from '#15-fast-leader-election/simulation/election-plan.js';
-import { runPlan } from '#15-fast-leader-election/simulation/planned-run.js';
-import { SimulatedElection } from '#15-fast-leader-election/simulation/simulated-election.js';
-import { candidateText, voteText } from '#15-fast-leader-election/vote-text.js';
-import type { Attempt } from '../runner/attempt.js';
-import { inWords } from '../runner/show.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { candidateText, voteText } from '#15-fast-leader-election/vote-format.js';
+import { runPlan } from '#simulator/cluster/election/election-fault-run.js';
+import type { ElectionPlan, PlannedFault } from '#simulator/cluster/election/election-plan.js';
+import { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
+import { inWords } from '../runner/report/format-value.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 

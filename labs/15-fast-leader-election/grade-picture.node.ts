@@ -5,12 +5,12 @@
  */
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { decodeNotification } from '#15-fast-leader-election/notification.js';
-import { shortVoteText } from '#15-fast-leader-election/vote-text.js';
-import { EnsembleUnderTest, eventually } from '#testing/apache-ensemble.node.js';
-import { peers } from '#testing/peers.node.js';
-import { VotingMember, type VotingMemberOptions } from '#testing/voting-member.node.js';
-import { startZoowalkProcess } from '#testing/zoowalk-process.node.js';
-import { LivePicture } from '../runner/live-picture.node.js';
+import { shortVoteText } from '#15-fast-leader-election/vote-format.js';
+import { VotingMember, type VotingMemberOptions } from '#testing/fixtures/voting-member.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { EnsembleUnderTest, eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { LivePicture } from '../runner/live/live-diagram.node.js';
 
 const YOURS = 2;
 /** Of what is said in one scene. */

@@ -1,7 +1,7 @@
 /** What it costs to hear a vote, in ensembles of more servers than anybody has. */
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { ElectionRound } from '#15-fast-leader-election/election-round.js';
-import { slope } from '../runner/bench-checks.js';
+import { slope } from '../runner/checks/bench-checks.js';
 import { candidate, ensemble, says } from './grade-elections.js';
 
 const CHEAP = 'To hear a vote takes one look at each of those that were heard before, and no more.';

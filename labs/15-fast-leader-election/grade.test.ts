@@ -1,10 +1,11 @@
 /** The checks of lab 15, in the order of the text. Each unit check needs only gaps up to its own. */
-import { SeededRandom } from '#00-introduction/seeded-random.js';
+
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { ElectionRound, owesAnswer, totalOrderPredicate } from '#15-fast-leader-election/election-round.js';
-import { makePlan, makeQuietPlan } from '#15-fast-leader-election/simulation/election-plan.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { makePlan, makeQuietPlan } from '#simulator/cluster/election/election-plan.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { ROUND_GAME } from './grade-calls.js';
 import {
   candidate,

@@ -1,12 +1,13 @@
 /** Leaders and learners that have been through anything, and what they say to each other when they meet. */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
+
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { LeadersHistory, SyncPlan } from '#16-leader-follower-sync/synchronization.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/proposed-txns.js';
+import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import type { Attempt } from '../runner/attempt.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { at, learnerText, Meeting, nameOf, namesOf, say, txn } from './grade-servers.js';
 
 type SyncModule = typeof import('#16-leader-follower-sync/synchronization.js');

@@ -2,7 +2,7 @@
  * The last picture of lab 16: the learner's server brings one of Apache ZooKeeper up to date, where it is installed, else one
  * of ours; and is then brought up to date itself.
  */
-import { RealEnsemble } from '../runner/real-ensemble.node.js';
+import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 3;
 

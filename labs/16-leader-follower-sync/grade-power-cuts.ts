@@ -1,8 +1,9 @@
 /** A learner catches up, and its power fails after any of the things that it does with its disk. */
-import { MachineCrashed } from '#00-introduction/machine-life.js';
+
 import { catchUp } from '#16-leader-follower-sync/synchronization.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { MachineCrashed } from '#simulator/world/machine-incarnation.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { EPOCH, Meeting, nodesOf, say } from './grade-servers.js';
 
 /** All of them lead to the same history. */

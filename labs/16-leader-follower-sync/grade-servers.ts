@@ -1,16 +1,11 @@
 /** A leader and a learner that meet: two machines, their data, and what one says to the other. */
 import { Buffer } from 'node:buffer';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
-import { withDefaults } from '#07-standalone-startup/server-settings.js';
-import { QuorumTranscript } from '#16-leader-follower-sync/simulation/quorum-transcript.js';
+import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { sendTree } from '#16-leader-follower-sync/snapshot-stream.js';
-import { OPEN_ACL } from '#20-data-files/sample-log.js';
-import { connectedPair } from '#29-zab/channel-pair.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
@@ -22,7 +17,12 @@ import {
   openDatabase,
   type TreeAndSessions,
 } from '#32-storage/database.js';
-import { inWords } from '../runner/show.js';
+import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { connectedPair } from '#testing/fixtures/channel-pair.js';
+import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
+import { inWords } from '../runner/report/format-value.js';
 
 /** The transaction `2.3`: the third one of epoch 2. */
 export function at(name: string): Zxid {

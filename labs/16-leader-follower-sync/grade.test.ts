@@ -1,5 +1,5 @@
 /** The checks of lab 16, in the order of the text. Each unit check needs only gaps up to its own. */
-import { makeEnsemblePlan } from '#08-cluster-startup/simulation/ensemble-plan.js';
+
 import {
   bringUpToDate,
   catchUp,
@@ -8,9 +8,10 @@ import {
   planSync,
 } from '#16-leader-follower-sync/synchronization.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/proposed-txns.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import { expectPromisesKept } from '../runner/planned-ensembles.js';
+import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { expectPromisesKept } from '../runner/checks/ensemble-checks.js';
 import { NotedHistory, planFor, SYNC_GAME } from './grade-calls.js';
 import { CASES, failSomewhere } from './grade-power-cuts.js';
 import { at, learnerText, Meeting, nameOf, namesOf, say } from './grade-servers.js';

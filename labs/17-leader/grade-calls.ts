@@ -1,5 +1,5 @@
 /** Everything that can happen to a leader, in any order. */
-import { type Game, oneOf } from '../runner/comparison.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { LeaderUnderTest, type ProposalsModule } from './grade-leader.js';
 
 const GAPS = {

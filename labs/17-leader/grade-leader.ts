@@ -8,7 +8,7 @@ import { serverId } from '#14-leader-election/server-id.js';
 import type { Proposals } from '#17-leader/proposals.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export type ProposalsModule = typeof import('#17-leader/proposals.js');
 

@@ -2,7 +2,7 @@
  * The last picture of lab 17: the learner's server leads two servers of Apache ZooKeeper, where they are installed, else
  * two of ours; and what it has committed outlives it.
  */
-import { RealEnsemble } from '../runner/real-ensemble.node.js';
+import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 3;
 

@@ -1,7 +1,7 @@
 /** What it costs to commit, with many writes under way. */
 import * as learners from '#17-leader/proposals.js';
-import { SilentAttempt } from '../runner/attempt.js';
-import { slope } from '../runner/bench-checks.js';
+import { SilentAttempt } from '../runner/checks/attempt.js';
+import { slope } from '../runner/checks/bench-checks.js';
 import { LeaderUnderTest } from './grade-leader.js';
 
 const CHEAP = 'An ACK costs the same, however many transactions wait for theirs.';

@@ -1,9 +1,10 @@
 /** The checks of lab 17, in the order of the text. Each unit check needs only gaps up to its own. */
-import type { EnsembleFault } from '#08-cluster-startup/simulation/ensemble-plan.js';
+
 import * as learners from '#17-leader/proposals.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/planned-ensembles.js';
+import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
 import { PROPOSALS_GAME } from './grade-calls.js';
 import { committed, LAST, LeaderUnderTest } from './grade-leader.js';
 

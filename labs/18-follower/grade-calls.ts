@@ -1,5 +1,5 @@
 /** Everything that clients and a leader can do to a follower, in any order. */
-import { type Game, oneOf } from '../runner/comparison.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { type FollowerModule, FollowerUnderTest, type Wish } from './grade-follower.js';
 
 const GAPS = {

@@ -3,7 +3,6 @@
  * comes of it is told in words.
  */
 import { Buffer } from 'node:buffer';
-import { Fifo } from '#00-introduction/fifo.js';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { newStat } from '#01-data-model/data-node.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -14,19 +13,20 @@ import { NO_SESSION, type SessionId, sessionId, type Zxid, zxid } from '#06-netw
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import { encodeTransaction, type Transaction, type TxnBody } from '#06-network-protocol/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { newRequest, newState, TestRequester } from '#12-request-processors/loose-parts.js';
 import { exists, sync } from '#12-request-processors/operations/reads.js';
 import { closeSession } from '#12-request-processors/operations/session.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import type { LearnerChain } from '#18-follower/learner-chain.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
+import type { LearnerChain } from '#18-follower/learner-commit-processor.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { setDataRequest } from '#testing/requests.js';
-import type { Attempt } from '../runner/attempt.js';
+import { Fifo } from '#runtime/fifo.js';
+import { setDataRequest } from '#testing/clients/requests.js';
+import { newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
-export type FollowerModule = typeof import('#18-follower/learner-chain.js');
+export type FollowerModule = typeof import('#18-follower/learner-commit-processor.js');
 
 /** All clients use this node. */
 const PATH = '/payout';

@@ -2,7 +2,7 @@
  * The last picture of lab 18: the learner's server follows one of Apache ZooKeeper's, where they are installed, else one of
  * ours. Its client writes, and moves to another server with its session.
  */
-import { RealEnsemble } from '../runner/real-ensemble.node.js';
+import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 1;
 

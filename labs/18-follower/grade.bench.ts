@@ -1,7 +1,7 @@
 /** What it costs to answer, with many writes under way. */
-import * as learners from '#18-follower/learner-chain.js';
-import { SilentAttempt } from '../runner/attempt.js';
-import { slope } from '../runner/bench-checks.js';
+import * as learners from '#18-follower/learner-commit-processor.js';
+import { SilentAttempt } from '../runner/checks/attempt.js';
+import { slope } from '../runner/checks/bench-checks.js';
 import { FollowerUnderTest } from './grade-follower.js';
 
 const CHEAP = 'To find who has asked for a transaction costs the same, however many wait.';

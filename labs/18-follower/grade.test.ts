@@ -1,8 +1,8 @@
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
-import * as learners from '#18-follower/learner-chain.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/planned-ensembles.js';
+import * as learners from '#18-follower/learner-commit-processor.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
 import { FOLLOWER_GAME } from './grade-calls.js';
 import { FollowerUnderTest } from './grade-follower.js';
 

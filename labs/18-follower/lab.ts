@@ -3,7 +3,7 @@ import { defineLab } from '../runner/manifest.js';
 export default defineLab({
   title: 'The clients of a follower',
   goal: 'Answer reads from your own tree, leave all else to the leader, and let no client notice that two servers serve it.',
-  file: 'learner-chain.ts',
+  file: 'learner-commit-processor.ts',
   effortMinutes: [60, 120],
   after: ['12'],
   points: 21,

@@ -1,5 +1,5 @@
 /** Everything that an observer can be told, in any order, and every ensemble that it can be in. */
-import { type Game, oneOf } from '../runner/comparison.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { type Ensemble, mastersIn, type ObserverModule, ObserverUnderTest, type PacketName } from './grade-observer.js';
 
 const GAPS = { masters: '19.1', informed: '19.2', reachesDisk: '19.2', take: '19.3' } as const;

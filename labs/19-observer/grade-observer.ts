@@ -7,11 +7,11 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { LearnerPlace } from '#18-follower/learner.js';
 import type { Observer } from '#19-observer/observer.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { OutOfOrderError, ProposedTxns } from '#31-two-phase-commit-in-zookeeper/proposed-txns.js';
-import type { Attempt } from '../runner/attempt.js';
+import { OutOfOrderError, ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export type ObserverModule = typeof import('#19-observer/observer.js');
 

@@ -2,7 +2,7 @@
  * The last picture of lab 19: the learner's server observes three of Apache ZooKeeper's, where they are installed, else ours.
  * Its client writes, and goes on when the leader is killed.
  */
-import { RealEnsemble } from '../runner/real-ensemble.node.js';
+import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 4;
 

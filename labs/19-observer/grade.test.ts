@@ -1,9 +1,9 @@
-import { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
 import * as observers from '#19-observer/observer.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/planned-ensembles.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { OBSERVER_GAME } from './grade-calls.js';
 import { type Ensemble, mastersIn, ObserverUnderTest } from './grade-observer.js';
 

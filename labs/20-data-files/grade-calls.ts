@@ -2,8 +2,8 @@
 import { Buffer } from 'node:buffer';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import type { NoEntry } from '#20-data-files/txn-log-format.js';
-import type { Attempt } from '../runner/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { changed, fileOf, logOf, windowOf } from './grade-logs.js';
 
 type ReaderModule = typeof import('#20-data-files/txn-log-reader.js');

@@ -1,7 +1,7 @@
 /** Logs for the checks, and what can happen to them. */
 import { Buffer } from 'node:buffer';
-import { type ByteSource, ByteWindow, bufferSource } from '#20-data-files/byte-source.js';
-import { createNode, type SampleLog, sampleLog } from '#20-data-files/sample-log.js';
+import { type ByteSource, ByteWindow, bufferSource } from '#20-data-files/io/byte-source.js';
+import { createNode, type SampleLog, sampleLog } from '#testing/fixtures/sample-log.js';
 
 /**
  * A file of `entries` transactions, each with so much data, and zeros behind them.

@@ -1,13 +1,13 @@
 /** The checks of lab 20, in the order of the text. Each unit check needs only gaps up to its own. */
 import type { Disk } from '#00-introduction/world.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
-import { entriesOf } from '#20-data-files/log-entries.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { endingAt, findEntryEnd, readTxnLog } from '#20-data-files/txn-log-reader.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { entriesOf } from '#commands/files/repair/raw-log-entries.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { LOG_GAME } from './grade-calls.js';
 import { changed, fileOf, logOf, windowOf } from './grade-logs.js';
 

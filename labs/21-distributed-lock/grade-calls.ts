@@ -1,6 +1,6 @@
 /** Workers that come, leave, lose their patience, their nodes and their connections, in any order. */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { idOf, type LineModule, LineUnderTest, type Way } from './grade-line.js';
 
 const WHAT = [

@@ -1,12 +1,13 @@
 /** Workers in the learner's line, before a simulated server. Who has the turn, and who waits, is told in words. */
-import { CALM_NETWORK } from '#00-introduction/network-conditions.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
-import { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
-import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { PlaceInLine } from '#21-distributed-lock/place-in-line.js';
-import type { Attempt } from '../runner/attempt.js';
 
-export type LineModule = typeof import('#21-distributed-lock/place-in-line.js');
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import type { PlaceInLine } from '#21-distributed-lock/lock-internals.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+
+export type LineModule = typeof import('#21-distributed-lock/lock-internals.js');
 
 export const DIRECTORY = '/payout/lock';
 const KIND = 'lock-';

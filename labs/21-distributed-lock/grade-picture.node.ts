@@ -3,18 +3,18 @@
  * installed, else another client like it. The server is Apache's, where it is installed, else ours.
  */
 import { setTimeout } from 'node:timers/promises';
-import { RealLog } from '#00-introduction/real-log.node.js';
-import { realWorld } from '#00-introduction/real-world.node.js';
-import { isPing, Transcript } from '#07-standalone-startup/simulation/transcript.js';
-import { withShortNames } from '#08-cluster-startup/scenarios/short-names.js';
 import { connect } from '#10-client-cnxn/connect.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
-import { converseWithKazoo } from '#testing/kazoo.node.js';
-import { peers } from '#testing/peers.node.js';
-import { startZoowalkProcess } from '#testing/zoowalk-process.node.js';
-import { LivePicture } from '../runner/live-picture.node.js';
-import { OVERHEARD_PORT, OverheardConnections } from '../runner/overheard-connections.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { isPing, Transcript } from '#simulator/cluster/server/transcript.js';
+import { withShortNames } from '#simulator/player/short-names.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { LivePicture } from '../runner/live/live-diagram.node.js';
+import { OVERHEARD_PORT, OverheardConnections } from '../runner/live/recording-proxy.node.js';
 
 const PATH = '/payout/lock';
 const isApaches = peers.apacheServer.isInstalled();

@@ -1,8 +1,9 @@
 /** Programs whose locks are places in the learner's line, and a network that fails. */
-import { isPing } from '#07-standalone-startup/simulation/transcript.js';
+
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { LockUsers } from '#21-distributed-lock/simulation/lock-users.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { LockUsers } from '#21-distributed-lock/simulation/lock-workload.js';
+import { isPing } from '#simulator/cluster/server/transcript.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const PATH = '/payout/lock';
 const WORKERS = ['w1', 'w2', 'w3'];

@@ -1,7 +1,7 @@
 /** The checks of lab 21, in the order of the text. Each unit check needs only gaps up to its own. */
-import * as learners from '#21-distributed-lock/place-in-line.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import * as learners from '#21-distributed-lock/lock-internals.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { LINE_GAME } from './grade-calls.js';
 import { DIRECTORY, idOf, LineUnderTest } from './grade-line.js';
 import { oneHasIt, oneIsWoken, oneNodeEach, whoSleptIsStopped } from './grade-users.js';

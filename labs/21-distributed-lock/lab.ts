@@ -3,7 +3,7 @@ import { defineLab } from '../runner/manifest.js';
 export default defineLab({
   title: 'A lock without a herd',
   goal: 'One has it at a time, a release wakes one who waits, and who may have lost it is told.',
-  file: 'place-in-line.ts',
+  file: 'lock-internals.ts',
   effortMinutes: [60, 120],
   after: [],
   points: 28,

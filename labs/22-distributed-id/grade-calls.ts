@@ -1,6 +1,6 @@
 /** Blocks that are reserved by several, a clock that gives the lowest number, and programs that wait, in any order. */
-import type { ReservedNumbers } from '#22-distributed-id/reserved-numbers.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import type { ReservedNumbers } from '#22-distributed-id/id-block-allocator.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { type Mishap, type NumbersModule, OneNode, PATH } from './grade-node.js';
 import { StockUnderTest } from './grade-stock.js';
 

@@ -3,8 +3,8 @@ import { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type * as learners from '#22-distributed-id/reserved-numbers.js';
-import { inWords } from '../runner/show.js';
+import type * as learners from '#22-distributed-id/id-block-allocator.js';
+import { inWords } from '../runner/report/format-value.js';
 
 export type NumbersModule = typeof learners;
 

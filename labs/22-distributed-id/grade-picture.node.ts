@@ -6,9 +6,9 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { snowflakeParts } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
-import { peers } from '#testing/peers.node.js';
-import { startZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 const WORKERS = ['w1', 'w2', 'w3'];
 const IDS = 100_000;

@@ -1,8 +1,8 @@
 /** Programs that ask a supply for one number after the other, and a stock that is refilled when the check says so. */
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
-import type { Source, Supply } from '#22-distributed-id/reserved-numbers.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Source, Supply } from '#22-distributed-id/id-block-allocator.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { type NumbersModule, OneNode, PATH } from './grade-node.js';
 
 const LOW = 2;

@@ -2,11 +2,11 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ConnectError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/persistence.js';
+import { isCode } from '#13-curator/retry-loop.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { snowflakeParts, WORKERS } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const PATH = '/payout/orders';
 const GIVEN_UP = 'given up';

@@ -1,7 +1,7 @@
 /** The checks of lab 22, in the order of the text. Each unit check needs only gaps up to its own. */
-import * as learners from '#22-distributed-id/reserved-numbers.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import * as learners from '#22-distributed-id/id-block-allocator.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { NUMBERS_GAME } from './grade-calls.js';
 import { OneNode, PATH } from './grade-node.js';
 import { StockUnderTest } from './grade-stock.js';

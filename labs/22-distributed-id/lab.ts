@@ -3,7 +3,7 @@ import { defineLab } from '../runner/manifest.js';
 export default defineLab({
   title: 'Ids that nobody else gets',
   goal: 'Make ids without asking for each, while clocks jump, connections break, and workers vanish.',
-  file: 'reserved-numbers.ts',
+  file: 'id-block-allocator.ts',
   effortMinutes: [40, 80],
   after: [],
   points: 28,

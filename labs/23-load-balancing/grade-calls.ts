@@ -1,5 +1,5 @@
 /** Lists that change, calls that end in all ways, and time that passes, in any order. */
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { type Ending, instance, type MembersModule, MembersUnderTest, REST_MS } from './grade-members.js';
 
 const GAPS = { update: '23.1', wait: '23.1', next: '23.2', ask: '23.3', end: '23.3' } as const;

@@ -1,9 +1,9 @@
 /** The learner's members, with calls that end when the check wants them to. */
-import type { Member, Members } from '#23-load-balancing/members.js';
+import type { Member, Members } from '#23-load-balancing/instance-pool.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
-export type MembersModule = typeof import('#23-load-balancing/members.js');
+export type MembersModule = typeof import('#23-load-balancing/instance-pool.js');
 
 export const REST_MS = 1000;
 

@@ -1,9 +1,9 @@
 /** Shops with the learner's file in them, workers that answer, and what can go wrong with both and with ZooKeeper. */
 import type { Balancer } from '#23-load-balancing/balancer.js';
-import { NoInstanceError } from '#23-load-balancing/members.js';
+import { NoInstanceError } from '#23-load-balancing/instance-pool.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { askAll, type Shop, Worker } from '#23-load-balancing/simulation/questions.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { askAll, type Shop, Worker } from '#23-load-balancing/simulation/request-workload.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const WORKERS = ['w1', 'w2', 'w3', 'w4'];
 const SHOPS = ['shop1', 'shop2'];

@@ -1,7 +1,7 @@
 /** The checks of lab 23, in the order of the text. Each unit check needs only gaps up to its own. */
-import * as learners from '#23-load-balancing/members.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import * as learners from '#23-load-balancing/instance-pool.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { MEMBERS_GAME } from './grade-calls.js';
 import { instance, MembersUnderTest, REST_MS } from './grade-members.js';
 import { anEmptyListIsNoReason, whoHasFailedIsLeftAlone } from './grade-payout.js';

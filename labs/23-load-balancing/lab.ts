@@ -3,7 +3,7 @@ import { defineLab } from '../runner/manifest.js';
 export default defineLab({
   title: 'Whom to ask',
   goal: 'Divide calls among workers that come and go, with a list that is old and answers that are missing.',
-  file: 'members.ts',
+  file: 'instance-pool.ts',
   effortMinutes: [45, 75],
   after: [],
   points: 20,

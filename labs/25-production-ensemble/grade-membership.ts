@@ -8,7 +8,7 @@ import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export type MembershipModule = typeof import('#25-production-ensemble/membership.js');
 

@@ -1,8 +1,8 @@
 /** The checks of lab 25, in the order of the text. Each unit check needs only gaps up to its own. */
 import * as learners from '#25-production-ensemble/membership.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/planned-ensembles.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
 import { MEMBERSHIP_GAME } from './grade-calls.js';
 import { configuration, MembershipUnderTest, outcomeOf, placesOf, server, sid } from './grade-membership.js';
 

@@ -1,5 +1,5 @@
 /** Folders of any kind, for what can be asked about them. */
-import { type Game, oneOf } from '../runner/comparison.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { inWords, ListedFolders, log, snapshot } from './grade-folders.js';
 
 type PurgeModule = typeof import('#27-log-purging/purge.js');

@@ -9,7 +9,7 @@ import {
   sortSnapshotNames,
 } from '#20-data-files/file-names.js';
 import type { PurgedFolders, Verdict } from '#27-log-purging/purge.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 /** `snapshot.1e` by its name. */
 export const snapshot = (name: string): SnapshotFileName => parseSnapshotName(name) as SnapshotFileName;

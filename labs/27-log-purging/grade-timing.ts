@@ -1,9 +1,10 @@
 /** When purges begin, in simulated time. */
-import { Simulation } from '#00-introduction/simulation.js';
+
 import { DiskError } from '#00-introduction/world.js';
 import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js';
 import { Autopurge } from '#27-log-purging/purge.js';
-import type { Attempt } from '../runner/attempt.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { ListedFolders, snapshot } from './grade-folders.js';
 
 interface Timing {

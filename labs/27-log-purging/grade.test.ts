@@ -1,10 +1,10 @@
 /** The checks of lab 27, in the order of the text. Each unit check needs only gaps up to its own. */
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { judge, judgeLogs, judgeSnapshots, newestWhole, purge } from '#27-log-purging/purge.js';
-import { damage, findGap } from '#27-log-purging/simulation/history-check.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import type { SimulatedAttempt } from '../runner/simulated-attempt.js';
+import { damage, findGap } from '#27-log-purging/simulation/log-gap-check.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { PURGE_GAME } from './grade-calls.js';
 import { inWords, ListedFolders, log, snapshot } from './grade-folders.js';
 import { purgeFor } from './grade-timing.js';

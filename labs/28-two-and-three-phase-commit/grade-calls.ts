@@ -1,7 +1,7 @@
 /** Everything that a participant can hear, in any order, with a slow disk and with crashes. */
-import type { Decision } from '#28-two-and-three-phase-commit/commit-letters.js';
-import type { Attempt } from '../runner/attempt.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import type { Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { ALL, Desk } from './grade-desk.js';
 
 type ParticipantModule = typeof import('#28-two-and-three-phase-commit/participant.js');

@@ -1,10 +1,10 @@
 /** A participant by itself. */
-import type { CommitLetter, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-letters.js';
+import type { CommitLetter, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
 import { Participant, type Work } from '#28-two-and-three-phase-commit/participant.js';
-import type { Surroundings } from '#28-two-and-three-phase-commit/party.js';
-import type { Attempt } from '../runner/attempt.js';
-import { PartyDesk } from '../runner/party-desk.js';
-import { inWords } from '../runner/show.js';
+import type { Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { PartyDesk } from '../runner/checks/protocol-harness.js';
+import { inWords } from '../runner/report/format-value.js';
 
 export const ALL = ['w1', 'bank1', 'bank2', 'ledger'];
 

@@ -1,7 +1,7 @@
 /** The checks of lab 28, in the order of the text. Each unit check needs only gaps up to its own. */
 
-import { UnluckyNight } from '#28-two-and-three-phase-commit/simulation/unlucky-night.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { UnluckyNight } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { PARTICIPANT_GAME } from './grade-calls.js';
 import { ALL, Desk } from './grade-desk.js';
 

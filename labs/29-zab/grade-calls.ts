@@ -4,8 +4,8 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Gathering, NewEpoch } from '#29-zab/new-epoch.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { EPOCH_KNOWN } from '#29-zab/quorum-packets.js';
-import type { Attempt } from '../runner/attempt.js';
-import { type Game, oneOf } from '../runner/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import {
   ackEpoch,
   byNow,

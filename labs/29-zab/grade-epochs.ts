@@ -1,21 +1,21 @@
 /** Servers for the checks: their epochs on a disk, and what they say to each other. */
 import type { Buffer } from 'node:buffer';
-import type { SimulatedMachine } from '#00-introduction/simulated-machine.js';
-import { Simulation } from '#00-introduction/simulation.js';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { packetText } from '#16-leader-follower-sync/simulation/quorum-transcript.js';
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, readEpochFile } from '#20-data-files/epoch-file.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { Knowledge, NewEpoch } from '#29-zab/new-epoch.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { encodeInt, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
-import type { Attempt } from '../runner/attempt.js';
-import { inWords, show } from '../runner/show.js';
+import { packetText } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { inWords, show } from '../runner/report/format-value.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 

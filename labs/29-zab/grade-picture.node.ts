@@ -2,7 +2,7 @@
  * The last picture of lab 29: the learner's server begins an epoch with a server of Apache ZooKeeper, where it is installed,
  * else with one of ours; and promises to take part in the next one, which has another leader.
  */
-import { RealEnsemble } from '../runner/real-ensemble.node.js';
+import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 2;
 

@@ -1,8 +1,9 @@
 /** The checks of lab 29, in the order of the text. Each unit check needs only gaps up to its own. */
-import { makeEnsemblePlan } from '#08-cluster-startup/simulation/ensemble-plan.js';
+
 import { Gathering, NewEpoch, promiseEpoch } from '#29-zab/new-epoch.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
-import { expectPromisesKept } from '../runner/planned-ensembles.js';
+import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { expectPromisesKept } from '../runner/checks/ensemble-checks.js';
 import { EPOCH_GAME } from './grade-calls.js';
 import {
   ackEpoch,

@@ -1,5 +1,5 @@
 /** Everything that a server can hear, in any order, with a slow disk and with crashes. */
-import { type Game, oneOf } from '../runner/comparison.js';
+import { type Game, oneOf } from '../runner/checks/comparison.js';
 import { Desk } from './grade-desk.js';
 
 type PaxosModule = typeof import('#30-zab-and-paxos/single-decree.js');

@@ -1,10 +1,10 @@
 /** One of three servers, by itself. */
-import type { Surroundings } from '#28-two-and-three-phase-commit/party.js';
-import type { PaxosEntry, PaxosLetter } from '#30-zab-and-paxos/paxos-letters.js';
+import type { Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { PaxosEntry, PaxosLetter } from '#30-zab-and-paxos/paxos-messages.js';
 import { SingleDecree } from '#30-zab-and-paxos/single-decree.js';
-import type { Attempt } from '../runner/attempt.js';
-import { PartyDesk } from '../runner/party-desk.js';
-import { inWords } from '../runner/show.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { PartyDesk } from '../runner/checks/protocol-harness.js';
+import { inWords } from '../runner/report/format-value.js';
 
 const SERVERS = ['zoo1', 'zoo2', 'zoo3'];
 

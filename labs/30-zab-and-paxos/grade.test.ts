@@ -1,7 +1,7 @@
 /** The checks of lab 30, in the order of the text. Each unit check needs only gaps up to its own. */
 
-import { Quarrel } from '#30-zab-and-paxos/simulation/quarrel.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { Quarrel } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { PAXOS_GAME } from './grade-calls.js';
 import { Desk } from './grade-desk.js';
 

@@ -1,11 +1,11 @@
 /** Folders and histories of any kind, for what can be asked about them. */
 
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
 import { DiskError } from '#00-introduction/world.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import { RecoveryError } from '#32-storage/recovery-error.js';
-import type { Attempt } from '../runner/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/comparison.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
 import { at, fuzzyData, inWords, ListedFiles, SETTINGS, snapshot, type Trouble, txn } from './grade-files.js';
 import { StoredFolder } from './grade-folder.js';
 

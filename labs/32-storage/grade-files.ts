@@ -13,10 +13,10 @@ import {
   sortLogNames,
   sortSnapshotNames,
 } from '#20-data-files/file-names.js';
-import { RecoveryError } from '#32-storage/recovery-error.js';
-import type { LoadedSnapshot, RecoverySettings } from '#32-storage/stored-files.js';
+import type { LoadedSnapshot, RecoverySettings } from '#32-storage/data-files.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { applyTo, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
-import type { Attempt } from '../runner/attempt.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export const SETTINGS: RecoverySettings = {
   snapshotDirectory: '/data/version-2',

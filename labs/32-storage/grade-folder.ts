@@ -1,10 +1,11 @@
 /** A real folder on a simulated disk, which is made once. Files can be missing from it. */
-import { ReadOnlyDisk } from '#00-introduction/read-only-disk.js';
+
 import type { Disk, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { LOGS, SNAPSHOTS, StoredData } from '#32-storage/stored-data.js';
-import type { RecoverySettings } from '#32-storage/stored-files.js';
+import type { RecoverySettings } from '#32-storage/data-files.js';
 import { applyTo } from '#32-storage/tree-and-sessions.js';
+import { ReadOnlyDisk } from '#runtime/dry-run-disk.js';
+import { LOGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
 import { inWords, SETTINGS, txn } from './grade-files.js';
 
 type Recover = typeof import('#32-storage/recovery.js').recover;

@@ -1,11 +1,11 @@
 /** The checks of lab 32, in the order of the text. Each unit check needs only gaps up to its own. */
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
-import { damage } from '#27-log-purging/simulation/history-check.js';
+import { damage } from '#27-log-purging/simulation/log-gap-check.js';
 import { checkEndIsThere, checkFollows, loadNewest, Replay, recover, replayLogs } from '#32-storage/recovery.js';
-import { RecoveryError } from '#32-storage/recovery-error.js';
-import type { Attempt } from '../runner/attempt.js';
-import { compared, simulated, unit } from '../runner/checks.node.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { RECOVERY_GAME } from './grade-calls.js';
 import { at, fuzzyData, inWords, ListedFiles, SETTINGS, snapshot, txn } from './grade-files.js';
 import { StoredFolder } from './grade-folder.js';

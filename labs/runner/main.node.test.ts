@@ -5,8 +5,8 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import type { GradeResult } from './grading/result.js';
 import { allLabs, copyWorkspace, type Lab, labNamed, project, type Workspace } from './project.node.js';
-import type { GradeResult } from './result.js';
 
 // Each test grades, some a class of files; what watches a learner's file may take minutes until it speaks.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });

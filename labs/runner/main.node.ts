@@ -7,12 +7,12 @@
  *     npm run lab 11 -- --check u3   flags come after --
  */
 import { CommanderError } from 'commander';
-import { initialCwdLab, isLabName, normalize, programOf, VERB_FLAGS } from './commands.node.js';
-import { swallowedFlags } from './npm-flags.js';
-import { wrap } from './paint.js';
-import { lastLab } from './progress.node.js';
+import { swallowedFlags } from './commands/npm-flags.js';
+import { initialCwdLab, isLabName, normalize, programOf, VERB_FLAGS } from './commands/program.node.js';
 import { allLabs, LabError, ownWorkspace } from './project.node.js';
-import { endWithReader, terminalPaint } from './terminal.node.js';
+import { endWithReader, terminalPaint } from './report/terminal.node.js';
+import { wrap } from './report/theme.js';
+import { lastLab } from './workspace/progress.node.js';
 
 endWithReader();
 try {

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { type RunResult, runProgram } from '#testing/child-process.node.js';
+import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import type { GradeResult } from './grading/result.js';
 import { allLabs, copyWorkspace, labNamed, readText } from './project.node.js';
-import type { GradeResult } from './result.js';
 
 const home = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
 for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, home);

@@ -5,10 +5,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
+import { median } from '../../bench/report/statistics';
 import type { BenchResults, LockResult, Machine, Measured } from '../../bench/results';
-import { median } from '../../bench/statistics';
-import { readFacts, readLeftOut } from '../../chapters/testing/facts.node';
-import { type ChapterCoverage, coverageByChapter, type Proof } from '../../chapters/testing/facts-coverage';
+import { readFacts, readLeftOut } from '../../chapters/testing/harness/facts.node';
+import { type ChapterCoverage, coverageByChapter, type Proof } from '../../chapters/testing/harness/facts-coverage';
 import { chapters, chapterUrl, project } from '../book';
 import { glossary, termId } from '../glossary';
 import { sourceUrl } from '../repository';

@@ -2,7 +2,7 @@
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { chapterOf, chapters, chapterUrl, projectPath } from '../book';
-import { replaceInText } from './in-text';
+import { replaceInText } from './replace-in-text';
 
 const NUMBER = /\bchapter\s+\d\d\b|(?<=\bchapters\s(?:\d\d|,|and|or|to|\s)*)\b\d\d\b/gi;
 const NOT_IN = new Set(['link', 'linkReference', 'heading']);

@@ -5,10 +5,10 @@
 import type { Root, TableRow } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
-import { type Fact, readFacts } from '../../chapters/testing/facts.node';
+import { type Fact, readFacts } from '../../chapters/testing/harness/facts.node';
 import { chapterUrl, projectPath } from '../book';
 import { element } from './element';
-import { replaceInText } from './in-text';
+import { replaceInText } from './replace-in-text';
 
 const ID = /\b[A-Z]{2,4}-\d+\b/g;
 

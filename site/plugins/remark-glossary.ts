@@ -4,7 +4,7 @@ import type { VFile } from 'vfile';
 import { projectPath } from '../book';
 import { glossary, termId } from '../glossary';
 import { element } from './element';
-import { replaceInText } from './in-text';
+import { replaceInText } from './replace-in-text';
 
 export default function remarkGlossary() {
   return (tree: Root, page: VFile): void => {

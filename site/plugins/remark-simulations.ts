@@ -9,13 +9,13 @@ import { memberNames, parseSource } from './source-symbols';
 
 /** Of a server with its clients, of servers that elect, and of ensembles with their clients. */
 const REGISTRIES = {
-  server: { path: 'chapters/07-standalone-startup/scenarios/index.ts', symbol: 'scenarios' },
+  server: { path: 'chapters/simulator/player/server-scenarios.ts', symbol: 'scenarios' },
   election: {
-    path: 'chapters/15-fast-leader-election/scenarios/election-scenario.ts',
+    path: 'chapters/simulator/player/election-scenarios.ts',
     symbol: 'electionScenarios',
   },
-  ensemble: { path: 'chapters/08-cluster-startup/scenarios/index.ts', symbol: 'ensembleScenarios' },
-  parties: { path: 'chapters/28-two-and-three-phase-commit/scenarios/index.ts', symbol: 'partiesScenarios' },
+  ensemble: { path: 'chapters/simulator/player/ensemble-scenarios.ts', symbol: 'ensembleScenarios' },
+  parties: { path: 'chapters/simulator/player/protocol-scenarios.ts', symbol: 'partiesScenarios' },
 };
 
 export default function remarkSimulations() {

@@ -15,7 +15,7 @@ import type { VFile } from 'vfile';
 import { project, projectPath } from '../book';
 import { sourceUrl } from '../repository';
 import { element } from './element';
-import { layOut } from './layout-of-code';
+import { layOut } from './format-code';
 import { type CodeOfSymbol, codeOfSymbol, parseSource } from './source-symbols';
 
 export default function remarkSnippets() {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers.node.js';
+import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers/peers.node.js';
 import { type StaticServer, serveDirectory } from './static-server.js';
 
 const built = fileURLToPath(new URL('../build', import.meta.url));

@@ -9,7 +9,7 @@ import { type Plugin, unified } from 'unified';
 import { visit } from 'unist-util-visit';
 import { VFile } from 'vfile';
 import { expect, test } from 'vitest';
-import { joinComments } from '../plugins/layout-of-code.js';
+import { joinComments } from '../plugins/format-code.js';
 import remarkChapters from '../plugins/remark-chapters.js';
 import remarkFacts from '../plugins/remark-facts.js';
 import remarkGlossary from '../plugins/remark-glossary.js';
@@ -50,7 +50,7 @@ test('an empty fence is filled from the source', () => {
 });
 
 test('code is laid out for a column, and the lines of a comment become paragraphs', () => {
-  const text = fence('file=operation.ts symbol=ReadOperation');
+  const text = fence('operation.ts symbol=ReadOperation');
   const [snippet] = elements(remarkSnippets, text, 'chapters/12-request-processors/index.mdx');
   const code = String(snippet?.properties['data-code']);
   for (const line of code.split('\n')) if (!/^\s*[/*]/.test(line)) expect(line.length).toBeLessThanOrEqual(78);

@@ -1,12 +1,12 @@
 /** The world in the page: it is the code of the tests, and one can do with it what one likes. */
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { scenarios } from '../../chapters/07-standalone-startup/scenarios/index.js';
-import { ScenarioRun } from '../../chapters/07-standalone-startup/scenarios/scenario-run.js';
-import { EnsembleRun } from '../../chapters/08-cluster-startup/scenarios/ensemble-run.js';
-import { leaderDies } from '../../chapters/08-cluster-startup/scenarios/leader-dies.js';
-import { ElectionRun } from '../../chapters/15-fast-leader-election/scenarios/election-run.js';
-import { electionScenarios } from '../../chapters/15-fast-leader-election/scenarios/election-scenario.js';
+import { leaderDies } from '../../chapters/29-zab/scenarios/leader-crash.js';
+import { ElectionRun } from '../../chapters/simulator/player/election-run.js';
+import { electionScenarios } from '../../chapters/simulator/player/election-scenarios.js';
+import { EnsembleRun } from '../../chapters/simulator/player/ensemble-run.js';
+import { ScenarioRun } from '../../chapters/simulator/player/scenario-run.js';
+import { scenarios } from '../../chapters/simulator/player/server-scenarios.js';
 import { describeSite, NARROW } from './browser.js';
 
 const threeWorkers = scenarios['three-workers'];

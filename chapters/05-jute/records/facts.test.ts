@@ -6,8 +6,8 @@ import * as persistence from '#05-jute/records/persistence.js';
 import * as proto from '#05-jute/records/proto.js';
 import * as quorum from '#05-jute/records/quorum.js';
 import * as txn from '#05-jute/records/txn.js';
-import { readFacts } from '#testing/facts.node.js';
-import { proves } from '#testing/proves.js';
+import { readFacts } from '#testing/harness/facts.node.js';
+import { proves } from '#testing/harness/proves.js';
 
 const modules: Readonly<Record<string, Readonly<Record<string, RecordType<unknown>>>>> = {
   data,

@@ -5,10 +5,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Field, FieldType } from '#04-serialization/record-type.js';
-import { compileJute } from '#05-jute/compile-files.js';
+import { compileJute } from '#05-jute/codegen/compile-files.js';
 import type { Source } from '#05-jute/parser.js';
-import { RECORDS_BY_MODULE } from '#05-jute/testing/all-records.js';
-import { proves } from '#testing/proves.js';
+import { RECORDS_BY_MODULE } from '#testing/fixtures/all-records.js';
+import { proves } from '#testing/harness/proves.js';
 
 const CHAPTER = join(import.meta.dirname, '..');
 

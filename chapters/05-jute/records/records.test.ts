@@ -13,9 +13,9 @@ import { FileHeader } from '#05-jute/records/persistence.js';
 import { ConnectRequest, ConnectResponse, CreateRequest, MultiHeader, SetWatches } from '#05-jute/records/proto.js';
 import { LearnerInfo } from '#05-jute/records/quorum.js';
 import { CreateTxn, TxnDigest, TxnHeader } from '#05-jute/records/txn.js';
-import { ALL_RECORDS, RECORDS_BY_MODULE } from '#05-jute/testing/all-records.js';
-import { recordArbitrary } from '#05-jute/testing/record-arbitrary.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
+import { ALL_RECORDS, RECORDS_BY_MODULE } from '#testing/fixtures/all-records.js';
+import { recordArbitrary } from '#testing/fixtures/record-arbitrary.js';
 
 function written<T>(type: RecordType<T>, record: T): Buffer {
   const archive = new BinaryOutputArchive(16);

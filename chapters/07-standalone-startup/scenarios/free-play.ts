@@ -1,5 +1,5 @@
 /** A server and three workers that wait for the reader. */
-import type { Scenario } from '#07-standalone-startup/scenarios/scenario.js';
+import type { Scenario } from '#simulator/player/scenario.js';
 
 export const freePlay: Scenario = {
   title: 'Free play',

@@ -1,6 +1,7 @@
 /** A write is in the log file and not synced yet, and the power fails. */
-import type { Scenario } from '#07-standalone-startup/scenarios/scenario.js';
-import type { SimulatedServer } from '#07-standalone-startup/simulation/simulated-server.js';
+
+import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import type { Scenario } from '#simulator/player/scenario.js';
 
 export const writeOvertakenByPowerCut: Scenario = {
   title: 'A write that is overtaken by a power cut',

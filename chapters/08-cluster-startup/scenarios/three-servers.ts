@@ -1,5 +1,5 @@
 /** An ensemble and two workers that wait for the reader. */
-import type { EnsembleScenario } from '#08-cluster-startup/scenarios/ensemble-scenario.js';
+import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 export const threeServers: EnsembleScenario = {
   title: 'Three servers',

@@ -1,7 +1,7 @@
 import { CheckVersionRequest } from '#05-jute/records/proto.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { WriteOperation } from '#12-request-processors/operation.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requireValidPath } from '#12-request-processors/operations/request-path.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
 

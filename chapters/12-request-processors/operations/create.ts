@@ -8,13 +8,19 @@ import { parentPath } from '#01-data-model/node-path.js';
 import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Create2Response, type CreateRequest, CreateResponse, CreateTTLRequest } from '#05-jute/records/proto.js';
 import type { CreateTxn } from '#05-jute/records/txn.js';
-import { Perms } from '#06-network-protocol/acls.js';
-import { type CreateMode, isCreateMode, isEphemeral, isSequential, isTtl } from '#06-network-protocol/create-mode.js';
-import { readCreateRequest } from '#06-network-protocol/create-request.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnContext, WriteOperation } from '#12-request-processors/operation.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import {
+  type CreateMode,
+  isCreateMode,
+  isEphemeral,
+  isSequential,
+  isTtl,
+} from '#06-network-protocol/znode/create-mode.js';
+import { readCreateRequest } from '#06-network-protocol/znode/create-request.js';
+import type { TxnContext, WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath, requireValidPath } from '#12-request-processors/operations/request-path.js';
 import { newRecord } from '#12-request-processors/outstanding-changes.js';
 

@@ -1,11 +1,11 @@
 import { parentPath } from '#01-data-model/node-path.js';
 import { isReservedPath } from '#01-data-model/reserved-paths.js';
 import { DeleteRequest } from '#05-jute/records/proto.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { WriteOperation } from '#12-request-processors/operation.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
 import { type ChangeRecord, nextRecord } from '#12-request-processors/outstanding-changes.js';

@@ -6,16 +6,16 @@
  * A failed multi is still answered with error 0: each step has its own result.
  */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
-import { isContainer, isCreateMode, isTtl } from '#06-network-protocol/create-mode.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type MultiResult, type MultiStep, readMultiRequest, writeMultiResponse } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
-import type { TxnContext, WriteOperation } from '#12-request-processors/operation.js';
+import { isContainer, isCreateMode, isTtl } from '#06-network-protocol/znode/create-mode.js';
 import { AclBudget } from '#12-request-processors/operations/acl-budget.js';
 import { check } from '#12-request-processors/operations/check.js';
 import { create, create2, createContainer, createTtl } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
+import type { TxnContext, WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
 

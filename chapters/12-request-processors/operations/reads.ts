@@ -26,16 +26,16 @@ import {
   SyncResponse,
   WhoAmIResponse,
 } from '#05-jute/records/proto.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { writeSteps } from '#06-network-protocol/framing.js';
 import { type MultiStep, readMultiRequest } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import type { Client, ReadOperation } from '#12-request-processors/operation.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import type { Client, ReadOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
-import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/reply-archive.js';
-import { childListBytes } from '#12-request-processors/reply-size.js';
+import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
+import { childListBytes } from '#12-request-processors/replies/reply-size.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
 
 /** A node that is not there can be watched too: the watch tells of its creation. */

@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 import { CONFIG_PATH } from '#01-data-model/reserved-paths.js';
 import { GetDataResponse, ReconfigRequest } from '#05-jute/records/proto.js';
-import { Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { WriteOperation } from '#12-request-processors/operation.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { nextRecord } from '#12-request-processors/outstanding-changes.js';
 
 /** Of the node that shows the configuration: its writes are not counted. */

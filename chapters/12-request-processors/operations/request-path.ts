@@ -1,6 +1,6 @@
 /** Paths as requests have them: anything may come. */
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
-import { validatePath } from '#06-network-protocol/paths.js';
+import { validatePath } from '#06-network-protocol/znode/paths.js';
 
 /**
  * The path of a write.

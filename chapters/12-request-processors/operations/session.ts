@@ -2,8 +2,8 @@ import { Buffer } from 'node:buffer';
 import { parentPath } from '#01-data-model/node-path.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { WriteOperation } from '#12-request-processors/operation.js';
 import { deleted } from '#12-request-processors/operations/delete.js';
+import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 
 /**
  * Ends a session: a client asked for it, or nobody has heard of the client for too long. The transaction names the

@@ -13,7 +13,7 @@ import {
 } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { ReadOperation } from '#12-request-processors/operation.js';
+import type { ReadOperation } from '#12-request-processors/operations/operation.js';
 
 const ADD_PERSISTENT = 0;
 const ADD_PERSISTENT_RECURSIVE = 1;

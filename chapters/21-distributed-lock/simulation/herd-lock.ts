@@ -2,10 +2,11 @@
  * The obvious lock: who can create the node has it. It works, and each release wakes everybody who waits, for one of them to
  * get it. `Mutex` is what programs use.
  */
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/persistence.js';
+import { isCode } from '#13-curator/retry-loop.js';
 
 export class HerdLock {
   private readonly client: ZooKeeper;

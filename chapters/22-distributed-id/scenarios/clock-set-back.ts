@@ -1,8 +1,8 @@
 /** A worker makes ids out of the time, and its clock is set back. */
 import type { Clock } from '#00-introduction/world.js';
-import type { EnsembleScenario } from '#08-cluster-startup/scenarios/ensemble-scenario.js';
 import { snowflakeOf, snowflakeParts, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
+import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 const PAYMENTS = 8;
 const PAUSE_MS = 2;

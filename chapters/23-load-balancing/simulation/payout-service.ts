@@ -1,9 +1,10 @@
 /** Three workers offer a service, and shops find it: what pages show, and what figures are taken from. */
-import type { Simulation } from '#00-introduction/simulation.js';
+
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { Balancer, BalancerOptions } from '#23-load-balancing/balancer.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { type Answers, askAll, Worker } from '#23-load-balancing/simulation/questions.js';
+import { type Answers, askAll, Worker } from '#23-load-balancing/simulation/request-workload.js';
+import type { Simulation } from '#simulator/world/simulation.js';
 
 export const WORKERS = ['w1', 'w2', 'w3'];
 

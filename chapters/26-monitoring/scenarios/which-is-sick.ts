@@ -1,7 +1,8 @@
 /** Four ensembles that a reader finds the trouble of, from what their servers measure. */
-import type { EnsembleScenario } from '#08-cluster-startup/scenarios/ensemble-scenario.js';
-import type { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+
 import { metrics } from '#26-monitoring/metrics.js';
+import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 /** Of each client. */
 const WRITES = 3;

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { ReplyHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { type Exchange, exchangesOf } from '#07-standalone-startup/simulation/exchanges.js';
-import type { PacketEntry, TranscriptEntry } from '#07-standalone-startup/simulation/transcript.js';
-import { makeEnsemblePlan } from '#08-cluster-startup/simulation/ensemble-plan.js';
-import { runEnsemblePlan } from '#08-cluster-startup/simulation/planned-ensemble.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
+import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { type Exchange, exchangesOf } from '#simulator/cluster/server/exchanges.js';
+import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
 const { conversations, checker, breach } = await runEnsemblePlan(makeEnsemblePlan(1, { script: [] }));
 const { entries } = conversations;

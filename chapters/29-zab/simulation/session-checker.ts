@@ -14,10 +14,10 @@ import type { ConnectResponse, WatcherEvent } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { type Exchange, exchangesOf } from '#07-standalone-startup/simulation/exchanges.js';
-import type { PacketEntry, TranscriptEntry } from '#07-standalone-startup/simulation/transcript.js';
 import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
 import type { Breach } from '#29-zab/simulation/zab-checker.js';
+import { type Exchange, exchangesOf } from '#simulator/cluster/server/exchanges.js';
+import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
 /**
  * @param entries all that clients and servers have said

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import { createNode } from '#20-data-files/sample-log.js';
 import { ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
 
 /** Transaction 3 of epoch 2 is `at(2, 3)`. */
 const at = (epoch: number, count: number): Zxid => zxid((BigInt(epoch) << 32n) + BigInt(count));

@@ -4,8 +4,8 @@
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
-import { altered } from '#29-zab/simulation/altered.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { altered } from '#29-zab/simulation/with-overrides.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
 

@@ -1,6 +1,7 @@
 /** Servers that want different things, and choose one: a play for the page. */
-import type { PartiesScenario } from '#28-two-and-three-phase-commit/scenarios/parties-run.js';
-import { PaxosTrial } from '#30-zab-and-paxos/simulation/paxos-trial.js';
+
+import { PaxosTrial } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
+import type { PartiesScenario } from '#simulator/player/protocol-run.js';
 
 const WISHES = ['w1 leads', 'w2 leads', 'w3 leads'];
 

@@ -1,7 +1,8 @@
 /** A night in which each new leader dies early: when does a write of an earlier one count? */
-import type { PartiesScenario } from '#28-two-and-three-phase-commit/scenarios/parties-run.js';
+
 import type { OlderEntries } from '#33-outlook/raft-server.js';
-import { RaftTrial } from '#33-outlook/simulation/raft-trial.js';
+import { RaftTrial } from '#33-outlook/simulation/raft-cluster.js';
+import type { PartiesScenario } from '#simulator/player/protocol-run.js';
 
 type Doing = 'stand' | 'start' | 'kill' | 'pay batch=7' | 'pay batch=8';
 

@@ -2,7 +2,7 @@
 import { type KnownDifference, knownDifferences } from '#testing/differential/known-differences.js';
 import { firstDifference, type Observation, type Value } from '#testing/differential/observation.js';
 import type { Slot, Step } from '#testing/differential/step.js';
-import { isAtLeast } from '#testing/versions.js';
+import { isAtLeast } from '#testing/peers/versions.js';
 
 /** How often each row explained a difference. */
 export type ExplainedCounts = Map<string, number>;

@@ -19,12 +19,12 @@
  * - the server's own deletions (containers, time to live): their moment is chance. They have tests of their own.
  */
 import { Buffer } from 'node:buffer';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { acls, firstPaths, hotPaths, identities, oddPaths, prefixes } from '#testing/differential/material.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { acls, firstPaths, hotPaths, identities, oddPaths, prefixes } from '#testing/differential/request-fixtures.js';
 import { LONG_TIMEOUT_MS, type RequestPart, requestPart, type Slot, type Step } from '#testing/differential/step.js';
 
 export interface SequenceShape {

@@ -3,13 +3,17 @@
  * differs is made as short as it gets, and printed.
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { startServer } from '#07-standalone-startup/start-server.node.js';
-import { startApacheServer } from '#testing/apache-server.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import {
+  DifferentialRunner,
+  differentialConfig,
+  differentialProperties,
+} from '#testing/differential/differential-runner.node.js';
 import { generateSequence, type SequenceShape } from '#testing/differential/generate.js';
 import { differentialReport } from '#testing/differential/report.js';
-import { DifferentialRunner, differentialConfig, differentialProperties } from '#testing/differential/run.node.js';
 import { explainFailure } from '#testing/differential/transcript.js';
-import { apacheVersion } from '#testing/peers.node.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { apacheVersion } from '#testing/peers/peers.node.js';
 
 interface Options extends SequenceShape {
   readonly seed: number;

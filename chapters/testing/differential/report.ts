@@ -1,7 +1,8 @@
 /** What a differential run has compared, and what it has not: every rule that was used, and how often. */
+
+import type { DifferentialRunner } from '#testing/differential/differential-runner.node.js';
 import { knownDifferences } from '#testing/differential/known-differences.js';
 import { normalisations } from '#testing/differential/normalize.js';
-import type { DifferentialRunner } from '#testing/differential/run.node.js';
 
 type Counted = Pick<DifferentialRunner, 'normalised' | 'explained' | 'steps' | 'answers'>;
 

@@ -1,18 +1,22 @@
 /** The differential test tested: what is compared, that a fault is found, and that what is printed of it is short. */
 import { describe, expect, test } from 'vitest';
-import { startServer } from '#07-standalone-startup/start-server.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
 import { Comparer } from '#testing/differential/compare.js';
+import {
+  DifferentialRunner,
+  differentialConfig,
+  differentialProperties,
+} from '#testing/differential/differential-runner.node.js';
 import { generateSequence } from '#testing/differential/generate.js';
 import { knownDifferences } from '#testing/differential/known-differences.js';
 import { type Normalisation, Normalizer, normalisations, TxnTimes } from '#testing/differential/normalize.js';
 import type { Fields, Observation, Value } from '#testing/differential/observation.js';
-import { Player } from '#testing/differential/player.node.js';
-import { DifferentialRunner, differentialConfig, differentialProperties } from '#testing/differential/run.node.js';
+import { Player } from '#testing/differential/sequence-executor.node.js';
 import { requestPart, type Step } from '#testing/differential/step.js';
 import { explainFailure } from '#testing/differential/transcript.js';
-import { readFacts } from '#testing/facts.node.js';
-import { openSession } from '#testing/raw-session.node.js';
-import { OUR_VERSION } from '#testing/versions.js';
+import { readFacts } from '#testing/harness/facts.node.js';
+import { OUR_VERSION } from '#testing/peers/versions.js';
 
 const start = (config: Readonly<Record<string, string>> = {}) =>
   startServer({ quiet: true, config: { ...differentialConfig, ...differentialProperties, ...config } });

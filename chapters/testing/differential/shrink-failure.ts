@@ -1,6 +1,6 @@
 /** Makes a sequence on which two servers differ as short as it gets. */
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { DifferentialRunner, Failure } from '#testing/differential/run.node.js';
+import type { DifferentialRunner, Failure } from '#testing/differential/differential-runner.node.js';
 import { shrink } from '#testing/differential/shrink.js';
 import type { RequestPart, Step } from '#testing/differential/step.js';
 

@@ -9,7 +9,7 @@ import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { RequestHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { type OperationName, operations, type RequestOf } from '#testing/operations.js';
+import { type OperationName, operations, type RequestOf } from '#testing/clients/operations.js';
 
 /** Long enough to outlive a run that somebody has stopped for a while. */
 export const LONG_TIMEOUT_MS = 600_000;

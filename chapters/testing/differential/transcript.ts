@@ -1,15 +1,15 @@
 /** A failing sequence as people read it: who asked what, what came of it, and where the two servers part. */
 import { Buffer } from 'node:buffer';
+import { requestSummary } from '#06-network-protocol/decoder/packet-summary.js';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { eventTypeName } from '#06-network-protocol/event-types.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
-import { requestSummary } from '#06-network-protocol/packet-summary.js';
+import { OPEN_ACL } from '#testing/clients/requests.js';
+import type { DifferentialRunner, Failure } from '#testing/differential/differential-runner.node.js';
 import type { Fields, Observation, Value } from '#testing/differential/observation.js';
-import type { DifferentialRunner, Failure } from '#testing/differential/run.node.js';
 import { shrinkFailure } from '#testing/differential/shrink-failure.js';
 import { isZxidBack, type RequestPart, type Step, slotName } from '#testing/differential/step.js';
-import { OPEN_ACL } from '#testing/requests.js';
 
 /** The shortest sequence that fails in the same way; when none does again, the end of this one. */
 export async function explainFailure(

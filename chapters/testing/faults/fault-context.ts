@@ -1,5 +1,5 @@
 /** What a fault is given, and what it provides. */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Cluster } from '#testing/faults/availability.node.js';
 import type { Workload } from '#testing/faults/workload.node.js';
 

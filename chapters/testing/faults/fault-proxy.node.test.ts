@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually } from '#testing/apache-ensemble.node.js';
 import { FaultProxy } from '#testing/faults/fault-proxy.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 /** A connection through a new proxy. */
 async function connected(): Promise<{ proxy: FaultProxy; client: Socket; peer: Socket }> {

@@ -6,7 +6,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { freePort } from '#00-introduction/free-port.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
 
 export type Direction = 'toTarget' | 'fromTarget';
 

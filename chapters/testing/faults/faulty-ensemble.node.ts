@@ -1,13 +1,13 @@
 /** Three server processes with a network and disks that can fail, and a watch on their memory and their exits. */
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { MIB, RSS_LIMIT_BYTES, ZOO_CFG } from '#testing/faults/limits.js';
 import { ProxiedNetwork } from '#testing/faults/proxied-network.node.js';
 import { Violation } from '#testing/faults/violation.node.js';
-import { fourLetterWord } from '#testing/four-letter-word.node.js';
-import { rssBytesOf } from '#testing/process-stat.node.js';
-import type { ZoowalkProcess } from '#testing/zoowalk-process.node.js';
+import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
+import { rssBytesOf } from '#testing/processes/process-stat.node.js';
+import type { ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 export const SERVER_IDS: readonly number[] = [1, 2, 3];
 

@@ -3,14 +3,14 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { ReplyHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
-import { exchangesOf } from '#07-standalone-startup/simulation/exchanges.js';
-import type { PacketEntry, TranscriptEntry } from '#07-standalone-startup/simulation/transcript.js';
+import { exchangesOf } from '#simulator/cluster/server/exchanges.js';
+import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { waitForRecovery } from '#testing/faults/availability.node.js';
 import { FaultyEnsemble, SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
 import { checkHistory, countHistory, type LogRecord } from '#testing/faults/history-check.js';
 import { LogCollector } from '#testing/faults/log-collector.node.js';
 import { RecordedClients } from '#testing/faults/recorded-clients.node.js';
-import { programArguments } from '#testing/zoowalk-process.node.js';
+import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 describe('a history recorded from real servers', () => {
   let entries: readonly TranscriptEntry[];

@@ -3,13 +3,13 @@
  * sequence, and `checkSessions` verifies every reply that a client received against that sequence.
  */
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import { exchangesOf, WrongAnswer } from '#07-standalone-startup/simulation/exchanges.js';
-import type { TranscriptEntry } from '#07-standalone-startup/simulation/transcript.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
 import { type Breach, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { exchangesOf, WrongAnswer } from '#simulator/cluster/server/exchanges.js';
+import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
 /** A committed transaction as one server logged it. */
 export interface LogRecord {

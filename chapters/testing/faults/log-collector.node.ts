@@ -9,11 +9,11 @@ import { DiskError } from '#00-introduction/world.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
 import { logsFrom, sortLogNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { withSource } from '#20-data-files/source-of-file.node.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import type { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { withSource } from '#commands/files/file-source.node.js';
 import type { LogRecord } from '#testing/faults/history-check.js';
+import type { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 
 /** The end of a log may be half written, or torn by a kill. */
 const READ_OPTIONS = { isLastLog: true, onTornTail: 'cut', checkPadding: false } as const;

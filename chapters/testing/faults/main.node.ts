@@ -7,11 +7,11 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { ProgressLine } from '#00-introduction/progress-line.node.js';
+import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { FAULT_NAMES, FAULTS, type FaultName } from '#testing/faults/faults.node.js';
 import { failureOf, progressLine, reportText } from '#testing/faults/report.js';
 import { type RoundProgress, type RoundResult, runRound } from '#testing/faults/round.node.js';
-import { programArguments } from '#testing/zoowalk-process.node.js';
+import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 interface Options {
   readonly seed?: number;

@@ -3,8 +3,8 @@
  * of its own, so a fault can affect one server and one direction without root privileges.
  */
 import { Buffer } from 'node:buffer';
-import type { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
 import { FaultProxy } from '#testing/faults/fault-proxy.node.js';
+import type { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 
 /** Carries the connections that server `from` opens to server `to`. */
 interface Link {

@@ -5,15 +5,15 @@
  * history says that a reply preceded a request, it did, however busy the machine was.
  */
 import { Buffer } from 'node:buffer';
-import { RealLog } from '#00-introduction/real-log.node.js';
-import { realWorld } from '#00-introduction/real-world.node.js';
-import type { SimulationEvent, SimulationEventDetails } from '#00-introduction/simulation-event.js';
 import type { Address, Connection, ConnectionHandler, Network } from '#00-introduction/world.js';
-import { Transcript } from '#07-standalone-startup/simulation/transcript.js';
 import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { altered } from '#29-zab/simulation/altered.js';
-import type { EnsembleUnderTest } from '#testing/apache-ensemble.node.js';
+import { altered } from '#29-zab/simulation/with-overrides.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { Transcript } from '#simulator/cluster/server/transcript.js';
+import type { SimulationEvent, SimulationEventDetails } from '#simulator/world/simulation-event.js';
+import type { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 
 /** Lost connections are expected here, so clients log nothing and reconnect quickly. */
 export const CLIENT_OPTIONS: ConnectOptions = { log: new RealLog({ write: () => {} }), retryDelayMs: 100 };

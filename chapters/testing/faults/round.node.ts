@@ -7,8 +7,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
-import { treeOfAll } from '#testing/ensemble-trees.node.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { type Cluster, waitForRecovery } from '#testing/faults/availability.node.js';
 import { FAULTS, type FaultName } from '#testing/faults/faults.node.js';
 import { FaultyEnsemble, SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
@@ -18,6 +17,7 @@ import { LogCollector } from '#testing/faults/log-collector.node.js';
 import { RecordedClients } from '#testing/faults/recorded-clients.node.js';
 import { Violation, waitUntilResolved, withDeadline } from '#testing/faults/violation.node.js';
 import { Workload } from '#testing/faults/workload.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
 
 export interface RoundPlan {
   readonly seed: number;

@@ -4,7 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { FaultContext } from '#testing/faults/fault-context.js';

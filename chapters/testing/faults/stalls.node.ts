@@ -2,11 +2,11 @@
 import { Buffer } from 'node:buffer';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CreateMode } from '#06-network-protocol/create-mode.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/persistence.js';
+import { isCode } from '#13-curator/retry-loop.js';
 import type { FaultContext } from '#testing/faults/fault-context.js';
 import { SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
 import {

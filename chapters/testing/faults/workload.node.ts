@@ -2,10 +2,11 @@
  * The background load: the simulator's `BusyClient`, running against real servers. Each server has one client that stays with
  * it through every fault. As many clients again fail over between all servers.
  */
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
-import { BusyClient } from '#08-cluster-startup/simulation/busy-client.js';
-import type { SimulatedEnsemble } from '#08-cluster-startup/simulation/simulated-ensemble.js';
+
 import type { ConnectOptions } from '#10-client-cnxn/connect.js';
+import { BusyClient } from '#simulator/cluster/ensemble/client-workload.js';
+import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
 import { RECOVERY_LIMIT_MS } from '#testing/faults/limits.js';
 import type { RecordedClients } from '#testing/faults/recorded-clients.node.js';

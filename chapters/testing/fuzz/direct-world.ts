@@ -5,8 +5,6 @@
  */
 
 import { Buffer } from 'node:buffer';
-import { InstantDisk } from '#00-introduction/instant-disk.js';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
 import type {
   Address,
   Clock,
@@ -20,6 +18,8 @@ import type {
   Timer,
   World,
 } from '#00-introduction/world.js';
+import { InstantDisk } from '#runtime/instant-disk.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 export interface LogLine {
   readonly level: 'info' | 'warn' | 'error';

@@ -4,9 +4,9 @@
  */
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { adler32 } from '#20-data-files/adler32.js';
-import { bufferSource } from '#20-data-files/byte-source.js';
-import { unpacked } from '#20-data-files/packed-snapshot.js';
+import { adler32 } from '#20-data-files/io/adler32.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { unpacked } from '#20-data-files/io/snapshot-compression.js';
 import { TERMINATOR } from '#20-data-files/snapshot-format.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';

@@ -2,8 +2,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { fuzz } from '#testing/fuzz/fuzz.node.js';
 import type { FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
-import { type GuardedResult, Progress, type ThreadData } from '#testing/fuzz/guarded-run.node.js';
 import { formatInput, parseInput } from '#testing/fuzz/input-bytes.js';
+import { type GuardedResult, Progress, type ThreadData } from '#testing/fuzz/watchdog.node.js';
 
 type Targets = Readonly<Record<string, () => FuzzTarget | Promise<FuzzTarget>>>;
 

@@ -1,5 +1,5 @@
 /** The loop: take an input, change it, run it, and keep it when it got somewhere new. */
-import { SeededRandom } from '#00-introduction/seeded-random.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { CodeCoverage } from '#testing/fuzz/coverage.node.js';
 import type { FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
 import { formatInput } from '#testing/fuzz/input-bytes.js';

@@ -4,16 +4,16 @@
  */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { FuzzInput } from '#testing/fuzz/fuzz-target.js';
-import { runGuarded } from '#testing/fuzz/guarded-run.node.js';
 import { chunksOf, formatInput, parseInput } from '#testing/fuzz/input-bytes.js';
 import { mutate } from '#testing/fuzz/mutate.js';
 import { fuzzReport } from '#testing/fuzz/report.js';
-import { testSeed } from '#testing/test-seed.node.js';
+import { runGuarded } from '#testing/fuzz/watchdog.node.js';
+import { testSeed } from '#testing/harness/test-seed.node.js';
 
 const thread = new URL('./thread.node.ts', import.meta.url);
-const badTargets = new URL('./bad-targets.node.ts', import.meta.url);
+const badTargets = new URL('./faulty-targets.node.ts', import.meta.url);
 
 describe('changed bytes', () => {
   const targets = [

@@ -1,6 +1,6 @@
 /** An input as the bytes that arrive, and as text to be kept and played again. */
 import { Buffer } from 'node:buffer';
-import { SeededRandom } from '#00-introduction/seeded-random.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Frame, FuzzInput } from '#testing/fuzz/fuzz-target.js';
 
 /** The stream in the chunks in which it arrives. */

@@ -3,8 +3,8 @@
  * finds nothing ends with how the inputs went; one that does prints the input, and `--input` plays it again.
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { type GuardedOptions, runGuarded } from '#testing/fuzz/guarded-run.node.js';
 import { fuzzReport } from '#testing/fuzz/report.js';
+import { type GuardedOptions, runGuarded } from '#testing/fuzz/watchdog.node.js';
 
 /** In the order of the way of bytes: from a socket, then from a disk. */
 const TARGETS = ['server', 'client', 'decoder', 'log', 'snapshot', 'packed'];

@@ -1,6 +1,6 @@
 /** Makes inputs of inputs: most of one stays, so that a reader gets far into it before it meets what is wrong. */
 import { Buffer } from 'node:buffer';
-import type { SeededRandom } from '#00-introduction/seeded-random.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Frame, FuzzInput } from '#testing/fuzz/fuzz-target.js';
 
 const MAX_FRAMES = 24;

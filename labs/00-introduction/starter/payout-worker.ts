@@ -2,10 +2,11 @@
  * Tonight's payout. Several equal workers are up, so that a broken machine does not stop the money. But only one may pay:
  * the leader, and that is who has created the node /payout/leader in ZooKeeper.
  */
-import { CreateMode } from '#06-network-protocol/create-mode.js';
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/persistence.js';
+import { isCode } from '#13-curator/retry-loop.js';
 
 const LEADER = '/payout/leader';
 

@@ -21,8 +21,8 @@ import {
   x509Provider,
 } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
-import { OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/acls.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+import { OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
 
 /** What a connection has proved to be. */
 export type Identities = readonly Id[];

@@ -7,7 +7,7 @@
  * smallest size.
  */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
-import type { KnownRecords } from '#05-jute/known-records.js';
+import { archiveMethod, brandOf, elementFunction } from '#05-jute/codegen/typescript-types.js';
 import {
   type FieldDeclaration,
   type Module,
@@ -15,8 +15,8 @@ import {
   type RecordDeclaration,
   type Type,
 } from '#05-jute/schema.js';
+import type { KnownRecords } from '#05-jute/symbol-table.js';
 import { shown, type TokenReader } from '#05-jute/token-reader.js';
-import { archiveMethod, brandOf, elementFunction } from '#05-jute/typescript-types.js';
 
 // ------------------------------------------------------------------------------------ from the grammar to a tree
 

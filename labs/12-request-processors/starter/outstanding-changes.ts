@@ -10,8 +10,8 @@
  * @apache server.ZooKeeperServer#outstandingChanges
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
+import { type AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/digest/tree-digest.js';
 import { PathMap } from '#01-data-model/path-map.js';
-import { type AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/tree-digest.js';
 import type { TxnDigest } from '#05-jute/records/txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';

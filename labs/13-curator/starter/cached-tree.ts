@@ -12,7 +12,7 @@
  *
  * @apache curator.CuratorCacheImpl
  */
-import type { WatchedEvent } from '#10-client-cnxn/watched-event.js';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 
 /** The server, as far as a copy needs it. `undefined` is no answer: nobody knows what is there, and it has to be read again. */

@@ -25,11 +25,11 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { receiveTree, sendTree } from '#16-leader-follower-sync/snapshot-stream.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { epochOf } from '#29-zab/epochs.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, epochZxid, PacketType, txnOf } from '#29-zab/quorum-packets.js';
-import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/proposed-txns.js';
+import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { applyTo, type Database, type TreeAndSessions } from '#32-storage/database.js';
 

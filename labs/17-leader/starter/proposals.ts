@@ -14,13 +14,13 @@
  * @apache server.quorum.Leader#propose, server.quorum.Leader#tryToCommit, server.quorum.Leader#processSync
  */
 import type { Buffer } from 'node:buffer';
-import { Fifo } from '#00-introduction/fifo.js';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { epochOf } from '#29-zab/epochs.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { Fifo } from '#runtime/fifo.js';
 
 /** What becomes of proposals. */
 export interface Broadcast<P> {

@@ -12,9 +12,9 @@
 import type { Random } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { type LearnerMaster, mastersAt } from '#18-follower/joining.js';
+import { type LearnerMaster, mastersAt } from '#18-follower/leader-connector.js';
 import type { LearnerKind, LearnerPart, LearnerPlace } from '#18-follower/learner.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType, txnOf } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';

@@ -11,8 +11,8 @@ import type { Buffer } from 'node:buffer';
 import { BinaryInputArchive, DEFAULT_MAX_ELEMENT_BYTES } from '#04-serialization/binary-archive.js';
 import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
 import { readTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import { adler32 } from '#20-data-files/adler32.js';
-import { type ByteSource, ByteWindow } from '#20-data-files/byte-source.js';
+import { adler32 } from '#20-data-files/io/adler32.js';
+import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
 import { judgeTail, lacksSector, type Tail } from '#20-data-files/torn-tail.js';
 import { logDamage, TxnLogError, unreadableTransaction } from '#20-data-files/txn-log-error.js';
 import {

@@ -14,12 +14,13 @@
  *
  * @apache server.quorum.QuorumPeer#setQuorumVerifier, server.quorum.QuorumPeer#setLastSeenQuorumVerifier
  */
-import { isLoopback, isWildcard } from '#00-introduction/network-error.js';
+
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { formatAddress, type PeerRole, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { isLoopback, isWildcard } from '#runtime/network-error.js';
 
 /** Where a server keeps its configurations. When a call returns, a power cut can't undo it. */
 export interface ConfigurationStore {

@@ -7,8 +7,8 @@
  * Whoever has promised is bound. It can't do it yet, since another may have said no; and it can't forget it, since all others may
  * have done it. Until it hears what was decided it waits, however long that takes.
  */
-import type { CommitLetter, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-letters.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/party.js';
+import type { CommitLetter, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
+import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 /** What it does when all have agreed. */
 export interface Work {

@@ -19,8 +19,8 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import type { EnsembleMember } from '#29-zab/ensemble-member.js';
 import { type Epochs, epochOf } from '#29-zab/epochs.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
   EPOCH_KNOWN,

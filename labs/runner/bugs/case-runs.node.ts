@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type CheckRun, CheckRunner, type RunnerOptions, type RunOptions } from '../check-runner.node.js';
-import { type Check, checks } from '../checks.node.js';
+import { type Check, checks } from '../checks/checks.node.js';
 import { copyWorkspace, type Lab, makeFolder, ownWorkspace, readText, type Workspace } from '../project.node.js';
-import type { Desk, OpenCase } from './desk.node.js';
+import { type CheckRun, CheckRunner, type RunnerOptions, type RunOptions } from '../sandbox/check-runner.node.js';
+import type { Desk, OpenCase } from './case-state.node.js';
 
 /**
  * @param copy of the project, in which files come and go

@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { allLabs, ownWorkspace, readText } from '../project.node.js';
+import { openCase } from './case-state.node.js';
 import { CASES } from './cases.js';
-import { openCase } from './desk.node.js';
 import { changedLines, judgeLine } from './wrong-lines.js';
 
 const labs = await allLabs();

@@ -3,11 +3,11 @@
  * that is broken, and the line, and mends it.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
-import { wrap } from '../paint.js';
 import { allLabs, LabError, ownWorkspace } from '../project.node.js';
-import { terminalPaint } from '../terminal.node.js';
-import { type Desk, type OpenCase, openCase } from './desk.node.js';
-import * as verbs from './verbs.node.js';
+import { terminalPaint } from '../report/terminal.node.js';
+import { wrap } from '../report/theme.js';
+import { type Desk, type OpenCase, openCase } from './case-state.node.js';
+import * as verbs from './commands.node.js';
 
 const HELP = `
   npm run bug                  the cases, and how far you are

@@ -2,11 +2,12 @@
  * Proves that learners are shown what a case is about: `npm run bugs:verify`, or `npm run bugs:verify -- 3 7` for some. The
  * runs that catch the wrong file have to end as its answer says, with a picture, and the right file has to pass them.
  */
-import { bundleChecks } from '../check-bundle.node.js';
+
 import { allLabs, copyWorkspace, ownWorkspace } from '../project.node.js';
+import { bundleChecks } from '../verify/check-bundle.node.js';
 import { promisesOf, runCase } from './case-runs.node.js';
+import { type OpenCase, openCase } from './case-state.node.js';
 import { CASES } from './cases.js';
-import { type OpenCase, openCase } from './desk.node.js';
 
 const labs = await allLabs();
 using copy = copyWorkspace(labs);

@@ -1,10 +1,11 @@
 /** Who is to blame when servers on a learner's files break a promise, as a learner reads it. */
-import { type Paint, wrap } from '../paint.js';
-import { isProved } from '../progress.node.js';
+
 import { type Lab, LabError, ownWorkspace } from '../project.node.js';
-import { findCulprits } from './culprits.js';
-import { BrokenPromise } from './play.node.js';
-import { playWith } from './play-with.node.js';
+import { type Paint, wrap } from '../report/theme.js';
+import { isProved } from '../workspace/progress.node.js';
+import { findCulprits } from './bisect.js';
+import { playWith } from './build-and-run.node.js';
+import { BrokenPromise } from './failover-run.node.js';
 
 /** Longer than any step takes on a busy machine. */
 export const STEP_LIMIT_MS = 60_000;

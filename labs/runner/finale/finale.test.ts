@@ -1,12 +1,12 @@
 /** What the finale says, and whom it blames. */
 import { expect, test } from 'vitest';
-import { Paint } from '../paint.js';
 import { allLabs, type Lab } from '../project.node.js';
-import type { Course } from './course.js';
-import { courseLines } from './course-lines.js';
-import { errorIn, findCulprits } from './culprits.js';
-import { keepsake } from './keepsake.js';
-import { isInZooKeeper, serverPicture } from './server-picture.js';
+import { Paint } from '../report/theme.js';
+import { errorIn, findCulprits } from './bisect.js';
+import { keepsake } from './finale-svg.js';
+import { isInZooKeeper, serverPicture } from './server-diagram.js';
+import type { Course } from './timeline.js';
+import { courseLines } from './timeline-chart.js';
 import { Writer } from './writers.node.js';
 
 const labs = await allLabs();

@@ -2,12 +2,13 @@
  * Clients that write to the servers until they are told to stop, and say of each node when it was acknowledged: those of other
  * people, as far as they are installed, and the learner's.
  */
-import { type Conversation, converse } from '#testing/conversation.node.js';
-import { converseWithCurator } from '#testing/curator.node.js';
-import { converseWithKazoo } from '#testing/kazoo.node.js';
-import { peers } from '#testing/peers.node.js';
-import { converseWithZkCli } from '#testing/zk-cli.node.js';
-import { errorIn } from './culprits.js';
+
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { converseWithZkCli } from '#testing/peers/zk-cli.node.js';
+import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+import { errorIn } from './bisect.js';
 
 export class Writer implements AsyncDisposable {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** What the elements that the remark plugins make, and the components that the text uses, look like. */
 import useBrokenLinks from '@docusaurus/useBrokenLinks';
-import ChapterFoot from '@site/src/components/ChapterFoot';
+import ChapterFoot from '@site/src/components/ChapterFooter';
 import Hint from '@site/src/components/Hint';
 import hintStyles from '@site/src/components/hint.module.css';
 import LongName from '@site/src/components/LongName';

@@ -1,17 +1,17 @@
 /** Servers that elect a leader, to step through, to play, to go back in, and to interfere with. */
-import type { ElectionAction } from '@chapters/15-fast-leader-election/scenarios/election-run.js';
+import type { ElectionAction } from '@chapters/simulator/player/election-run.js';
 import { type ReactNode, useCallback } from 'react';
-import { buttonsFor } from './doing-buttons';
-import { drawnVote } from './drawn';
-import type { PanelProps } from './Panel';
+import { buttonsFor } from './action-buttons';
+import ServerDoings from './ClusterActions';
+import { drawnVote } from './diagram-entries';
+import Servers from './ElectionServerList';
+import What from './EventSummary';
 import PanelFrame, { NoRun } from './PanelFrame';
 import type { Lane } from './SequenceDiagram';
-import ServerDoings from './ServerDoings';
-import Servers from './Servers';
+import type { PanelProps } from './StandalonePanel';
 import { runScenario } from './simulator';
 import { type Inputs, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import What from './What';
 import type { Shown } from './worker';
 
 /** A wait of 200 ms is part of an election. */

@@ -1,18 +1,18 @@
 /** An ensemble and its clients, to step through, to play, to go back in, and to interfere with. */
-import type { EnsembleAction } from '@chapters/08-cluster-startup/scenarios/ensemble-run.js';
+import type { EnsembleAction } from '@chapters/simulator/player/ensemble-run.js';
 import { type ReactNode, useCallback, useState } from 'react';
-import { buttonsFor } from './doing-buttons';
-import { drawnInEnsemble } from './drawn';
-import Members from './Members';
+import { buttonsFor } from './action-buttons';
+import ServerDoings from './ClusterActions';
+import { drawnInEnsemble } from './diagram-entries';
+import What from './EventSummary';
+import Members from './MemberList';
 import OperationForm from './OperationForm';
-import type { PanelProps } from './Panel';
 import PanelFrame, { NoRun } from './PanelFrame';
 import type { Lane } from './SequenceDiagram';
-import ServerDoings from './ServerDoings';
+import type { PanelProps } from './StandalonePanel';
 import { runScenario } from './simulator';
 import { type Inputs, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import What from './What';
 import type { Shown } from './worker';
 
 const PAUSE_MS = 100;

@@ -1,6 +1,6 @@
 import { type ReactNode, type RefObject, useEffect, useId, useRef } from 'react';
 import Controls from './Controls';
-import type { Drawn } from './drawn';
+import type { Drawn } from './diagram-entries';
 import Outcomes from './Outcomes';
 import SequenceDiagram, { type Lane } from './SequenceDiagram';
 import type { useSteppedRun } from './stepped-run';

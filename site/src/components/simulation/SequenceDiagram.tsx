@@ -1,6 +1,6 @@
 import clsx from 'clsx';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import type { Drawn } from './drawn';
+import type { Drawn } from './diagram-entries';
 import { type Arrow, type Diagram, type LayoutOptions, layOut, type Note } from './layout';
 import styles from './styles.module.css';
 

@@ -1,13 +1,13 @@
 import BrowserOnly from '@docusaurus/BrowserOnly';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
-import type { PanelProps } from './Panel';
+import type { PanelProps } from './StandalonePanel';
 import styles from './styles.module.css';
 
 const panels = {
-  server: lazy(() => import('./Panel')),
+  server: lazy(() => import('./StandalonePanel')),
   election: lazy(() => import('./ElectionPanel')),
   ensemble: lazy(() => import('./EnsemblePanel')),
-  parties: lazy(() => import('./PartiesPanel')),
+  parties: lazy(() => import('./ProtocolPanel')),
 };
 
 interface Props extends PanelProps {

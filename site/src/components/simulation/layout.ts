@@ -2,7 +2,7 @@
  * Where everything of a sequence diagram goes, from what has happened by a moment. Rows follow the order of events, not
  * their distance in time, so that a quick exchange can be read; a long pause is said in words.
  */
-import type { Drawn, DrawnMessage, DrawnNote } from './drawn';
+import type { Drawn, DrawnMessage, DrawnNote } from './diagram-entries';
 
 export interface Diagram {
   readonly widthPx: number;

@@ -1,5 +1,5 @@
 /** What the page and the worker say to each other. */
-import type { RunOptions } from '@chapters/07-standalone-startup/scenarios/stepped-run.js';
+import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import type { Shown, World } from './worker';
 
 export type Question = { readonly id: number; readonly world: World; readonly scenario: string } & (

@@ -1,5 +1,5 @@
 /** The page's side of the worker: one for all panels, started when the first of them needs it. */
-import type { RunOptions } from '@chapters/07-standalone-startup/scenarios/stepped-run.js';
+import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import type { Answer, Question } from './protocol';
 import type { Shown, World } from './worker';
 

@@ -1,5 +1,5 @@
 /** A run that is stepped through, played, and made anew when the reader does something. Whatever it is a run of. */
-import type { RunOptions } from '@chapters/07-standalone-startup/scenarios/stepped-run.js';
+import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import { useCallback, useEffect, useState } from 'react';
 
 /** What a run is made from. */

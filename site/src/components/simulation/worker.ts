@@ -3,16 +3,16 @@
  * would not like.
  */
 
-import type { Action } from '@chapters/07-standalone-startup/scenarios/doings.js';
-import { scenarios } from '@chapters/07-standalone-startup/scenarios/index.js';
-import { ScenarioRun } from '@chapters/07-standalone-startup/scenarios/scenario-run.js';
-import type { RunOptions } from '@chapters/07-standalone-startup/scenarios/stepped-run.js';
-import { type EnsembleAction, EnsembleRun } from '@chapters/08-cluster-startup/scenarios/ensemble-run.js';
-import { ensembleScenarios } from '@chapters/08-cluster-startup/scenarios/index.js';
-import { type ElectionAction, ElectionRun } from '@chapters/15-fast-leader-election/scenarios/election-run.js';
-import { electionScenarios } from '@chapters/15-fast-leader-election/scenarios/election-scenario.js';
-import { partiesScenarios } from '@chapters/28-two-and-three-phase-commit/scenarios/index.js';
-import { PartiesRun, type PartyAction } from '@chapters/28-two-and-three-phase-commit/scenarios/parties-run.js';
+import { type ElectionAction, ElectionRun } from '@chapters/simulator/player/election-run.js';
+import { electionScenarios } from '@chapters/simulator/player/election-scenarios.js';
+import { type EnsembleAction, EnsembleRun } from '@chapters/simulator/player/ensemble-run.js';
+import { ensembleScenarios } from '@chapters/simulator/player/ensemble-scenarios.js';
+import { PartiesRun, type PartyAction } from '@chapters/simulator/player/protocol-run.js';
+import { partiesScenarios } from '@chapters/simulator/player/protocol-scenarios.js';
+import { ScenarioRun } from '@chapters/simulator/player/scenario-run.js';
+import type { Action } from '@chapters/simulator/player/server-actions.js';
+import { scenarios } from '@chapters/simulator/player/server-scenarios.js';
+import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import type { Answer, Question } from './protocol';
 
 const scope = self as unknown as {

@@ -1,0 +1,50 @@
+/**
+ * What is written for speed, each beside the plain way to do the same. One that is not clearly ahead has no reason to be
+ * there.
+ */
+import { Buffer } from 'node:buffer';
+import { PathMap } from '#01-data-model/path-map.js';
+import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { CreateRequest } from '#05-jute/records/proto.js';
+import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import { readCreateRequest } from '#06-network-protocol/znode/create-request.js';
+import type { MicroBenchmark } from './serialization.js';
+
+const NODES = 100_000;
+const CREATE: CreateRequest = {
+  path: '/locks/orders/lock-0000000042',
+  data: Buffer.alloc(100),
+  acl: [...OPEN_ACL_UNSAFE],
+  flags: 3,
+};
+
+export const tricks: readonly MicroBenchmark[] = [
+  comingAndGoing('PathMap', new PathMap<object>()),
+  comingAndGoing('a Map', new Map<string, object>()),
+  reading('readCreateRequest', readCreateRequest),
+  reading('CreateRequest.read', CreateRequest.read),
+];
+
+/** A lock that is taken and given back, again and again: a `Map` keeps a gap for each time, and looks through all of them. */
+function comingAndGoing(what: string, nodes: PathMap<object> | Map<string, object>): MicroBenchmark {
+  const node = {};
+  for (let number = 0; number < NODES; number++) nodes.set(`/services/orders/instance-${number}`, node);
+  const path = '/locks/orders';
+  const run = () => {
+    if (!nodes.has(path)) nodes.set(path, node);
+    return nodes.delete(path);
+  };
+  return { name: `a lock, among ${NODES} nodes: ${what}`, run };
+}
+
+function reading(what: string, read: (archive: BinaryInputArchive) => unknown): MicroBenchmark {
+  const written = new BinaryOutputArchive();
+  CreateRequest.write(written, CREATE);
+  const bytes = Buffer.from(written.bytes());
+  const archive = new BinaryInputArchive(bytes);
+  const run = () => {
+    archive.reset(bytes, 0, bytes.length);
+    return read(archive);
+  };
+  return { name: `a create: ${what}`, run };
+}

@@ -1,0 +1,31 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Log } from '#00-introduction/world.js';
+import { VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { recover } from '#32-storage/recovery.js';
+import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
+import { writeStoredTree } from './sample-data-dir.node.js';
+
+let dataDir: string;
+beforeEach(() => {
+  dataDir = mkdtempSync(join(tmpdir(), 'zoowalk-stored-'));
+});
+afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
+
+test('a server finds a tree in the folder, and a log that goes on from it', async () => {
+  await writeStoredTree(dataDir, { nodes: 3000, logged: 400 });
+  const directory = absolutePath(join(dataDir, VERSION_FOLDER));
+  const told: string[] = [];
+  const tell = (message: string): void => void told.push(message);
+  const log: Log = { info: tell, warn: tell, error: tell };
+  const found = recover(new RealDisk(), log, {
+    ...{ snapshotDirectory: directory, logDirectory: directory, extendedTypes: false, digest: true },
+    ...{ maxElementBytes: 0, trustEmptySnapshot: false },
+  });
+  expect(told).toEqual([]);
+  expect(found).toMatchObject({ replayed: 400, digestsCompared: 400, digestMismatches: 0 });
+  // As many creates as deletes, beside the parents and what each tree has.
+  expect(found.tree.nodeCount).toBe(3000 + 4 + 5);
+});

@@ -1,0 +1,67 @@
+/**
+ * Slabs: blocks of memory that many nodes share. A tree may have millions of nodes. If each number of a node and each piece
+ * of data were an object, the garbage collector would have ten objects to look after where now there is one, and the whole
+ * server would stop for it.
+ *
+ * Records are allocated one after the other, and their bytes are never reused, because a reply may still refer to them. The
+ * garbage collector frees a slab once nothing refers to it. Each slab counts its live bytes, so that `NodeCompactor` can move
+ * the last few nodes out of a slab that is mostly garbage.
+ */
+import { Buffer } from 'node:buffer';
+import { noteMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
+
+const SLAB_BYTES = 0x4000;
+
+/** The longest data that is copied into a slab. Node cuts shorter Buffers from a shared pool, which each of them would pin. */
+export const MAX_SLAB_DATA_BYTES = 0x1000;
+
+export class NodeMemory {
+  readonly bytes = Buffer.allocUnsafeSlow(SLAB_BYTES);
+  readonly view = new DataView(this.bytes.buffer, this.bytes.byteOffset, SLAB_BYTES);
+  private usedBytes = 0;
+  private liveBytes = 0;
+
+  /** The slab that has room for a record of this size, which is smaller than a slab. */
+  static withRoom(bytes: number): NodeMemory {
+    if (current.usedBytes + bytes > SLAB_BYTES) {
+      current = new NodeMemory();
+      noteMemoryGrowth(SLAB_BYTES);
+    }
+    return current;
+  }
+
+  /** The slab is full, and more than half of it is garbage. */
+  get isSparse(): boolean {
+    return 2 * this.liveBytes < SLAB_BYTES && this !== current;
+  }
+
+  /** @returns the offset of the new record */
+  take(bytes: number): number {
+    const at = this.usedBytes;
+    this.usedBytes += bytes;
+    this.liveBytes += bytes;
+    return at;
+  }
+
+  /** Counts these bytes as garbage. They stay readable. */
+  release(bytes: number): void {
+    this.liveBytes -= bytes;
+  }
+}
+
+let current = new NodeMemory();
+
+/** For a few hundred bytes this is much quicker than `set`, which has to be told of a piece by a view of it. */
+export function copyBytes(from: DataView, fromAt: number, to: DataView, toAt: number, bytes: number): void {
+  let i = 0;
+  for (; i + 4 <= bytes; i += 4) to.setInt32(toAt + i, from.getInt32(fromAt + i, true), true);
+  for (; i < bytes; i++) to.setUint8(toAt + i, from.getUint8(fromAt + i));
+}
+
+/** The same bytes in a Buffer that pins no other memory. Copies only if `bytes` is a view of something larger. */
+export function unshared(bytes: Buffer): Buffer {
+  if (bytes.buffer.byteLength === bytes.length) return bytes;
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  copy.set(bytes);
+  return copy;
+}

@@ -1,0 +1,44 @@
+import { Buffer } from 'node:buffer';
+import { expect, test } from 'vitest';
+import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
+import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+
+test.each([1, 2, 3, 4, 5])(
+  'a slow socket gets what a plain archive would hold, in bounded writes (seed %i)',
+  (seed) => {
+    const random = new SeededRandom(`send-queue-${seed}`);
+    const expected = new BinaryOutputArchive();
+    const written: Uint8Array[] = [];
+    const socket = {
+      unsentBytes: 0,
+      write(bytes: Uint8Array): boolean {
+        written.push(bytes);
+        socket.unsentBytes += bytes.length;
+        return false;
+      },
+    };
+    const queue = new SendQueue(socket);
+    const archive = new ReplyArchive();
+    for (let flush = 0; flush < 20; flush++) {
+      for (let reply = random.integer(8); reply > 0; reply--) {
+        const { position, lengthBytes } = archive;
+        const data = Buffer.alloc(random.integer(2 ** (1 + random.integer(20))), `${flush}:${reply} `);
+        archive.writeBuffer(data);
+        if (random.chance(0.2)) archive.truncate(position, lengthBytes);
+        else expected.writeBuffer(data);
+      }
+      for (const piece of archive.pieces(Buffer.from(archive.bytes()))) queue.push(piece);
+      archive.reset();
+      if (random.chance(0.3)) socket.unsentBytes = 0;
+      queue.send();
+      expect(socket.unsentBytes).toBeLessThan(0x8_0000);
+    }
+    while (queue.lengthBytes > 0) {
+      socket.unsentBytes = 0;
+      queue.send();
+    }
+    expect(Buffer.concat(written).equals(expected.bytes())).toBe(true);
+  },
+);

@@ -1,0 +1,53 @@
+/**
+ * What `authProvider.1=…` names: a class of Apache's server, or a module of one's own. The name behind the point means nothing;
+ * it only makes the key another one.
+ *
+ * @apache server.auth.ProviderRegistry
+ */
+import type { ConfigEntries } from '#07-standalone-startup/config/config-entries.js';
+import { type Entry, quoted } from '#07-standalone-startup/config/config-entry.js';
+
+const KEY = /^authProvider\./;
+const PROPERTY = /^zookeeper\.authProvider\./;
+
+/** A path, not the name of a class. */
+const isModule = ({ value }: Entry): boolean => /[/\\]|\.[cm]?[jt]s$/.test(value);
+
+/** Those of Apache's that are here; all but the one for SASL without being asked for. */
+const BUILT_IN = /^org\.apache\.zookeeper\.server\.auth\.(Digest|IP|X509|SASL)AuthenticationProvider$/;
+const SASL = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
+/** The line that lets access lists have entries of the scheme `sasl`. */
+export const SASL_PROVIDER_LINE = `authProvider.1=${SASL}`;
+
+export interface AuthProviderLines {
+  /** Modules with a scheme in them. */
+  readonly modules: readonly Entry[];
+  /** Whether access lists may name who has logged in by SASL. */
+  readonly hasSasl: boolean;
+  /** All of which nothing more is to be said. */
+  readonly understood: readonly Entry[];
+  readonly warnings: readonly string[];
+}
+
+export function authProviderLines({ lines, options }: ConfigEntries): AuthProviderLines {
+  const named = new Map<string, Entry>();
+  // An option by the name of a key takes the place of the line, and a system property gives way to it.
+  for (const [entries, prefix] of [
+    [options, PROPERTY],
+    [lines, KEY],
+    [options, KEY],
+  ] as const) {
+    for (const entry of entries.values()) {
+      if (prefix.test(entry.key)) named.set(entry.key.replace(prefix, ''), entry);
+    }
+  }
+  const all = [...named.values()];
+  const modules = all.filter(isModule);
+  const strange = all.filter((entry) => !isModule(entry) && !BUILT_IN.test(entry.value));
+  const warnings = strange.map(
+    ({ label, value }) =>
+      `${label} is ${quoted(value)}: this server can't run classes of Java, and nobody can log in by that scheme; write it as a ` +
+      'module of JavaScript, and name its path, such as ./my-scheme.mjs',
+  );
+  return { modules, hasSasl: all.some(({ value }) => value === SASL), understood: all, warnings };
+}

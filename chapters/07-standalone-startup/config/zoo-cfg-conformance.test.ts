@@ -1,0 +1,37 @@
+/** Values of a configuration that are none: Apache's server starts with them, and so does ours, with the same effect. */
+import { expect, test } from 'vitest';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import { createNode, createRequest, setDataRequest } from '#testing/clients/requests.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+
+const NO_AUTH = -102;
+const UNIMPLEMENTED = -6;
+
+describeServers('values that are none', (server) => {
+  const running = startedOnce(server, {
+    properties: {
+      'zookeeper.skipACL': 'true',
+      'zookeeper.extendedTypesEnabled': 'yes',
+      'zookeeper.enforceQuota': 'yes',
+      'zookeeper.snapCount': '',
+      'zookeeper.preAllocSize': '64M',
+      'zookeeper.maxCnxns': 'unlimited',
+    },
+  });
+
+  test('skipACL=true is not yes: what an ACL forbids fails', async () => {
+    using session = await openSession(running.port);
+    await createNode(session, '/mine', { acl: [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }] });
+    expect((await session.call('setData', setDataRequest('/mine', 'x'))).err).toBe(NO_AUTH);
+    proves('CF-19');
+  });
+
+  test('extendedTypesEnabled=yes is not true: there are no nodes with a time to live', async () => {
+    using session = await openSession(running.port);
+    const request = { ...createRequest('/short', { flags: CreateMode.persistentWithTtl }), ttl: 1000 };
+    expect((await session.call('createTTL', request)).err).toBe(UNIMPLEMENTED);
+    proves('CF-21');
+  });
+});

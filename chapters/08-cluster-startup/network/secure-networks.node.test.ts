@@ -1,0 +1,64 @@
+import { Buffer } from 'node:buffer';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { Network } from '#00-introduction/world.js';
+import { peerConfig } from '#08-cluster-startup/config/peer-config.js';
+import { quorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
+import { parseQuorum } from '#14-leader-election/quorum-config.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import type { TlsConfig } from '#security/tls/tls-config.js';
+import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'zoowalk-networks-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const authority = new CertificateAuthority();
+const { key, cert } = authority.issue('CN=a server');
+const storeOf = (name: string, text: string): TlsConfig['keyStore'] => {
+  writeFileSync(join(folder, name), text);
+  return { path: join(folder, name), password: '', passwordPath: '' };
+};
+
+const log = { info() {}, warn() {}, error() {} };
+const quorumTls: TlsConfig = {
+  ...{ keyStore: storeOf('own.pem', key + cert), trustStore: storeOf('ca.pem', authority.cert) },
+  ...{ protocols: ['TLSv1.2', 'TLSv1.3'], cipherSuites: [], clientAuth: 'need' },
+  ...{ verifiesServerHost: true, verifiesClientHost: true, isReloaded: false, handshakeTimeoutMs: 60_000 },
+};
+const server = (sslQuorum: boolean, portUnification: boolean): Network =>
+  quorumNetwork(realWorld({ log }), {
+    peer: peerConfig({ sslQuorum, portUnification }),
+    quorum: parseQuorum('server.1=127.0.0.1:2888:3888', 'a test'),
+    quorumTls: sslQuorum || portUnification ? quorumTls : null,
+  });
+
+async function canTalk(from: Network, to: Network): Promise<boolean> {
+  const listener = await to.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
+    connection.setHandler({ data: (chunk) => void connection.write(Buffer.from(chunk)), closed: () => {} }),
+  );
+  const answered = await new Promise<boolean>((resolve) => {
+    const connection = from.connect(listener.address, {
+      data: () => {
+        connection.destroy();
+        resolve(true);
+      },
+      closed: () => resolve(false),
+    });
+    // An election begins like this: a number below zero.
+    connection.write(Buffer.from('ffffffffffff0000', 'hex'));
+  });
+  await listener.close();
+  return answered;
+}
+
+test('servers go over to TLS in three steps, and each can talk with those that are a step ahead or behind', async () => {
+  const steps = [server(false, false), server(false, true), server(true, true), server(true, false)];
+  const talks = await Promise.all(steps.map((from) => Promise.all(steps.map((to) => canTalk(from, to)))));
+  expect(talks).toEqual([
+    [true, true, true, false],
+    [true, true, true, false],
+    [false, true, true, true],
+    [false, true, true, true],
+  ]);
+});

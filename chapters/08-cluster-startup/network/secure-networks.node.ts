@@ -1,0 +1,101 @@
+/** The ways by which a server on this machine is reached, and reaches others: with TLS and SASL where its configuration says so. */
+import type { PeerCertificate } from 'node:tls';
+import { type Log, type Network, NetworkError, type World } from '#00-introduction/world.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import type { ClientNetworks } from '#07-standalone-startup/server-cnxn-factory.js';
+import type { Configuration, PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { type Members, MembersOnlyNetwork } from '#08-cluster-startup/network/members-only-network.node.js';
+import { SaslNetwork } from '#08-cluster-startup/network/sasl-network.js';
+import { CertificateNames } from '#security/tls/certificate-names.node.js';
+import { KeyStoreError } from '#security/tls/key-store-contents.js';
+import type { TlsRules } from '#security/tls/tls-acceptor.node.js';
+import type { TlsConfig } from '#security/tls/tls-config.js';
+import { TlsKeys } from '#security/tls/tls-keys.node.js';
+import { TlsNetwork } from '#security/tls/tls-network.node.js';
+
+type Surroundings = Pick<World, 'network' | 'log'>;
+
+/** For its clients. @throws {ConfigError} a file with keys or certificates can't be used */
+export function clientNetworks(
+  { network, log }: Surroundings,
+  { server, clientTls }: Pick<Configuration, 'server' | 'clientTls'>,
+): ClientNetworks {
+  if (!clientTls) return { plain: network, secure: network };
+  const keys = readKeys(clientTls, log);
+  const { maxHandshakes, earlyDropsHandshakes } = server;
+  const taking = (own: Pick<TlsRules, 'takesPlain' | 'isOpen'>): Network =>
+    new TlsNetwork(log, { keys, rules: { ...clientTls, maxHandshakes, ...own } });
+  const door = { isOpen: false };
+  return {
+    plain: server.clientPortUnification ? taking({ takesPlain: true }) : network,
+    secure: taking({ takesPlain: false, isOpen: () => door.isOpen || !earlyDropsHandshakes }),
+    door,
+  };
+}
+
+/**
+ * For the other servers of its ensemble.
+ * @param members asked at every check of a certificate. Default: the servers in the configuration file
+ * @throws {ConfigError} a file with keys or certificates can't be used
+ */
+export function quorumNetwork(
+  world: Omit<World, 'disk'>,
+  configuration: Pick<PeerConfiguration, 'peer' | 'quorum' | 'quorumTls' | 'quorumSasl'>,
+  members: Members = () => [...configuration.quorum.allMembers.values()],
+): Network {
+  const { peer, quorumTls, quorumSasl } = configuration;
+  const transport = tlsNetwork(world, configuration);
+  const network = quorumSasl ? new SaslNetwork({ ...world, network: transport }, quorumSasl) : transport;
+  if (!quorumTls) return network;
+  const exemption = quorumSasl?.isRequired ? null : exemptionOf(peer, quorumTls);
+  if (exemption !== null) world.log.warn(`the quorum and election ports admit ${exemption}`);
+  const checksMembers = quorumTls.verifiesServerHost && quorumTls.verifiesClientHost;
+  return checksMembers ? new MembersOnlyNetwork({ ...world, network }, members) : network;
+}
+
+/** @returns which peers can connect without being members, and the setting that allows it; null if there are none */
+function exemptionOf({ portUnification }: PeerConfiguration['peer'], tls: TlsConfig): string | null {
+  if (portUnification) return 'peers without TLS: remove portUnification=true once every server has sslQuorum=true';
+  if (tls.clientAuth !== 'need') return `peers without a certificate, because ssl.quorum.clientAuth=${tls.clientAuth}`;
+  if (tls.verifiesServerHost && tls.verifiesClientHost) return null;
+  const key = tls.verifiesServerHost ? 'clientHostnameVerification' : 'hostnameVerification';
+  return `any certificate that a CA in ssl.quorum.trustStore.location has signed, because ssl.quorum.${key}=false`;
+}
+
+/**
+ * While an ensemble goes over to TLS, server by server, each takes both kinds of connections.
+ * @apache server.quorum.UnifiedServerSocket
+ */
+function tlsNetwork(
+  { network, log }: Surroundings,
+  { peer, quorumTls }: Pick<PeerConfiguration, 'peer' | 'quorumTls'>,
+): Network {
+  if (!quorumTls) return network;
+  const secure = new TlsNetwork(log, {
+    keys: readKeys(quorumTls, log),
+    // `MembersOnlyNetwork` compares an accepted certificate with the server lines, not with the source address.
+    rules: { ...quorumTls, verifiesClientHost: false, takesPlain: peer.portUnification },
+    options: { checkServerIdentity: quorumTls.verifiesServerHost ? checkDialedHost : () => undefined },
+  });
+  if (peer.sslQuorum) return secure;
+  return {
+    listen: (address, accept, backlog) => secure.listen(address, accept, backlog),
+    connect: (address, handler) => network.connect(address, handler),
+  };
+}
+
+function checkDialedHost(host: string, { raw }: PeerCertificate): Error | undefined {
+  const names = new CertificateNames(raw);
+  if (names.includes(host)) return undefined;
+  const advice = 'issue a certificate for that host; ssl.quorum.hostnameVerification=false turns this check off';
+  return new NetworkError('EHOSTNAME', `its certificate names ${names}, not ${host}: ${advice}`);
+}
+
+function readKeys(config: TlsConfig, log: Log): TlsKeys {
+  try {
+    return new TlsKeys(config, log);
+  } catch (error) {
+    if (error instanceof KeyStoreError) throw new ConfigError(error.message);
+    throw error;
+  }
+}

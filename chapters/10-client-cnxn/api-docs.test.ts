@@ -1,0 +1,16 @@
+/** The page "The client" names what the client has, all of it, and nothing else. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { Stage } from '#testing/fixtures/client-fixture.js';
+
+test('the table of names has every method and property of a client', async () => {
+  const page = readFileSync(new URL('../../site/the-client.md', import.meta.url), 'utf8');
+  const table = page.split('## The names')[1] ?? '';
+  const named = [...table.matchAll(/`client\.(\w+)`/g)].map(([, name]) => name);
+  const { zk } = await new Stage().pair();
+  const own = new Set(Object.keys(zk));
+  const members = Object.getOwnPropertyNames(ZooKeeper.prototype).filter((name) => !own.has(name));
+  const helpers = ['constructor', 'world', 'submit', 'submitWithin', 'watcherOf'];
+  expect([...new Set(named)].sort()).toEqual(members.filter((name) => !helpers.includes(name)).sort());
+});

@@ -1,0 +1,94 @@
+/** Which clients keep a program running when their server is gone: those that it waits for. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { afterAll, expect, test } from 'vitest';
+import { startServer } from '#commands/server/start-server.node.js';
+import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+
+const scratch = mkdtempSync(join(tmpdir(), 'forgotten-client-'));
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
+const library = new URL('../index.node.ts', import.meta.url).href;
+/** A session that outlives every guard. */
+const LONG = { config: { tickTime: '10000000' }, quiet: true };
+const LONG_MS = 100_000_000;
+
+function programOf(name: string, text: string): string {
+  const path = join(scratch, name);
+  writeFileSync(path, `import { connect, startEnsemble, startServer } from '${library}';\n${text}`);
+  return path;
+}
+
+const server = `startServer(${JSON.stringify(LONG)})`;
+const ensemble = `startEnsemble(3, { config: { maxSessionTimeout: ${LONG_MS} } })`;
+test.each([
+  ['a node', "create('/a')", server],
+  ['an ephemeral node', "create('/a', '', { mode: 1 })", server],
+  ['a watch', "exists('/a', { watch() {} })", server],
+  ['an ephemeral node in an ensemble', "create('/a', '', { mode: 1 })", ensemble],
+])(
+  'node:test ends without one that made %s and was forgotten, and prints few lines about it',
+  async (_, call, start) => {
+    const program = programOf(
+      'forgotten.test.mjs',
+      `import { after, test } from 'node:test';
+    const zoo = await ${start};
+    after(() => zoo.close());
+    test('a', async () => {
+      const connectString = zoo.connectString.replaceAll('127.0.0.1', 'localhost');
+      const client = await connect(connectString, { sessionTimeoutMs: ${LONG_MS} });
+      await client.${call};
+    });`,
+    );
+    const { exitCode, stdout, stderr } = await runProgram(process.execPath, ['--import', tsx, '--test', program]);
+    expect(exitCode).toBe(0);
+    expect(`${stdout}${stderr}`.match(/session 0x/g)?.length ?? 0).toBeLessThanOrEqual(4);
+  },
+);
+
+test('a program that has closed its server still hears what becomes of its requests and of its session', async () => {
+  const program = programOf(
+    'closed.mjs',
+    `const server = await startServer({ config: { tickTime: 200 }, quiet: true });
+    let expire;
+    const expired = new Promise((resolve) => { expire = resolve; });
+    const client = await connect(server.connectString, {
+      sessionTimeoutMs: 3000,
+      watcher({ state }) { if (state === 'Expired') expire(state); },
+    });
+    await server.close();
+    await client.getData('/').catch(({ message }) => console.log(message));
+    console.log(await expired);`,
+  );
+  const { exitCode, stdout } = await runProgram(process.execPath, ['--import', tsx, program]);
+  const loss = 'ConnectionLoss for /: getData was sent, and no answer came';
+  expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: `${loss}\nExpired\n` });
+});
+
+test.each([
+  ['a watcher', '{ watcher() {} }', ''],
+  ['an ephemeral node', '{}', "await client.create('/mine', '', { mode: 1 });"],
+  ['requests', '{}', "const read = () => client.getData('/').then(read, read); void read();"],
+])('a program with %s waits for the next server', async (_, options, use) => {
+  await using server = await startServer(LONG);
+  const program = programOf(
+    'waiting.mjs',
+    `const client = await connect('${server.connectString}', { sessionTimeoutMs: ${LONG_MS}, ...${options} });
+    ${use}
+    console.log('ready');`,
+  );
+  const child = spawnTied(process.execPath, ['--import', tsx, program], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const exited = once(child, 'exit');
+  await once(child.stdout as Readable, 'data');
+  await server.close();
+  // One that does not wait ends of itself, while this goes on.
+  await using again = await startServer({ ...LONG, port: server.port });
+  expect(again.port).toBe(server.port);
+  child.kill();
+  expect(await exited).toEqual([null, 'SIGTERM']);
+});

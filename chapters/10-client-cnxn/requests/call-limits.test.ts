@@ -1,0 +1,129 @@
+/** Calls that are given up, by a signal or when their time is over. */
+import { describe, expect, test } from 'vitest';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { AbortError } from '#10-client-cnxn/client-errors.js';
+import { connect } from '#10-client-cnxn/connect.js';
+import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+
+describe('a signal', () => {
+  test('that is aborted already: nothing is sent', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair();
+    const reason = new Error('the user has gone');
+    const call = zk.setData('/a', '', -1, { signal: AbortSignal.abort(reason) });
+    await expect(call).rejects.toThrow(AbortError);
+    await expect(call).rejects.toThrow(/^setData for \/a was aborted$/);
+    await expect(call).rejects.toMatchObject({ code: 'ABORT_ERR', outcome: 'notDone', path: '/a', cause: reason });
+    await stage.runFor(10);
+    expect(server.last.requests).toEqual([]);
+  });
+
+  test('takes back what waits for a connection', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    server.last.connection.destroy();
+    await stage.until(() => zk.state === 'Disconnected');
+    const controller = new AbortController();
+    stage.note('a', zk.create('/a', '', { signal: controller.signal }));
+    stage.note('b', zk.getData('/b'));
+    await stage.runFor(1);
+    controller.abort();
+    await stage.runFor(0);
+    expect(stage.seen.at(-1)).toBe('a aborted, notDone');
+    await stage.until(() => stage.seen.includes('b ok'));
+    expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.getData]);
+  });
+
+  test('gives up what was sent: its reply finds nobody, and the next one its request', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair();
+    const controller = new AbortController();
+    stage.note('a', zk.getData('/a', { signal: controller.signal, watch: stage.watcher }));
+    stage.note('b', zk.getData('/b'));
+    await stage.runFor(10);
+    controller.abort();
+    await stage.runFor(0);
+    dataReply(server.last, 1, '');
+    dataReply(server.last, 2, '');
+    server.last.event('NodeDataChanged', '/a');
+    await stage.runFor(10);
+    expect(stage.seen).toEqual(['SyncConnected', 'a aborted, unknown', 'b ok']);
+  });
+
+  test('is let go when the answer is there', async () => {
+    const stage = new Stage();
+    const { zk } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const { signal } = new AbortController();
+    const listeners = new Set<unknown>();
+    signal.addEventListener = (_: string, listener: unknown) => void listeners.add(listener);
+    signal.removeEventListener = (_: string, listener: unknown) => void listeners.delete(listener);
+    const read = zk.getData('/a', { signal });
+    expect(listeners.size).toBe(1);
+    await stage.simulation.settle(read);
+    expect(listeners.size).toBe(0);
+  });
+});
+
+describe('a time limit', () => {
+  test('ends a call, and leaves the connection alone', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair();
+    const startMs = stage.simulation.nowMs;
+    const read = stage.simulation.settle(zk.getChildren('/a', { timeoutMs: 700 }));
+    await expect(read).rejects.toThrow('RequestTimeout for /a: no answer to getChildren within 700 ms');
+    await expect(read).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'unknown' });
+    expect(stage.simulation.nowMs - startMs).toBe(700);
+    await stage.runFor(60_000);
+    expect(stage.seen).toEqual(['SyncConnected']);
+    expect(server.connections).toHaveLength(1);
+  });
+
+  test('for all calls is given to connect; one call may have another', async () => {
+    const stage = new Stage();
+    await stage.server();
+    const zk = await stage.connect('server', { requestTimeoutMs: 1000 });
+    stage.note('all', zk.sync());
+    stage.note('one', zk.sync('/', { timeoutMs: 2000 }));
+    await stage.runFor(1500);
+    expect(stage.seen).toEqual(['SyncConnected', 'all RequestTimeout for /, unknown']);
+    await stage.runFor(1000);
+    expect(stage.seen.at(-1)).toBe('one RequestTimeout for /, unknown');
+  });
+
+  test('is over with the answer', async () => {
+    const stage = new Stage();
+    const { zk } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    await stage.simulation.settle(zk.getData('/a', { timeoutMs: 500 }));
+    await stage.runFor(10);
+    const { eventCount } = stage.simulation;
+    await stage.runFor(1000);
+    expect(stage.simulation.eventCount).toBe(eventCount);
+  });
+});
+
+describe('connect', () => {
+  test.each([[0], [500]])('is given up by its signal, after %i ms, and so is its session', async (delayMs) => {
+    const stage = new Stage();
+    const server = await stage.server({ onConnect: () => {} });
+    const controller = new AbortController();
+    if (delayMs === 0) controller.abort();
+    stage.note('connect', connect(stage.world, 'server', { signal: controller.signal }));
+    await stage.runFor(delayMs);
+    controller.abort();
+    await stage.runFor(0);
+    expect(stage.seen).toEqual(['connect aborted, notDone']);
+    await stage.runFor(60_000);
+    expect(server.connections.every(({ isOpen }) => !isOpen)).toBe(true);
+  });
+
+  test('lets its signal go when it is connected', async () => {
+    const stage = new Stage();
+    await stage.server();
+    const controller = new AbortController();
+    const zk = await stage.connect('server', { signal: controller.signal });
+    controller.abort();
+    await stage.runFor(10);
+    expect(zk.state).toBe('SyncConnected');
+  });
+});

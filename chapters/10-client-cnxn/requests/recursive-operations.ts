@@ -1,0 +1,71 @@
+/**
+ * Several nodes at once: a path with all that leads to it, a node with all that lies below it. A server has no request for
+ * that. So others can see it half done, and may change the same nodes meanwhile; what was asked for is there in the end.
+ *
+ * @apache ZKUtil
+ */
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
+import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { existsRequest, getChildrenRequest } from '#10-client-cnxn/requests/read-requests.js';
+import { type CreateOptions, checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
+import { createRequest, deleteRequest } from '#10-client-cnxn/requests/write-requests.js';
+
+/** So many requests are under way at once. */
+const BATCH = 1000;
+
+export async function ensurePath(cnxn: ClientCnxn, path: string, options: CreateOptions & CallOptions): Promise<void> {
+  if (await cnxn.submit(existsRequest(cnxn.chroot, path, undefined), options)) return;
+  const names = path.split('/').slice(1);
+  const parts = names.map((_, last) => `/${names.slice(0, last + 1).join('/')}`);
+  // In one burst: the server creates them in this order.
+  const results = await Promise.allSettled(
+    parts.map((part) => cnxn.submit(createRequest(cnxn.chroot, part, undefined, options), options)),
+  );
+  const errors = results.map((result) => (result.status === 'rejected' ? result.reason : null));
+  const isThere = errors.at(-1) === null || isCode(errors.at(-1), ErrorCode.NodeExists);
+  // The first one has the reason of the others.
+  if (!isThere) throw errors.find((error) => error !== null && !isCode(error, ErrorCode.NodeExists));
+}
+
+export async function deleteRecursive(cnxn: ClientCnxn, path: string, limits?: CallOptions): Promise<void> {
+  if (cnxn.chroot.toServer(checkedPath(path)) === '/') throw new InvalidArgumentError('the root can not be deleted');
+  const paths = await subtree(cnxn, path, limits);
+  let hasNewChildren = false;
+  while (paths.length > 0) {
+    // From the end on, where the deepest are. The server deletes them in this order.
+    const batch = paths.splice(-BATCH).reverse();
+    const deleted = batch.map((one) => cnxn.submit(deleteRequest(cnxn.chroot, one, -1), limits));
+    for (const result of await Promise.allSettled(deleted)) {
+      if (result.status === 'fulfilled' || isCode(result.reason, ErrorCode.NoNode)) continue;
+      if (!isCode(result.reason, ErrorCode.NotEmpty)) throw result.reason;
+      hasNewChildren = true;
+    }
+  }
+  if (hasNewChildren) await deleteRecursive(cnxn, path, limits).catch(ignoreNoNode);
+}
+
+/** A node and all below it, each behind its parent. */
+async function subtree(cnxn: ClientCnxn, path: string, limits: CallOptions | undefined): Promise<string[]> {
+  const childrenOf = async (parent: string): Promise<string[]> => {
+    const { children } = await cnxn.submit(getChildrenRequest(cnxn.chroot, parent, undefined), limits);
+    return children.map((name) => (parent === '/' ? `/${name}` : `${parent}/${name}`));
+  };
+  const paths = [path, ...(await childrenOf(path))];
+  for (let looked = 1; looked < paths.length; ) {
+    const batch = paths.slice(looked, looked + BATCH);
+    looked += batch.length;
+    for (const below of await Promise.all(batch.map((one) => childrenOf(one).catch(ignoreNoNode)))) {
+      for (const child of below ?? []) paths.push(child);
+    }
+  }
+  return paths;
+}
+
+const isCode = (error: unknown, code: ErrorCode): boolean => error instanceof KeeperException && error.code === code;
+
+/** Somebody else was quicker. */
+function ignoreNoNode(error: unknown): undefined {
+  if (!isCode(error, ErrorCode.NoNode)) throw error;
+}

@@ -1,0 +1,149 @@
+/**
+ * The requests that change something, made of what the program gave. Each of these functions throws an
+ * `InvalidArgumentError` when that can't be right.
+ */
+import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import type { ACL, Stat } from '#05-jute/records/data.js';
+import {
+  Create2Response,
+  CreateRequest,
+  CreateResponse,
+  CreateTTLRequest,
+  DeleteRequest,
+  GetDataResponse,
+  ReconfigRequest,
+  SetACLRequest,
+  SetACLResponse,
+  SetDataRequest,
+  SetDataResponse,
+} from '#05-jute/records/proto.js';
+import { type MultiResult, readMultiResponse, writeMultiRequest } from '#06-network-protocol/multi.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { isContainer, isEphemeral, isTtl } from '#06-network-protocol/znode/create-mode.js';
+import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
+import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
+import { createsEphemeral, isMultiRead, type Step, toMultiSteps } from '#10-client-cnxn/requests/multi-steps.js';
+import {
+  aclEntries,
+  CREATE_CALL_OPTIONS,
+  type CreateOptions,
+  checkArgument,
+  checkCreate,
+  checkedPath,
+  checkOptions,
+  createRecord,
+  createTtlRecord,
+  type Data,
+  newDataBytes,
+  RECONFIGURE_OPTIONS,
+  type Reconfiguration,
+  VERSION,
+} from '#10-client-cnxn/requests/request-arguments.js';
+
+export function createRequest(chroot: Chroot, path: string, data: Data | undefined, options: CreateOptions) {
+  // Where the server answers with a Stat too, the path stands before it.
+  const readReply = (archive: BinaryInputArchive): string => chroot.toClient(CreateResponse.read(archive).path ?? '');
+  return makeCreateRequest(chroot, path, data, options, { type: OpCode.create, operation: 'create', readReply });
+}
+
+export function createWithStatRequest(chroot: Chroot, path: string, data: Data | undefined, options: CreateOptions) {
+  const readReply = (archive: BinaryInputArchive): { path: string; stat: Stat } => {
+    const { path, stat } = Create2Response.read(archive);
+    return { path: chroot.toClient(path ?? ''), stat };
+  };
+  return makeCreateRequest(chroot, path, data, options, {
+    type: OpCode.create2,
+    operation: 'createWithStat',
+    readReply,
+  });
+}
+
+function makeCreateRequest<T>(
+  chroot: Chroot,
+  path: string,
+  data: Data | undefined,
+  options: CreateOptions,
+  plain: ClientRequest<T>,
+): ClientRequest<T> {
+  checkOptions('the options of create', options, CREATE_CALL_OPTIONS);
+  const mode = checkCreate(path, options);
+  const serverPath = chroot.toServerForCreate(path, mode);
+  if (isTtl(mode)) {
+    const record = createTtlRecord(serverPath, data, options);
+    return { ...plain, type: OpCode.createTTL, path, writeBody: (archive) => CreateTTLRequest.write(archive, record) };
+  }
+  const record = createRecord(serverPath, data, options);
+  return {
+    type: isContainer(mode) ? OpCode.createContainer : plain.type,
+    operation: plain.operation,
+    path,
+    writeBody: (archive) => CreateRequest.write(archive, record),
+    readReply: plain.readReply,
+    createsEphemeral: isEphemeral(mode),
+  };
+}
+
+export function deleteRequest(chroot: Chroot, path: string, version: number): ClientRequest<void> {
+  checkArgument('version', version, VERSION);
+  return {
+    type: OpCode.delete,
+    operation: 'delete',
+    path: checkedPath(path),
+    writeBody: (archive) => DeleteRequest.write(archive, { path: chroot.toServer(path), version }),
+    readReply: nothing,
+  };
+}
+
+export function setDataRequest(chroot: Chroot, path: string, data: Data, version: number): ClientRequest<Stat> {
+  checkArgument('version', version, VERSION);
+  const bytes = newDataBytes(data);
+  return {
+    type: OpCode.setData,
+    operation: 'setData',
+    path: checkedPath(path),
+    writeBody: (archive) => SetDataRequest.write(archive, { path: chroot.toServer(path), data: bytes, version }),
+    readReply: (archive) => SetDataResponse.read(archive).stat,
+  };
+}
+
+export function setAclRequest(chroot: Chroot, path: string, acl: readonly ACL[], version: number): ClientRequest<Stat> {
+  checkArgument('version', version, VERSION);
+  const entries = aclEntries(acl);
+  return {
+    type: OpCode.setACL,
+    operation: 'setACL',
+    path: checkedPath(path),
+    writeBody: (archive) => SetACLRequest.write(archive, { path: chroot.toServer(path), acl: entries, version }),
+    readReply: (archive) => SetACLResponse.read(archive).stat,
+  };
+}
+
+export function multiRequest(chroot: Chroot, steps: readonly Step[]): ClientRequest<MultiResult[]> {
+  const records = toMultiSteps(steps, chroot);
+  return {
+    type: isMultiRead(steps) ? OpCode.multiRead : OpCode.multi,
+    operation: 'multi',
+    createsEphemeral: createsEphemeral(steps),
+    writeBody: (archive) => writeMultiRequest(archive, records),
+    readReply: readMultiResponse,
+  };
+}
+
+export function reconfigureRequest(change: Reconfiguration): ClientRequest<GetDataResponse> {
+  checkOptions('the options of reconfigure', change, RECONFIGURE_OPTIONS);
+  const { joining = [], leaving = [], members = [], version = -1n } = change;
+  const record: ReconfigRequest = {
+    joiningServers: joining.join(',') || null,
+    leavingServers: leaving.join(',') || null,
+    newMembers: members.join(',') || null,
+    curConfigId: version,
+  };
+  return {
+    type: OpCode.reconfig,
+    operation: 'reconfigure',
+    writeBody: (archive) => ReconfigRequest.write(archive, record),
+    readReply: GetDataResponse.read,
+  };
+}
+
+const nothing = (): void => {};

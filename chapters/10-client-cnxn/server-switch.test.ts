@@ -1,0 +1,107 @@
+/** A client that changes its server though nothing is broken: for another list, or for a server that can write. */
+import { describe, expect, test } from 'vitest';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { sessionId } from '#06-network-protocol/ids.js';
+import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import type { ScriptedServerOptions } from '#testing/fixtures/scripted-server.js';
+import { proves } from '#testing/harness/proves.js';
+
+const answering: ScriptedServerOptions = { onRequest: (connection, { xid }) => dataReply(connection, xid, '') };
+
+describe('another list of servers', () => {
+  test('without its server: it goes when all is answered, and what is asked meanwhile waits', async () => {
+    const stage = new Stage();
+    const old = await stage.server({}, 'old');
+    const other = await stage.server(answering, 'other');
+    const zk = await stage.connect('old');
+    stage.note('sent', zk.getData('/a'));
+    await stage.runFor(10);
+    zk.updateServerList('other:2181');
+    stage.note('waiting', zk.getData('/b'));
+    await stage.runFor(2000);
+    expect([old.last.requests.length, other.connections.length]).toEqual([1, 0]);
+    dataReply(old.last, 1, '');
+    await stage.until(() => stage.seen.includes('waiting ok'));
+    expect(stage.seen).toEqual(['SyncConnected', 'sent ok', 'Disconnected', 'SyncConnected', 'waiting ok']);
+    expect(other.last.connectRequest?.sessionId).toBe(zk.sessionId);
+    expect(old.last.isOpen).toBe(false);
+    proves('CL-16');
+  });
+
+  test('with its server, and no longer: it stays', async () => {
+    const stage = new Stage();
+    const server = await stage.server({}, 'old');
+    const zk = await stage.connect('old/app');
+    zk.updateServerList('old');
+    zk.updateServerList('old:2181/app');
+    await stage.runFor(5000);
+    expect(server.connections).toHaveLength(1);
+    expect(() => zk.updateServerList('old/other')).toThrow('the client\'s chroot is "/app" and stays so');
+    expect(() => zk.updateServerList('')).toThrow('the name of a server is missing');
+  });
+
+  test.each([0, 5000])(
+    '%i ms after its connection has broken: it asks none of the old ones any more',
+    async (delayMs) => {
+      const stage = new Stage();
+      const old = await stage.server({}, 'old');
+      const other = await stage.server({}, 'other');
+      const zk = await stage.connect('old');
+      // Later, it waits for an answer to its first packet.
+      stage.simulation.network.partition('client', 'old');
+      await stage.until(() => zk.state === 'Disconnected');
+      await stage.runFor(delayMs);
+      zk.updateServerList('other');
+      stage.simulation.network.heal('client', 'old');
+      await stage.runFor(2500);
+      expect([zk.state, other.connections.length, old.connections.length]).toEqual(['SyncConnected', 1, 1]);
+    },
+  );
+});
+
+describe('a server that can only be read from', () => {
+  test('is left for one that can write, which gives the session', async () => {
+    const stage = new Stage();
+    let isCutOff = true;
+    const options: ScriptedServerOptions = {
+      ...answering,
+      isReadOnly: () => isCutOff,
+      onConnect: (connection, { timeOut }) => connection.grant(timeOut, sessionId(isCutOff ? 7n : 8n)),
+    };
+    const servers = [await stage.server(options, 'one'), await stage.server(options, 'two')];
+    const zk = await stage.connect('one,two', { canBeReadOnly: true });
+    expect([zk.state, zk.status]).toEqual(['ConnectedReadOnly', 'suspended']);
+    await stage.simulation.settle(zk.getData('/a'));
+    await stage.runFor(60_000);
+    expect(zk.state).toBe('ConnectedReadOnly');
+    isCutOff = false;
+    await stage.until(() => zk.status === 'connected');
+    const requests = servers
+      .flatMap(({ connections }) => connections)
+      .flatMap(({ connectRequest }) => connectRequest ?? []);
+    expect(requests.map(({ readOnly, sessionId }) => [readOnly, sessionId])).toEqual([
+      [true, 0n],
+      [true, 0n],
+    ]);
+    expect(zk.sessionId).toBe(8n);
+    await stage.runFor(10);
+    const { eventCount } = stage.simulation;
+    await stage.runFor(5000);
+    expect(stage.simulation.eventCount).toBe(eventCount);
+    proves('CL-15');
+  });
+
+  test('may give no new sessions: connect says why', async () => {
+    const stage = new Stage();
+    await stage.server({ onConnect: (connection) => connection.reply(0, 0, ErrorCode.NotReadOnly) });
+    await expect(stage.connect('server', { canBeReadOnly: true, connectTimeoutMs: 3000 })).rejects.toThrow(
+      'server:2181: the server gives no session, NotReadOnly: it can only be read from',
+    );
+  });
+
+  test('is not taken by a client that did not ask for it', async () => {
+    const stage = new Stage();
+    const { server } = await stage.pair();
+    expect(server.last.connectRequest?.readOnly).toBe(false);
+  });
+});

@@ -1,0 +1,54 @@
+/**
+ * Keeps a client's list of servers as the ensemble has it, which shows in `/zookeeper/config` who is in it:
+ *
+ *     server.1=zoo1:2888:3888:participant;0.0.0.0:2181        clients connect to zoo1:2181
+ */
+
+import type { Address } from '#00-introduction/world.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
+import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { getConfigRequest } from '#10-client-cnxn/requests/read-requests.js';
+import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
+import { untilStatus } from '#10-client-cnxn/session/session-status.js';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
+import { isWildcard } from '#runtime/network-error.js';
+
+/** @returns a function that ends it; it also ends with the session */
+export function followServers(cnxn: ClientCnxn): () => void {
+  let isOver = false;
+  const changed = ({ type }: WatchedEvent): void => {
+    if (type !== 'None') void look();
+  };
+  const look = async (): Promise<void> => {
+    while (!isOver) {
+      try {
+        const { data } = await cnxn.submit(getConfigRequest(changed));
+        const servers = clientAddressesIn(String(data ?? ''));
+        if (!isOver && servers.length > 0) cnxn.updateServers(servers);
+        return;
+      } catch (error) {
+        const code = error instanceof OperationError ? error.code : null;
+        isOver ||= code !== ErrorCode.ConnectionLoss && code !== ErrorCode.RequestTimeout;
+        // It fails when the session is over; then the next request says so.
+        await untilStatus(cnxn, 'connected', {}).catch(() => {});
+      }
+    }
+  };
+  void look();
+  return () => {
+    isOver = true;
+  };
+}
+
+/** @returns none when a server does not say where its clients connect: a list without it would be wrong */
+export function clientAddressesIn(config: string): Address[] {
+  const servers = config.match(/^server\.\d+=.*$/gm) ?? [];
+  const addresses = servers.map((line) => {
+    const [, host = '', client] = /^server\.\d+=(\[[^\]]*\]|[^:]*):[^;]*(?:;(.*))?$/.exec(line) ?? [];
+    if (!client) return null;
+    const [address] = parseConnectString(client).addresses as [Address];
+    return isWildcard(address.host) ? { host: host.replace(/^\[|\]$/g, ''), port: address.port } : address;
+  });
+  return addresses.includes(null) ? [] : (addresses as Address[]);
+}

@@ -1,0 +1,157 @@
+/** Logging in by SASL with our client and our shell, at our server and at Apache's. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { startEnsemble } from '#commands/server/start-ensemble.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import { Stage } from '#testing/fixtures/client-fixture.js';
+import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { runProgram } from '#testing/processes/child-process.node.js';
+import { programArguments } from '#testing/processes/zoowalk-process.node.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'zoowalk-login-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
+function jaasFile(name: string, password: string): string {
+  const users = `${MODULE} required user_w1="${password}";`;
+  const login = `${MODULE} required username="w1" password="${password}";`;
+  const text = `Server { ${users} };\nClient { ${login} };\nQuorumServer { ${users} };\nQuorumLearner { ${login} };\n`;
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+const FILE = jaasFile('jaas.conf', 'secret');
+const W1 = { username: 'w1', password: 'secret' };
+const SCHEME = { 'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider' };
+const configOf = (file: string) => ({ ...SCHEME, 'java.security.auth.login.config': file });
+const until = async (holds: () => boolean): Promise<void> => {
+  while (!holds()) await new Promise((resolve) => setImmediate(resolve));
+};
+
+describeServers('a client that logs in by SASL', (server) => {
+  const running = startedOnce(server, { config: SCHEME, properties: { 'java.security.auth.login.config': FILE } });
+
+  test('is a user, whose nodes are his own', async () => {
+    const address = `127.0.0.1:${running.port}`;
+    const [w1, other] = await Promise.all([connect(address, { sasl: W1 }), connect(address)]);
+    await w1.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
+    expect((await w1.getACL('/payout')).acl).toMatchObject([{ id: { scheme: 'sasl', id: 'w1' } }]);
+    await expect(other.getData('/payout')).rejects.toMatchObject({ code: ErrorCode.NoAuth });
+    await Promise.all([w1.close(), other.close()]);
+    proves('AL-10');
+  });
+
+  test('is told at once that the password is wrong', async () => {
+    const failure = connect(`127.0.0.1:${running.port}`, {
+      sasl: { ...W1, password: 'Secret' },
+      sessionTimeoutMs: 3_600_000,
+    });
+    await expect(failure).rejects.toMatchObject({
+      code: ErrorCode.AuthFailed,
+      message: `AuthFailed: 127.0.0.1:${running.port}: the server does not know the user, or the password is another one`,
+    });
+  });
+
+  test('may be the shell, which reads who he is in a file for Java', async () => {
+    const shell = (...args: string[]) =>
+      runProgram(process.execPath, [
+        ...programArguments(),
+        'cli',
+        ...args,
+        '-server',
+        `127.0.0.1:${running.port}`,
+        'whoami',
+      ]);
+    const { stdout } = await shell(`-Djava.security.auth.login.config=${FILE}`);
+    expect(stdout).toMatch(/^sasl: w1$/m);
+    const wrong = await shell(`-Djava.security.auth.login.config=${jaasFile('wrong.conf', 'Secret')}`);
+    expect(wrong).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/the password is another one$/m) });
+    expect(wrong.stderr).not.toContain('Secret');
+  });
+});
+
+describe('a log-in', () => {
+  test('is done again on each new connection', async () => {
+    await using server = await startServer({ quiet: true, config: configOf(FILE) });
+    const w1 = await connect(server.connectString, { sasl: W1, retryDelayMs: 0 });
+    await w1.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
+    server.dropClients();
+    await w1.until('suspended');
+    expect(String((await w1.getData('/payout')).data)).toBe('for alice');
+    await w1.close();
+  });
+
+  test('counts in the whole ensemble, whose servers log in to each other by the same file', async () => {
+    const quorum = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].map((key) => [`quorum.auth.${key}`, true]);
+    await using zoo = await startEnsemble(3, { config: { ...configOf(FILE), ...Object.fromEntries(quorum) } });
+    const clients = await Promise.all(zoo.members.map(({ connectString }) => connect(connectString, { sasl: W1 })));
+    const stranger = await connect(zoo.connectString);
+    for (const [index, client] of clients.entries()) {
+      const path = await client.create(`/payout-${index}`, 'for alice', { acl: CREATOR_ALL_ACL });
+      expect((await client.getACL(path)).acl).toMatchObject([{ id: { scheme: 'sasl', id: 'w1' } }]);
+      await client.setData(path, 'for bob');
+      await expect(stranger.setData(path, 'for me')).rejects.toMatchObject({ code: ErrorCode.NoAuth });
+    }
+    await Promise.all([stranger, ...clients].map((client) => client.close()));
+  });
+
+  test('ends the client when another server refuses it', async () => {
+    const log = { info() {}, warn: (message: string) => said.push(message), error() {} };
+    const said: string[] = [];
+    const first = await startServer({ quiet: true, dataDir: join(folder, 'data'), config: configOf(FILE) });
+    const w1 = await connect(first.connectString, { sasl: W1, retryDelayMs: 0, log });
+    await first.close();
+    const config = configOf(jaasFile('new.conf', 'another secret'));
+    await using _ = await startServer({ quiet: true, dataDir: first.dataDir, port: first.port, config });
+    await until(() => w1.state === 'AuthFailed');
+    await expect(w1.getData('/')).rejects.toMatchObject({ code: ErrorCode.AuthFailed });
+    expect(said.at(-1)).toMatch(/the server does not know the user, or the password is another one$/);
+    expect(said.join()).not.toContain('secret');
+    await w1.close();
+  });
+
+  test('ends sessions too where nobody may do anything without it', async () => {
+    await using server = await startServer({
+      quiet: true,
+      config: { ...configOf(FILE), sessionRequireClientSASLAuth: true, '4lw.commands.whitelist': '*' },
+    });
+    const w1 = await connect(server.connectString, { sasl: W1, retryDelayMs: 0 });
+    const watcher = await connect(server.connectString, { sasl: W1 });
+    await w1.create('/payout', '', { mode: 1 });
+    server.dropClients();
+    await w1.close();
+    expect(await watcher.exists('/payout')).toBeNull();
+    await watcher.close();
+  });
+
+  test('is refused where there is no SASL, with what would mend it', async () => {
+    await using server = await startServer({ quiet: true });
+    await expect(connect(server.connectString, { sasl: W1 })).rejects.toThrow(
+      /^AuthFailed: .*: nobody can log in by DIGEST-MD5 there; the server needs a JAAS file with users/,
+    );
+  });
+
+  test('that the server ends by hanging up is told when the time is over', async () => {
+    const stage = new Stage();
+    await stage.server({
+      onRequest: (connection, { type }) => type === OpCode.sasl && connection.connection.destroy(),
+    });
+    await expect(stage.connect('server', { sasl: W1 })).rejects.toThrow(
+      /within 30000 ms; .* during the log-in by SASL; some do when the password is wrong$/,
+    );
+  });
+
+  test.each([
+    [{ mechanism: 'GSSAPI', ...W1 }, /^sasl: mechanism must be "DIGEST-MD5" \(there is no Kerberos, GSSAPI; .*: tls\)/],
+    [{ username: 'w1' }, /^sasl: password must be a text/],
+    ['w1:secret', /^sasl: an object is needed, not a string$/],
+  ])('with %j is refused before anybody is asked', async (sasl, message) => {
+    await expect(connect('127.0.0.1:1', { sasl: sasl as never })).rejects.toThrow(message);
+  });
+});

@@ -1,0 +1,56 @@
+/**
+ * A client logs in by SASL on a new connection, before anything else is asked there.
+ *
+ * @apache client.ZooKeeperSaslClient
+ */
+import { Buffer } from 'node:buffer';
+import type { Random } from '#00-introduction/world.js';
+import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import { GetSASLRequest, ReplyHeader, RequestHeader, SetSASLResponse } from '#05-jute/records/proto.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
+import { ProtocolError } from '#10-client-cnxn/client-errors.js';
+import { CLIENT_SERVICE, type Credentials, DigestMd5Client, SaslError } from '#security/sasl/digest-md5.js';
+
+export class ClientLogin {
+  private readonly exchange: DigestMd5Client;
+  private readonly socket: { send(frame: FrameWriter): void };
+  /** The number of the step that was sent last. */
+  private xid = 0;
+
+  constructor(socket: { send(frame: FrameWriter): void }, credentials: Credentials, random: Random) {
+    this.exchange = new DigestMd5Client(CLIENT_SERVICE, credentials, random);
+    this.socket = socket;
+    this.send(Buffer.alloc(0));
+  }
+
+  /**
+   * @returns whether it is done: server and client have shown each other that they know the password
+   * @throws {SaslError} it is over, and would end so again
+   */
+  receive(archive: BinaryInputArchive): boolean {
+    const { xid, err } = ReplyHeader.read(archive);
+    if (xid !== this.xid)
+      throw new ProtocolError(`a reply with the number ${xid} came to step ${this.xid} of the log-in`);
+    const token = err === ErrorCode.OK ? SetSASLResponse.read(archive).token : null;
+    if (token === null) throw new SaslError(this.xid === 1 ? NOT_OFFERED : NOT_KNOWN);
+    const step = this.exchange.next(token);
+    if (step !== null) this.send(step);
+    return this.exchange.isComplete;
+  }
+
+  private send(token: Buffer): void {
+    this.xid++;
+    this.socket.send({
+      writeFrame: (archive) => {
+        RequestHeader.write(archive, { xid: this.xid, type: OpCode.sasl });
+        GetSASLRequest.write(archive, { token });
+      },
+    });
+  }
+}
+
+const NOT_OFFERED =
+  'nobody can log in by DIGEST-MD5 there; the server needs a JAAS file with users and, if it is Apache ZooKeeper 3.9, fips-mode=false';
+const NOT_KNOWN = 'the server does not know the user, or the password is another one';

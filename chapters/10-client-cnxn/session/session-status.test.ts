@@ -1,0 +1,128 @@
+/** How a program learns what has become of its session. */
+import { describe, expect, test } from 'vitest';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import { proves } from '#testing/harness/proves.js';
+
+describe('the status', () => {
+  test('is suspended with the connection, and connected again with the next', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    await stage.runFor(10);
+    stage.seen.length = 0;
+    const stop = zk.onStatus((status) => stage.seen.push(status));
+    expect(zk.status).toBe('connected');
+    server.last.connection.destroy();
+    await stage.until(() => zk.status === 'suspended');
+    stage.note('read', zk.getData('/a'));
+    await stage.until(() => stage.seen.length === 5);
+    expect(stage.seen).toEqual(['Disconnected', 'suspended', 'SyncConnected', 'connected', 'read ok']);
+    stop();
+    server.last.connection.destroy();
+    await stage.until(() => stage.seen.length > 6);
+    expect(stage.seen.slice(5)).toEqual(['Disconnected', 'SyncConnected']);
+  });
+
+  test('is lost a third of the time-out after the session, without any server', async () => {
+    const stage = new Stage();
+    const { zk } = await stage.pair();
+    const heardMs = stage.simulation.nowMs;
+    const changes: string[] = [];
+    zk.onStatus((status) => changes.push(`${status} after ${Math.round((stage.simulation.nowMs - heardMs) / 1000)} s`));
+    stage.simulation.network.partition('client', 'server');
+    await stage.until(() => changes.length === 2);
+    expect(changes).toEqual(['suspended after 20 s', 'lost after 40 s']);
+    await stage.simulation.settle(zk.close());
+    await stage.runFor(60_000);
+    expect(changes).toHaveLength(2);
+    proves('CL-09');
+  });
+
+  test('is not connected for a program that was stopped for longer than its session lasts', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair();
+    await stage.runFor(1000);
+    stage.simulation.machine('client').freeze(35_000);
+    await stage.runFor(28_000);
+    expect(zk.status).toBe('connected');
+    // No timer of it has run yet.
+    await stage.runFor(6000);
+    expect([zk.status, zk.state]).toEqual(['suspended', 'Disconnected']);
+    expect(server.connections).toHaveLength(1);
+    await stage.until(() => server.connections.length === 2);
+    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected']);
+  });
+});
+
+describe('until', () => {
+  test('waits for what is not yet so', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair();
+    await stage.runFor(10);
+    stage.note('connected', zk.until('connected'));
+    stage.note('suspended', zk.until('suspended'));
+    await stage.runFor(10);
+    expect(stage.seen).toEqual(['SyncConnected', 'connected ok']);
+    server.last.connection.destroy();
+    await stage.until(() => zk.status === 'suspended');
+    stage.note('again', zk.until('connected'));
+    await stage.until(() => zk.status === 'connected');
+    await stage.runFor(10);
+    expect(stage.seen.slice(2)).toEqual(['Disconnected', 'suspended ok', 'SyncConnected', 'again ok']);
+  });
+
+  test('fails when the session is lost, now and later', async () => {
+    const stage = new Stage();
+    const { zk } = await stage.pair();
+    stage.simulation.machine('server').kill();
+    await stage.until(() => zk.status === 'suspended');
+    const waiting = expect(zk.until('connected')).rejects.toThrow("SessionExpired: it can't be connected any more");
+    const lost = zk.until('lost');
+    await stage.simulation.settle(Promise.all([waiting, lost]));
+    await expect(zk.until('connected')).rejects.toMatchObject({ code: ErrorCode.SessionExpired, operation: 'until' });
+    await zk.until('lost');
+  });
+
+  test('can be given up', async () => {
+    const stage = new Stage();
+    const { zk } = await stage.pair();
+    const controller = new AbortController();
+    stage.note('limit', zk.until('suspended', { timeoutMs: 500 }));
+    stage.note('signal', zk.until('lost', { signal: controller.signal }));
+    await stage.runFor(600);
+    controller.abort();
+    await stage.runFor(0);
+    expect(stage.seen).toEqual([
+      'SyncConnected',
+      'limit RequestTimeout for undefined, notDone',
+      'signal aborted, notDone',
+    ]);
+  });
+});
+
+describe('the signal of the end', () => {
+  test('comes when the session is lost, and is the same for all who ask', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair();
+    const { lost } = zk;
+    server.last.connection.destroy();
+    await stage.until(() => zk.status === 'suspended');
+    await stage.until(() => zk.status === 'connected');
+    await stage.runFor(10);
+    expect(lost.aborted).toBe(false);
+    stage.simulation.machine('server').kill();
+    await stage.until(() => lost.aborted);
+    expect(lost.reason).toMatchObject({
+      code: ErrorCode.SessionExpired,
+      message: 'SessionExpired: the session is lost',
+    });
+    expect(zk.lost).toBe(lost);
+  });
+
+  test('is there for who asks after close', async () => {
+    const stage = new Stage();
+    const { zk } = await stage.pair({ onRequest: (connection, { xid }) => connection.reply(xid, 5) });
+    await stage.simulation.settle(zk.close());
+    expect(zk.lost.aborted).toBe(true);
+  });
+});

@@ -1,0 +1,131 @@
+/** The loop over what happens to a node, while connections come and go. */
+import { describe, expect, test } from 'vitest';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { Stage } from '#testing/fixtures/client-fixture.js';
+import type { ScriptedConnection, SentRequest } from '#testing/fixtures/scripted-server.js';
+
+function answer(connection: ScriptedConnection, { xid, type }: SentRequest): void {
+  connection.sendFrame((archive) => {
+    archive.writeInt(xid);
+    archive.writeLong(5n);
+    archive.writeInt(0);
+    if (type === OpCode.addWatch) archive.writeInt(0);
+  });
+}
+
+/** Runs a loop that notes what it gets, and takes a while for each. */
+async function loop(stage: Stage, zk: ZooKeeper, signal?: AbortSignal): Promise<void> {
+  const options = signal ? { signal } : {};
+  for await (const { type, path } of zk.changes('/a', options)) {
+    stage.seen.push(type === 'None' ? 'look' : `${type} ${path}`);
+    if (type === 'NodeDeleted') return;
+    await new Promise<void>((resolve) => stage.world.clock.schedule(100, resolve));
+  }
+}
+
+const told = ({ seen }: Stage): string[] => seen.filter((text) => !/Connected$|^Disconnected$/.test(text));
+
+describe('the loop', () => {
+  test('keeps what happens while it is busy, and takes its watch away at the end', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({ onRequest: answer });
+    stage.note('loop', loop(stage, zk));
+    await stage.runFor(10);
+    for (const type of ['NodeCreated', 'NodeDataChanged', 'NodeDeleted'] as const) server.last.event(type, '/a');
+    await stage.runFor(1000);
+    expect(told(stage)).toEqual(['look', 'NodeCreated /a', 'NodeDataChanged /a', 'NodeDeleted /a', 'loop ok']);
+    expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.addWatch, OpCode.removeWatches]);
+  });
+
+  test('leaves the watch on the server for another that has just asked for it', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({ onRequest: answer });
+    const ending = new AbortController();
+    stage.note('first', loop(stage, zk, ending.signal));
+    await stage.runFor(500);
+    stage.note('second', loop(stage, zk));
+    ending.abort();
+    await stage.runFor(500);
+    server.last.event('NodeDeleted', '/a');
+    await stage.runFor(500);
+    const { addWatch, checkWatches, removeWatches } = OpCode;
+    expect(server.last.requests.map(({ type }) => type)).toEqual([addWatch, addWatch, checkWatches, removeWatches]);
+  });
+
+  test('is told to look itself after a new connection', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({ onRequest: answer });
+    stage.note('loop', loop(stage, zk));
+    await stage.runFor(500);
+    server.last.connection.destroy();
+    await stage.until(() => told(stage).length === 2);
+    expect(told(stage)).toEqual(['look', 'look']);
+  });
+
+  test('is told so, too, when more has happened than is kept', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({ onRequest: answer });
+    stage.note('loop', loop(stage, zk));
+    await stage.runFor(10);
+    for (let i = 0; i < 1001; i++) server.last.event('NodeDataChanged', '/a');
+    server.last.event('NodeCreated', '/a');
+    await stage.runFor(1000);
+    expect(told(stage)).toEqual(['look', 'look', 'NodeCreated /a']);
+  });
+
+  test('begins though the connection breaks while the watch is set', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({
+      onRequest: (connection, request) => {
+        if (server.connections.length === 1) connection.connection.destroy();
+        else answer(connection, request);
+      },
+    });
+    stage.note('loop', loop(stage, zk));
+    await stage.until(() => told(stage).length > 0);
+    expect(told(stage)).toEqual(['look']);
+  });
+
+  test('begins though the server takes longer than a request may', async () => {
+    const stage = new Stage();
+    await stage.server({
+      onRequest: (connection, request) => {
+        const { requests } = connection;
+        if (requests.length === 2) for (const each of requests) answer(connection, each);
+        else if (requests.length > 2) answer(connection, request);
+      },
+    });
+    const zk = await stage.connect('server', { requestTimeoutMs: 1000 });
+    stage.note('loop', loop(stage, zk));
+    await stage.runFor(500);
+    expect(told(stage)).toEqual([]);
+    await stage.runFor(1000);
+    expect(told(stage)).toEqual(['look']);
+  });
+
+  test('ends with its signal, with the session, and with the client', async () => {
+    const stage = new Stage();
+    const { zk, server } = await stage.pair({ onRequest: answer });
+    const other = await stage.connect();
+    const controller = new AbortController();
+    stage.note('aborted', loop(stage, zk, controller.signal));
+    stage.note('expired', loop(stage, zk));
+    stage.note('closed', loop(stage, other));
+    await stage.runFor(500);
+    stage.seen.length = 0;
+    controller.abort();
+    await stage.runFor(10);
+    await stage.simulation.settle(other.close());
+    await stage.runFor(10);
+    expect(server.connections).toHaveLength(2);
+    stage.simulation.machine('server').kill();
+    await stage.until(() => zk.state === 'Expired');
+    await stage.runFor(10);
+    expect(stage.seen.filter((text) => / /.test(text))).toEqual([
+      'aborted aborted, notDone',
+      'closed ok',
+      'expired SessionExpired for /a, notDone',
+    ]);
+  });
+});

@@ -1,0 +1,234 @@
+/**
+ * The chain of a server that decides what writes do: one that is alone, or leads. It alone counts the time of sessions, and
+ * deletes what has outlived its purpose.
+ *
+ *     prep → next → final
+ *
+ * What comes next depends on the role: the log of this server, or those of a quorum.
+ *
+ * @apache server.ZooKeeperServer#setupRequestProcessors
+ */
+import type { Clock, Log } from '#00-introduction/world.js';
+import type { TxnResult } from '#01-data-model/apply-txn.js';
+import { looksLikeTtl } from '#01-data-model/ephemeral-owner.js';
+import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+import { firstSessionIdAfter } from '#09-session-creation/session-handshake.js';
+import { type Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
+import { ContainerManager, type ContainerSettings } from '#12-request-processors/containers/container-manager.js';
+import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
+import { deleteContainer } from '#12-request-processors/operations/delete-container.js';
+import type { Operation } from '#12-request-processors/operations/operation.js';
+import { closeSession, createSession } from '#12-request-processors/operations/session.js';
+import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
+import { PrepRequestProcessor, type RequestProcessor } from '#12-request-processors/prep-request-processor.js';
+import { type Request, requestOfServer } from '#12-request-processors/request.js';
+import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
+import type { DecidingState } from '#12-request-processors/server-state.js';
+import { ExpiredSessions } from '#12-request-processors/sessions/expired-sessions.js';
+import type { Database } from '#32-storage/database.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+
+export interface DecidingSettings extends ContainerSettings, Pick<DecidingState, 'closeSessionTxnEnabled'> {
+  readonly tickTimeMs: number;
+  readonly enforceQuota: boolean;
+}
+
+export interface DecidingParts {
+  readonly mode: 'standalone' | 'leader';
+  readonly serverId: bigint;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly settings: DecidingSettings;
+  readonly database: Database;
+  /** The number after which transactions are counted on. */
+  readonly lastZxid: Zxid;
+  readonly owner: ChainOwner;
+  /** What the role has to say of itself. */
+  readonly report?: () => RoleReport;
+  /** Calls back when nothing was ever acknowledged that this server does not know. Default: that is always so. */
+  readonly whenInStep?: (tell: () => void) => void;
+  /** The time up to which the activity of all clients is known. Default: now, since they all connect to this server. */
+  readonly expiryHorizonMs?: (nowMs: number) => number;
+  /** Decides who is to be in the ensemble. Default: nobody may change that. */
+  readonly reconfigure?: DecidingState['reconfigure'];
+  /** Makes what writes pass through before the first processor. Default: nothing. */
+  readonly beforePrep?: (prep: RequestProcessor) => RequestProcessor;
+  /** Makes what is between the first processor and the last one. */
+  readonly next: (final: RequestProcessor) => RequestProcessor;
+}
+
+export class DecidingChain implements RequestChain {
+  readonly mode: 'standalone' | 'leader';
+  readonly passesOnWrites = false;
+  readonly isOneOfSeveral: boolean;
+  readonly sessions: SessionTracker;
+  private readonly parts: DecidingParts;
+  private readonly state: DecidingState;
+  private readonly prep: RequestProcessor;
+  private readonly final: FinalRequestProcessor;
+  private readonly containers: ContainerManager;
+  private readonly expired: ExpiredSessions;
+
+  constructor(parts: DecidingParts) {
+    const { mode, serverId, clock, log, settings, database, lastZxid, owner, next } = parts;
+    const { tree } = database;
+    this.parts = parts;
+    this.mode = mode;
+    this.isOneOfSeveral = parts.whenInStep !== undefined;
+    const firstId = firstSessionIdAfter(database, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
+    const expire = (session: Session): void => this.expire(session);
+    this.sessions = new SessionTracker(clock, settings.tickTimeMs, firstId, expire, parts.expiryHorizonMs);
+    for (const [id, timeoutMs] of database.sessionTimeoutsMs) this.sessions.track(id, timeoutMs);
+    const changes = new OutstandingChanges(tree);
+    const state: DecidingState = {
+      ...owner.state,
+      sessions: this.sessions,
+      changes,
+      closeSessionTxnEnabled: settings.closeSessionTxnEnabled,
+      reconfigure: parts.reconfigure,
+      checkQuota: (path, countDiff, bytesDiff) => {
+        if (settings.enforceQuota) tree.quotas.check(path, countDiff, bytesDiff, (message) => log.warn(message));
+      },
+    };
+    this.state = state;
+    this.final = new FinalRequestProcessor(state, (transaction) => this.apply(transaction));
+    const prep = new PrepRequestProcessor(state, lastZxid, next(this.final));
+    this.prep = parts.beforePrep?.(prep) ?? prep;
+    this.containers = new ContainerManager(clock, tree, settings, (path) => this.deleteForItself(path));
+    this.expired = new ExpiredSessions(changes, (session) => this.endForItself(session));
+  }
+
+  get report(): RoleReport | undefined {
+    return this.parts.report?.();
+  }
+
+  /** @throws {RecoveryError} some nodes have a time to live, which this server would take for a session that is gone */
+  start(): void {
+    this.sessions.start();
+    this.containers.start();
+    this.closeOrphanedSessions();
+  }
+
+  stop(): void {
+    this.sessions.stop();
+    this.containers.stop();
+  }
+
+  submit(request: Request): void {
+    const { requester, operation } = request;
+    if (operation.kind === 'write') {
+      requester?.order.add(request);
+      this.prep.process(request);
+    } else if (request.awaitsCommit && this.parts.whenInStep) {
+      requester?.order.add(request);
+      this.parts.whenInStep(() => this.final.answerAwaited(request));
+    } else if (requester === null || requester.order.isIdle) this.final.read(request);
+    else requester.order.add(request);
+  }
+
+  // ----------------------------------------------------------------------------------------- sessions
+
+  newSession(timeoutMs: number): Session {
+    const session = this.sessions.track(this.sessions.newId(), timeoutMs);
+    session.owner = this.parts.serverId;
+    return session;
+  }
+
+  adopt(session: Session): void {
+    this.sessions.adopt(session);
+    this.submitForItself(session, createSession, null);
+  }
+
+  findSession(id: SessionId): Session | undefined {
+    const session = this.sessions.get(id);
+    if (session) this.expired.endNow(session);
+    return session;
+  }
+
+  resume(session: Session, timeoutMs: number, answer: (isOpen: boolean) => void): void {
+    this.takeOver(session, timeoutMs, this.parts.serverId);
+    answer(true);
+  }
+
+  /** The client of a session speaks to another server now, which has asked whether it is open. */
+  moved(session: Session, timeoutMs: number, to: bigint): void {
+    this.takeOver(session, timeoutMs, to);
+    this.parts.owner.closeConnectionOf(session.id);
+  }
+
+  private takeOver(session: Session, timeoutMs: number, owner: bigint): void {
+    session.timeoutMs = timeoutMs;
+    session.owner = owner;
+    this.sessions.touch(session);
+  }
+
+  touch(session: Session): void {
+    this.sessions.touch(session);
+  }
+
+  batchDone(): void {
+    this.expired.endSome();
+  }
+
+  private expire(session: Session): void {
+    this.parts.log.info(`session 0x${hex(session.id)} expired: nothing came for more than ${session.timeoutMs} ms`);
+    this.state.stats.sessionsExpired++;
+    this.expired.add(session);
+    this.parts.owner.closeConnectionOf(session.id);
+  }
+
+  /** A session may have ended while its last ephemeral node was being made: in Apache's data such nodes exist. */
+  private closeOrphanedSessions(): void {
+    const { tree } = this.parts.database;
+    const orphaned = [...tree.ephemeralOwners()].filter((id) => !this.sessions.get(id));
+    const ttl = orphaned.find(looksLikeTtl);
+    if (ttl !== undefined) {
+      const [path] = tree.ephemerals(ttl);
+      throw new RecoveryError(`${path} has a time to live: set extendedTypesEnabled=true, or it would be deleted now`);
+    }
+    for (const id of orphaned) this.endForItself({ id, timeoutMs: 0, isClosing: true, owner: null });
+  }
+
+  // ------------------------------------------------------------------------------------- transactions
+
+  private apply(transaction: Transaction): TxnResult {
+    const { database } = this.parts;
+    const { header, body } = transaction;
+    if (body.type === OpCode.closeSession) {
+      this.state.audit?.sessionEnded(header.clientId, database.tree.ephemerals(header.clientId));
+    }
+    const result = database.apply(transaction);
+    forgetDecision(this.state, transaction);
+    return result;
+  }
+
+  private endForItself(session: Session): void {
+    this.submitForItself(session, closeSession, null);
+  }
+
+  private deleteForItself(path: string): void {
+    const { log, serverId } = this.parts;
+    log.info(`deleting ${path}, which is a container that was left by its last child, or has outlived its time`);
+    const nobody: Session = { id: NO_SESSION, timeoutMs: 0, isClosing: false, owner: serverId };
+    this.submitForItself(nobody, deleteContainer, { path });
+  }
+
+  private submitForItself(session: Session, operation: Operation, record: unknown): void {
+    const { clock, owner, serverId } = this.parts;
+    const request = requestOfServer({ owner: serverId, receivedMs: clock.monotonicMs(), session, operation, record });
+    try {
+      this.submit(request);
+    } catch (error) {
+      owner.fail(error);
+    }
+  }
+}
+
+/** The tree has it now: what was noted when it was decided has done its work. */
+export function forgetDecision({ sessions, changes }: DecidingState, { header, body }: Transaction): void {
+  if (body.type === OpCode.closeSession) sessions.remove(header.clientId);
+  changes.giveDigests(header.zxid);
+  changes.applied(header.zxid);
+}

@@ -1,0 +1,182 @@
+/**
+ * Sessions that only this server knows. They cost no transaction when they begin and when they end, so that an ensemble can
+ * have very many clients that only read. What they can't have is an ephemeral node: all servers have to know when that goes.
+ * Before a client makes its first one, its session becomes one of the ensemble, and keeps its number.
+ *
+ * This stands before the chain of the role, and does for these sessions what the ensemble does for all others. They end with
+ * the role: a client that comes back later, or to another server, is told that its session has expired.
+ *
+ * @apache server.quorum.UpgradeableSessionTracker, server.quorum.QuorumZooKeeperServer
+ */
+import type { Clock, Log } from '#00-introduction/world.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { hex, type SessionId } from '#06-network-protocol/ids.js';
+import type { MultiStep } from '#06-network-protocol/multi.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { type CreateMode, isCreateMode, isEphemeral } from '#06-network-protocol/znode/create-mode.js';
+import { firstSessionIdAfter, type SessionHistory } from '#09-session-creation/session-handshake.js';
+import { type Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
+import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
+import { create, create2 } from '#12-request-processors/operations/create.js';
+import { multi } from '#12-request-processors/operations/multi.js';
+import type { ReadOperation } from '#12-request-processors/operations/operation.js';
+import { refused } from '#12-request-processors/operations/rejected-request.js';
+import type { Request } from '#12-request-processors/request.js';
+import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
+
+export interface LocalSessionsParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly serverId: bigint;
+  readonly tickTimeMs: number;
+  /** Whether a session may become one of the ensemble; otherwise it never has an ephemeral node. */
+  readonly isUpgradingEnabled: boolean;
+  readonly history: SessionHistory;
+  readonly owner: ChainOwner;
+}
+
+export class LocalSessions implements RequestChain {
+  readonly localSessions: SessionTracker;
+  private readonly parts: LocalSessionsParts;
+  private readonly chain: RequestChain;
+  private readonly final: FinalRequestProcessor;
+
+  /** @param chain that of the role */
+  constructor(parts: LocalSessionsParts, chain: RequestChain) {
+    const { clock, serverId, tickTimeMs, history, owner } = parts;
+    const firstId = firstSessionIdAfter(history, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
+    this.parts = parts;
+    this.chain = chain;
+    this.localSessions = new SessionTracker(clock, tickTimeMs, firstId, (session) => this.expire(session));
+    this.final = new FinalRequestProcessor(owner.state, () => {
+      throw new Error('a local session has no transactions');
+    });
+  }
+
+  get mode(): RequestChain['mode'] {
+    return this.chain.mode;
+  }
+
+  get report(): RoleReport | undefined {
+    return this.chain.report;
+  }
+
+  get passesOnWrites(): boolean {
+    return this.chain.passesOnWrites;
+  }
+
+  get isOneOfSeveral(): boolean {
+    return this.chain.isOneOfSeveral;
+  }
+
+  get sessions(): RequestChain['sessions'] {
+    const { sessions } = this.chain;
+    return { count: sessions.count, buckets: () => [...this.localSessions.buckets(), ...sessions.buckets()] };
+  }
+
+  start(): void {
+    this.localSessions.start();
+    this.chain.start();
+  }
+
+  stop(): void {
+    this.localSessions.stop();
+    this.chain.stop();
+  }
+
+  batchDone(): void {
+    this.chain.batchDone();
+  }
+
+  // ------------------------------------------------------------------------------------------ requests
+
+  submit(request: Request): void {
+    const { session, operation } = request;
+    if (!this.isLocal(session)) {
+      // The ensemble can't know that one of these has ended.
+      const isOver = session.isClosing && operation.kind === 'write' && operation.session !== 'ends';
+      this.chain.submit(isOver ? refused(request, ErrorCode.SessionExpired) : request);
+    } else if (operation.session === 'begins') this.begin(request);
+    else if (operation.session === 'ends') this.end(request);
+    else if (!makesEphemeral(request)) this.chain.submit(request);
+    else if (this.parts.isUpgradingEnabled) {
+      this.upgrade(session);
+      this.chain.submit(request);
+    } else this.chain.submit(refused(request, ErrorCode.EphemeralOnLocalSession));
+  }
+
+  private begin(request: Request): void {
+    request.requester?.order.add(request);
+    this.final.answerWrite(request, null);
+  }
+
+  /** Its client is answered when all that it has asked for before is. */
+  private end(request: Request): void {
+    this.chain.submit({ ...request, operation: closeLocalSession, awaitsCommit: false });
+    this.localSessions.setClosing(request.session.id);
+    this.localSessions.remove(request.session.id);
+  }
+
+  /** A chain that can't make a session known refuses what needs it. */
+  private upgrade(session: Session): void {
+    if (!this.chain.adopt) return;
+    this.parts.log.info(`session 0x${hex(session.id)} becomes one of the ensemble: it is to have an ephemeral node`);
+    this.localSessions.remove(session.id);
+    this.chain.adopt(session);
+  }
+
+  // ------------------------------------------------------------------------------------------ sessions
+
+  private isLocal({ id }: Session): boolean {
+    return this.localSessions.get(id) !== undefined;
+  }
+
+  newSession(timeoutMs: number): Session {
+    const session = this.localSessions.track(this.localSessions.newId(), timeoutMs);
+    session.owner = this.parts.serverId;
+    return session;
+  }
+
+  findSession(id: SessionId): Session | undefined {
+    return this.localSessions.get(id) ?? this.chain.findSession(id);
+  }
+
+  resume(session: Session, timeoutMs: number, answer: (isOpen: boolean) => void): void {
+    if (!this.isLocal(session)) {
+      this.chain.resume(session, timeoutMs, answer);
+      return;
+    }
+    session.timeoutMs = timeoutMs;
+    this.localSessions.touch(session);
+    answer(true);
+  }
+
+  touch(session: Session): void {
+    if (this.isLocal(session)) this.localSessions.touch(session);
+    else this.chain.touch(session);
+  }
+
+  private expire(session: Session): void {
+    const { log, owner } = this.parts;
+    log.info(`local session 0x${hex(session.id)} expired: nothing came for more than ${session.timeoutMs} ms`);
+    owner.state.stats.sessionsExpired++;
+    this.localSessions.remove(session.id);
+    owner.closeConnectionOf(session.id);
+  }
+}
+
+const closeLocalSession: ReadOperation<null> = {
+  kind: 'read',
+  opcode: OpCode.closeSession,
+  session: 'ends',
+  decode: () => null,
+  answer() {},
+};
+
+function makesEphemeral({ operation, record }: Request): boolean {
+  if (operation === create || operation === create2) return hasEphemeralFlags(record as object);
+  return operation === multi && (record as MultiStep[]).some((step) => hasEphemeralFlags(step.record));
+}
+
+const hasEphemeralFlags = (record: object): boolean =>
+  'flags' in record && isCreateMode(record.flags as number) && isEphemeral(record.flags as CreateMode);

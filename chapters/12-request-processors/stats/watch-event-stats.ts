@@ -1,0 +1,45 @@
+/**
+ * How many were told of each event. One that wakes hundreds for a change is what slows a server down, and those who watch.
+ *
+ * @apache server.ServerMetrics#NODE_CHANGED_WATCHER
+ */
+
+import { EventType } from '#06-network-protocol/event-types.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { Summary } from '#runtime/summary.js';
+
+export class WatchEvents {
+  readonly created = new Summary();
+  readonly deleted = new Summary();
+  readonly changed = new Summary();
+  readonly children = new Summary();
+  /** The event that somebody was told of last, and how many were: all of them are told one after the other. */
+  private type = 0;
+  private path = '';
+  private zxid = NO_ZXID;
+  private told = 0;
+
+  /** One more was told. */
+  tell(type: number, path: string, zxid: Zxid): void {
+    if (zxid !== this.zxid || type !== this.type || path !== this.path) {
+      this.finish();
+      this.type = type;
+      this.path = path;
+      this.zxid = zxid;
+    }
+    this.told++;
+  }
+
+  /** To be called before the numbers are looked at. */
+  finish(): void {
+    if (this.told > 0) this.summaryOf(this.type)?.add(this.told);
+    this.told = 0;
+  }
+
+  private summaryOf(type: number): Summary | null {
+    if (type === EventType.NodeCreated) return this.created;
+    if (type === EventType.NodeDeleted) return this.deleted;
+    if (type === EventType.NodeDataChanged) return this.changed;
+    return type === EventType.NodeChildrenChanged ? this.children : null;
+  }
+}

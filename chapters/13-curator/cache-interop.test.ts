@@ -1,0 +1,61 @@
+/** Caches of Curator, of kazoo and ours follow the same nodes, on Apache's server and ours. */
+import { expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { openCache } from '#13-curator/tree-cache.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+
+/** Each tells all that it has whenever something changes: `has /services, /services/billing,host-7;`. */
+const curatorProgram = `
+    var cache = org.apache.curator.framework.recipes.cache.CuratorCache.build(client, "/services");
+    cache.listenable().addListener((type, before, after) -> {
+      var nodes = cache.stream().map(node -> node.getPath() + "," + new String(node.getData())).sorted().toList();
+      System.out.println("has " + String.join(" ", nodes) + ";");
+    });
+    cache.start();
+    Thread.currentThread().join();
+`;
+const kazooProgram = `
+from kazoo.recipe.cache import TreeCache
+cache = TreeCache(client, '/services')
+def nodes(path):
+    node = cache.get_data(path)
+    below = [nodes(path + '/' + name) for name in cache.get_children(path, set())]
+    return sum(below, [path + ',' + node.data.decode('latin1')]) if node else []
+cache.listen(lambda event: say('has', ' '.join(sorted(nodes('/services'))) + ';'))
+cache.start()
+sys.stdin.readline()
+`;
+
+describeWithPeers([peers.curator, peers.kazoo], 'caches of all kinds', () => {
+  describeServers('on', (server) => {
+    const running = startedOnce(server);
+
+    test('have the same', async () => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      await client.ensurePath('/services');
+      await client.create('/services/billing', 'host-7');
+      await using cache = await openCache(client, '/services');
+      await using curator = converseWithCurator(running.port, curatorProgram);
+      await using kazoo = converseWithKazoo(running.port, kazooProgram);
+      const all = async (expected: string): Promise<void> => {
+        const whole = new RegExp(`has ${expected};\n`);
+        await Promise.all([curator.waitFor(whole), kazoo.waitFor(whole)]);
+        for await (const _ of cache.changes()) {
+          const ours = [...cache].map(([path, { data }]) => `${path},${data}`).sort();
+          if (ours.join(' ') === expected) return;
+        }
+      };
+      await all('/services, /services/billing,host-7');
+      await client.create('/services/billing/port', '80');
+      await all('/services, /services/billing,host-7 /services/billing/port,80');
+      await client.setData('/services/billing', 'host-8');
+      await all('/services, /services/billing,host-8 /services/billing/port,80');
+      await client.deleteRecursive('/services/billing');
+      await all('/services,');
+      expect([...cache.keys()]).toEqual(['/services']);
+    });
+  });
+});

@@ -1,0 +1,65 @@
+/**
+ * Backoff for election connections that open but never carry a message from the peer. A proxy accepts a connection even when
+ * the server behind it is down, so an open connection proves nothing. Until the peer is heard, each attempt starts at the
+ * peer's next address, and the attempts are spaced further and further apart.
+ */
+
+import type { Address, Clock, Timer } from '#00-introduction/world.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
+import { addressText } from '#runtime/network-error.js';
+
+/** A healthy server with the smaller id may open several connections before its peer has connected back. */
+const ATTEMPTS_WITHOUT_PAUSE = 3;
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 2000;
+
+interface Unanswered {
+  readonly count: number;
+  readonly address: Address;
+  readonly notBeforeMs: number;
+  retry: Timer | null;
+}
+
+export class ConnectBackoff {
+  private readonly clock: Clock;
+  private readonly peers = new Map<ServerId, Unanswered>();
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  /** This server has opened a connection to the peer. */
+  opened(id: ServerId, address: Address): void {
+    const count = (this.peers.get(id)?.count ?? 0) + 1;
+    const doublings = count - ATTEMPTS_WITHOUT_PAUSE;
+    const pauseMs = doublings < 0 ? 0 : Math.min(FIRST_PAUSE_MS * 2 ** doublings, MAX_PAUSE_MS);
+    this.reset(id);
+    this.peers.set(id, { count, address, notBeforeMs: this.clock.monotonicMs() + pauseMs, retry: null });
+  }
+
+  /** The peer has been heard. */
+  reset(id: ServerId): void {
+    this.peers.get(id)?.retry?.cancel();
+    this.peers.delete(id);
+  }
+
+  /** Calls `connect` now, or when the pause is over. All calls during one pause result in one attempt. */
+  whenAllowed(id: ServerId, connect: () => void): void {
+    const peer = this.peers.get(id);
+    const leftMs = (peer?.notBeforeMs ?? 0) - this.clock.monotonicMs();
+    if (peer === undefined || leftMs <= 0) connect();
+    else peer.retry ??= this.clock.schedule(leftMs, connect);
+  }
+
+  /** The addresses in the order to try them: starting after the one that last accepted a connection in vain. */
+  rotate(id: ServerId, addresses: readonly Address[]): readonly Address[] {
+    const last = this.peers.get(id)?.address;
+    if (last === undefined) return addresses;
+    const next = addresses.findIndex((address) => addressText(address) === addressText(last)) + 1;
+    return [...addresses.slice(next), ...addresses.slice(0, next)];
+  }
+
+  stop(): void {
+    for (const id of this.peers.keys()) this.reset(id);
+  }
+}

@@ -1,0 +1,36 @@
+/** A server that was away comes back, with a history that is not that of the others. */
+import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+
+/** By then the others have a new leader. */
+const AWAY_MS = 15_000;
+
+export const historiesMeet: EnsembleScenario = {
+  title: 'A server finds its way back',
+  about:
+    'zoo3 leads, and loses its power. The others go on under zoo2. After 15 seconds zoo3 is started again. Choose what has happened before, and meanwhile.',
+  clients: { w1: 1, w3: 3 },
+  choices: {
+    'before, zoo3': ['led alone: two writes that nobody else has', 'did nothing'],
+    'meanwhile, the others': ['write nothing', 'write batch=10'],
+  },
+  async play({ zoo, choice, client, wait, agreed }) {
+    const { network } = zoo.simulation;
+    if (choice('before, zoo3') !== 'did nothing') {
+      network.isolate('zoo3');
+      network.heal('zoo3', 'w3');
+      for (const batch of [8, 9])
+        client('w3')
+          .setData('/payout', `batch=${batch}`)
+          .catch(() => {});
+      await wait(50);
+    }
+    zoo.member(3).crash();
+    await wait(AWAY_MS);
+    network.heal();
+    if (choice('meanwhile, the others') !== 'write nothing') await client('w1').setData('/payout', 'batch=10');
+    await zoo.member(3).start();
+    await agreed();
+    const held = zoo.members.map(({ peer }) => String(peer?.database.tree.get('/payout')?.data));
+    return new Set(held).size === 1 ? `all three hold ${held[0]}` : `they hold ${held.join(', ')}`;
+  },
+};

@@ -1,0 +1,308 @@
+/** What a leader says to a learner, packet by packet: the test is the learner, in an ensemble of two others. */
+import { Buffer } from 'node:buffer';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import type { RecordType } from '#04-serialization/record-type.js';
+import type { Id } from '#05-jute/records/data.js';
+import { CreateRequest, SyncRequest } from '#05-jute/records/proto.js';
+import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { receiveTree } from '#16-leader-follower-sync/snapshot-stream.js';
+import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { encodeInt, encodeLearnerInfo, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { createRequest } from '#testing/clients/requests.js';
+import { proves } from '#testing/harness/proves.js';
+
+const EPOCH = 1n;
+const NONE = zxid(-1n);
+const SESSION = 0x300_0000_0000_0001n;
+const TIMEOUT_MS = 8000;
+
+let zoo: SimulatedEnsemble;
+beforeEach(async () => {
+  zoo = new SimulatedEnsemble({ seed: 1 });
+  for (const id of [1, 2]) await zoo.settle(zoo.member(id).start());
+  await zoo.untilAgreed();
+});
+
+/** Why the leader has given up learners. */
+const complaints = (): string[] =>
+  zoo
+    .member(2)
+    .machine.logEntries.map(({ message }) => message)
+    .filter((message) => message.includes('is no longer with'));
+
+class ScriptedLearner {
+  private readonly channel: QuorumChannel;
+  private readonly proposed: QuorumPacket[] = [];
+  private cxid = 0;
+
+  private constructor(channel: QuorumChannel) {
+    this.channel = channel;
+  }
+
+  static async connect(): Promise<ScriptedLearner> {
+    const { clock, network } = zoo.simulation.machine('learner').world;
+    const channel = new QuorumChannel(clock);
+    channel.believe(1_000_000);
+    await zoo.settle(channel.connect(network, { host: 'zoo2', port: QUORUM_PORT }));
+    return new ScriptedLearner(channel);
+  }
+
+  /** One that has gone the whole way, and takes part. */
+  static async join(): Promise<ScriptedLearner> {
+    const learner = await ScriptedLearner.connect();
+    await learner.catchUp(PacketType.followerInfo, 3n);
+    learner.say(PacketType.ack, epochZxid(EPOCH));
+    await learner.hear(PacketType.upToDate);
+    learner.say(PacketType.ack, epochZxid(EPOCH));
+    return learner;
+  }
+
+  /** Up to where it has to say that it has made the history of the leader its own. */
+  async catchUp(as: number, id: bigint): Promise<void> {
+    this.say(as, zxid(0n), encodeLearnerInfo(id, 0n));
+    await this.hear(PacketType.leaderInfo);
+    this.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+    await this.hear(PacketType.newLeader);
+  }
+
+  say(type: number, number = NONE, data: Uint8Array | null = null, authinfo: Id[] | null = null): void {
+    this.channel.send(encodePacket(type, number, data, authinfo));
+  }
+
+  next(): Promise<QuorumPacket> {
+    return zoo.settle(this.channel.next());
+  }
+
+  /** Reads the tree that follows on a SNAP. */
+  async takeTree(last: Zxid): Promise<void> {
+    await zoo.settle(receiveTree(this.channel, { extendedTypes: true, digest: true }, last));
+  }
+
+  /** Passes over what comes before a packet of that type; answers pings, and keeps proposals. */
+  async hear(type: number): Promise<QuorumPacket> {
+    for (;;) {
+      const packet = await this.next();
+      if (packet.type === PacketType.proposal) this.proposed.push(packet);
+      if (packet.type === type) return packet;
+      if (packet.type === PacketType.ping) this.say(PacketType.ping, packet.zxid, Buffer.alloc(0));
+    }
+  }
+
+  /** What a client of this learner has asked for. */
+  request<T>(opcode: number, body: readonly [RecordType<T>, T] | number | null, session = SESSION): void {
+    const archive = new BinaryOutputArchive(64);
+    archive.writeLong(session);
+    archive.writeInt(++this.cxid);
+    archive.writeInt(opcode);
+    if (typeof body === 'number') archive.writeInt(body);
+    else if (body !== null) body[0].write(archive, body[1]);
+    this.say(PacketType.request, NONE, archive.bytes(), []);
+  }
+
+  create(path: string, session = SESSION): void {
+    this.request(OpCode.create, [CreateRequest, createRequest(path)], session);
+  }
+
+  /** The next transaction that is committed. */
+  async committed(): Promise<Transaction> {
+    const { zxid: number } = await this.hear(PacketType.commit);
+    const proposal = this.proposed.shift();
+    expect(proposal?.zxid).toBe(number);
+    return decodeTransaction(proposal?.data ?? Buffer.alloc(0));
+  }
+}
+
+test('a follower is told the epoch, gets what it lacks, and takes part when it has that', async () => {
+  const learner = await ScriptedLearner.connect();
+  learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
+  expect(await learner.next()).toEqual({
+    ...{ type: PacketType.leaderInfo, zxid: epochZxid(EPOCH) },
+    ...{ data: Buffer.from('00010000', 'hex'), authinfo: null },
+  });
+  learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+  expect(await learner.next()).toMatchObject({ type: PacketType.diff, data: null });
+  const newLeader = await learner.next();
+  expect(newLeader).toMatchObject({ type: PacketType.newLeader, zxid: epochZxid(EPOCH) });
+  expect(newLeader.data?.toString()).toBe(zoo.verifier.toText());
+  learner.say(PacketType.ack, epochZxid(EPOCH));
+  expect(await learner.next()).toEqual({ type: PacketType.upToDate, zxid: NONE, data: null, authinfo: null });
+  learner.say(PacketType.ack, epochZxid(EPOCH));
+  expect(await learner.next()).toMatchObject({ type: PacketType.ping, data: null });
+  proves('QP-03', 'QP-10', 'QP-11', 'QP-12', 'QP-13', 'QP-17', 'QP-18', 'SY-14', 'ZB-06', 'ZB-08');
+});
+
+describe('a learner that comes', () => {
+  test('hears what was committed while it got the tree before it hears of the new leader', async () => {
+    const client = await zoo.settle(zoo.connect('alice', { to: 1 }));
+    // More than fits on the way, so that the tree is not whole before the learner reads it.
+    for (let node = 1; node <= 8; node++) await zoo.settle(client.create(`/${node}`, Buffer.alloc(1_000_000)));
+    const learner = await ScriptedLearner.connect();
+    learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
+    await learner.hear(PacketType.leaderInfo);
+    learner.say(PacketType.ackEpoch, zxid(7n), encodeInt(0));
+    const { zxid: last } = await learner.hear(PacketType.snap);
+    await zoo.settle(client.create('/meanwhile'));
+    await learner.takeTree(last);
+    const types = [await learner.next(), await learner.next(), await learner.next()].map(({ type }) => type);
+    expect(types).toEqual([PacketType.proposal, PacketType.commit, PacketType.newLeader]);
+    proves('SY-11', 'SY-14');
+  });
+
+  test.each([
+    ['another packet', PacketType.ackEpoch, null, 'has begun with a packet of type 18, not with who it is'],
+    ['an old protocol', PacketType.followerInfo, encodeLearnerInfo(3n, 0n).subarray(0, 8), 'speaks version 0x0 of'],
+    ['a later configuration', PacketType.followerInfo, encodeLearnerInfo(3n, 7n), 'a later configuration: version 7'],
+  ])('with %s is refused', async (_what, type, data, why) => {
+    const learner = await ScriptedLearner.connect();
+    learner.say(type, zxid(0n), data);
+    await expect(learner.next()).rejects.toThrow(ChannelError);
+    expect(complaints()).toEqual([expect.stringContaining(why)]);
+    proves('ZB-05');
+  });
+
+  test('without a number is given one', async () => {
+    const learner = await ScriptedLearner.connect();
+    learner.say(PacketType.observerInfo, zxid(0n));
+    await learner.hear(PacketType.leaderInfo);
+    learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+    await learner.hear(PacketType.newLeader);
+    const log = zoo.member(2).machine.logEntries.map(({ message }) => message);
+    expect(log).toContainEqual(expect.stringMatching(/^server -1 observes/));
+    proves('ZB-26');
+  });
+
+  test('has to come again when others are being brought up to date, unless it is a follower', async () => {
+    zoo = new SimulatedEnsemble({ seed: 1, peer: { maxConcurrentDiffSyncs: 1 } });
+    for (const id of [1, 2]) await zoo.settle(zoo.member(id).start());
+    await zoo.untilAgreed();
+    const [first, second, third, follower] = [
+      await ScriptedLearner.connect(),
+      await ScriptedLearner.connect(),
+      await ScriptedLearner.connect(),
+      await ScriptedLearner.connect(),
+    ];
+    await first.catchUp(PacketType.observerInfo, 7n);
+    await expect(second.catchUp(PacketType.observerInfo, 8n)).rejects.toThrow(ChannelError);
+    expect(complaints()).toEqual([expect.stringContaining('has to come again: 1 others are being brought up to date')]);
+    await follower.catchUp(PacketType.followerInfo, 3n);
+    for (const ready of [first, follower]) {
+      ready.say(PacketType.ack, epochZxid(EPOCH));
+      await ready.hear(PacketType.upToDate);
+    }
+    await third.catchUp(PacketType.observerInfo, 8n);
+    proves('CF-59');
+  });
+
+  test('has to make the history its own before it says anything else', async () => {
+    const learner = await ScriptedLearner.connect();
+    learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
+    await learner.hear(PacketType.leaderInfo);
+    learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+    await learner.hear(PacketType.newLeader);
+    learner.say(PacketType.ack, epochZxid(EPOCH + 1n));
+    learner.say(PacketType.ping, NONE, Buffer.alloc(0));
+    await expect(learner.hear(PacketType.upToDate)).rejects.toThrow(ChannelError);
+    expect(complaints()).toEqual([expect.stringContaining('has answered to a new leader with a packet of type 5')]);
+    proves('ZB-28', 'ZB-30');
+  });
+});
+
+describe('a learner asks in the name of its clients', () => {
+  let learner: ScriptedLearner;
+  beforeEach(async () => {
+    learner = await ScriptedLearner.join();
+    learner.request(OpCode.createSession, TIMEOUT_MS);
+    expect((await learner.committed()).body).toEqual({ type: OpCode.createSession, record: { timeOut: TIMEOUT_MS } });
+  });
+
+  test('to write, and hears of it as everybody does', async () => {
+    learner.create('/a');
+    learner.create('/a');
+    const [made, refused] = [await learner.committed(), await learner.committed()];
+    expect(made).toMatchObject({ header: { clientId: SESSION, cxid: 2 }, body: { record: { path: '/a' } } });
+    expect(refused).toMatchObject({ header: { cxid: 3 }, body: { record: { err: ErrorCode.NodeExists } } });
+    proves('QP-01', 'QP-02', 'QP-04', 'ZB-35');
+  });
+
+  test('for a session that is unknown, or speaks to another server by now, in vain', async () => {
+    learner.create('/a', 99n);
+    expect((await learner.committed()).body.record).toEqual({ err: ErrorCode.SessionExpired });
+    const client = await zoo.settle(zoo.connect('alice', { to: 1 }));
+    await learner.committed();
+    learner.create('/a', client.sessionId);
+    expect((await learner.committed()).body.record).toEqual({ err: ErrorCode.SessionMoved });
+    proves('ZB-34');
+  });
+
+  test('to be told when it knows all that is committed now', async () => {
+    learner.create('/a');
+    learner.request(OpCode.sync, [SyncRequest, { path: '/' }]);
+    await learner.committed();
+    expect(await learner.hear(PacketType.sync)).toEqual({
+      ...{ type: PacketType.sync, zxid: 0n, data: null, authinfo: null },
+    });
+    proves('QP-07');
+  });
+
+  test('whether a session is open', async () => {
+    for (const [session, answer] of [
+      [SESSION, 1],
+      [99n, 0],
+    ] as const) {
+      const question = Buffer.alloc(12);
+      question.writeBigInt64BE(session);
+      question.writeInt32BE(TIMEOUT_MS, 8);
+      learner.say(PacketType.revalidate, NONE, question);
+      const { zxid: number, data } = await learner.hear(PacketType.revalidate);
+      expect([number, data]).toEqual([NONE, Buffer.concat([question.subarray(0, 8), Buffer.from([answer])])]);
+    }
+    proves('QP-06');
+  });
+
+  test('to keep sessions alive, by its answers to pings; a silent one expires', async () => {
+    const heard = Buffer.alloc(12);
+    heard.writeBigInt64BE(SESSION);
+    heard.writeInt32BE(TIMEOUT_MS, 8);
+    const startMs = zoo.simulation.nowMs;
+    let lastHeardMs = startMs;
+    for (;;) {
+      const { type, zxid: number, data } = await learner.next();
+      const isTouched = zoo.simulation.nowMs < startMs + 4 * TIMEOUT_MS;
+      if (isTouched) lastHeardMs = zoo.simulation.nowMs;
+      if (type === PacketType.ping) learner.say(type, number, isTouched ? heard : Buffer.alloc(0));
+      else {
+        expect(decodeTransaction(data ?? Buffer.alloc(0)).header.type).toBe(OpCode.closeSession);
+        break;
+      }
+    }
+    expect(zoo.simulation.nowMs - startMs).toBeGreaterThan(4 * TIMEOUT_MS);
+    expect(zoo.simulation.nowMs - lastHeardMs).toBeLessThan(2 * TIMEOUT_MS);
+    proves('QP-05', 'ZB-27');
+  });
+
+  test('and is dropped after syncLimit if it answers pings but acknowledges no proposal', async () => {
+    for (let i = 0; i < 3; i++) learner.say(PacketType.ping, (await learner.hear(PacketType.ping)).zxid);
+    learner.create('/a');
+    const { zxid: proposed } = await learner.hear(PacketType.proposal);
+    const proposedMs = zoo.simulation.nowMs;
+    await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
+    expect(zoo.simulation.nowMs - proposedMs).toBeGreaterThanOrEqual(10_000);
+    expect(zoo.simulation.nowMs - proposedMs).toBeLessThan(12_500);
+    expect(complaints()).toEqual([
+      expect.stringContaining(`has not acknowledged proposal 0x${proposed.toString(16)} within syncLimit`),
+    ]);
+    proves('ZB-12');
+  });
+
+  test('nothing that no learner asks', async () => {
+    learner.say(PacketType.proposal);
+    await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
+    expect(complaints()).toEqual([expect.stringContaining("a packet of type 2, which is none of a learner's")]);
+  });
+});

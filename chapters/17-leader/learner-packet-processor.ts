@@ -1,0 +1,130 @@
+/**
+ * What learners ask of the leader in the name of their clients: to write, to be told when they know all, whether a session
+ * is open. And what they tell it: which clients live.
+ *
+ * @apache server.quorum.LearnerHandler#run
+ */
+import { Buffer } from 'node:buffer';
+import type { Clock } from '#00-introduction/world.js';
+import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import { type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { serverIdOf } from '#09-session-creation/session-handshake.js';
+import { decodeRequest, unknownWrite } from '#12-request-processors/operations/operation-table.js';
+import { closeSession, createSession } from '#12-request-processors/operations/session.js';
+import type { Request } from '#12-request-processors/request.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
+import type { LeaderServer } from '#17-leader/leader-zookeeper-server.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
+import { ChannelError } from '#29-zab/quorum-channel.js';
+import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
+
+/** A learner that takes part. */
+export interface Asking {
+  readonly id: ServerId;
+  send(packet: Uint8Array): void;
+}
+
+export class LearnerRequests {
+  private readonly leader: LeaderServer;
+  private readonly clock: Clock;
+  private readonly metrics: MemberMetrics;
+  /** Whether a session that the leader does not know may be open all the same. */
+  private readonly mayBeOpen: (id: SessionId) => boolean;
+
+  constructor(leader: LeaderServer, { id: leaderId, limits, world, metrics }: EnsembleMember) {
+    this.metrics = metrics;
+    this.leader = leader;
+    this.clock = world.clock;
+    // Another server's local session: that server sees to it.
+    const ownNumber = Number(BigInt.asUintN(8, leaderId));
+    this.mayBeOpen = (id) => limits.localSessionsEnabled && serverIdOf(id) !== ownNumber;
+  }
+
+  /** @throws {ChannelError | ArchiveError} what no learner sends */
+  take(learner: Asking, packet: QuorumPacket): void {
+    const { type, zxid: last, data } = packet;
+    if (type === PacketType.ack) this.leader.acknowledged(learner.id, last);
+    else if (type === PacketType.ping) {
+      this.touched(data ?? NO_BYTES);
+      this.leader.proposals.answered(learner.id, last);
+    } else if (type === PacketType.request) this.passedOn(learner, packet);
+    else if (type === PacketType.revalidate) this.revalidate(learner, data ?? NO_BYTES);
+    else throw new ChannelError(`has sent a packet of type ${type}, which is none of a learner's`);
+  }
+
+  private touched(data: Buffer): void {
+    const archive = new BinaryInputArchive(data);
+    const { sessions } = this.leader.chain;
+    while (archive.remainingBytes > 0) {
+      const session = sessions.get(sessionId(archive.readLong()));
+      const timeoutMs = archive.readInt();
+      if (!session) continue;
+      session.timeoutMs = timeoutMs;
+      sessions.touch(session);
+    }
+  }
+
+  private revalidate(learner: Asking, data: Buffer): void {
+    this.metrics.sessionsRevalidated++;
+    const archive = new BinaryInputArchive(data);
+    const id = sessionId(archive.readLong());
+    const timeoutMs = archive.readInt();
+    const session = this.leader.chain.findSession(id);
+    const isOpen = session !== undefined && !session.isClosing;
+    if (isOpen) this.leader.chain.moved(session, timeoutMs, learner.id);
+    const answer = new BinaryOutputArchive(9);
+    answer.writeLong(id);
+    answer.writeBoolean(isOpen);
+    learner.send(encodePacket(PacketType.revalidate, zxid(-1n), answer.bytes()));
+  }
+
+  private passedOn(learner: Asking, { data, authinfo }: QuorumPacket): void {
+    const bytes = data ?? NO_BYTES;
+    const archive = new BinaryInputArchive(bytes, 0, bytes.length, bytes.length);
+    const id = sessionId(archive.readLong());
+    const xid = archive.readInt();
+    const opcode = archive.readInt();
+    if (opcode === OpCode.sync) {
+      this.leader.whenInStep(() => learner.send(encodePacket(PacketType.sync, zxid(0n))));
+      return;
+    }
+    const request: Request = {
+      requester: null,
+      identities: authinfo ?? [],
+      xid,
+      owner: learner.id,
+      sent: null,
+      receivedMs: this.clock.monotonicMs(),
+      largeBytes: 0,
+      awaitsCommit: true,
+      txn: null,
+      ...this.read(learner.id, id, opcode, archive),
+    };
+    this.leader.chain.submit(request);
+  }
+
+  private read(
+    owner: ServerId,
+    id: SessionId,
+    opcode: number,
+    archive: BinaryInputArchive,
+  ): Pick<Request, 'session' | 'operation' | 'record'> {
+    const { sessions } = this.leader.chain;
+    if (opcode === OpCode.createSession) {
+      const session = sessions.track(id, archive.readInt());
+      session.owner = owner;
+      return { session, operation: createSession, record: null };
+    }
+    const session = sessions.get(id) ?? { id, timeoutMs: 0, isClosing: !this.mayBeOpen(id), owner };
+    if (opcode === OpCode.closeSession) return { session, operation: closeSession, record: null };
+    const decoded = decodeRequest(opcode, archive);
+    // It must get its number all the same: the learner waits for it before it goes on.
+    if (decoded?.operation.kind !== 'write') return { session, operation: unknownWrite, record: null };
+    return { session, ...decoded };
+  }
+}
+
+const NO_BYTES = Buffer.alloc(0);

@@ -1,0 +1,67 @@
+/**
+ * Makes a reconfig request wait while the leader tests whether it can write its configuration files.
+ *
+ * The files are written in the background, after the proposal has been sent, and a server whose write fails then has to stop.
+ * With read-only configuration directories, one request would stop the whole ensemble. The test lets the leader refuse it.
+ * Later writes and syncs wait behind the request, so that their order is preserved.
+ */
+import type { DiskError, Timer } from '#00-introduction/world.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
+import type { Request } from '#12-request-processors/request.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+
+/** A disk that takes longer is slow, not read-only, and the followers can commit without it. */
+const MAX_WAIT_TICKS = 0.25;
+
+export class ReconfigGate implements RequestProcessor {
+  /** The result of the last test. */
+  diskError: DiskError | null = null;
+  private readonly member: EnsembleMember;
+  private readonly next: RequestProcessor;
+  private readonly failed: (error: unknown) => void;
+  private held: { readonly steps: (() => void)[]; readonly timer: Timer } | null = null;
+
+  constructor(member: EnsembleMember, next: RequestProcessor, failed: (error: unknown) => void) {
+    this.member = member;
+    this.next = next;
+    this.failed = failed;
+  }
+
+  process(request: Request): void {
+    if (this.held) this.held.steps.push(() => this.next.process(request));
+    else if (request.operation.opcode === OpCode.reconfig) this.hold(request);
+    else this.next.process(request);
+  }
+
+  /** Runs a step after the requests that are waiting; at once if there are none. */
+  inOrder(step: () => void): void {
+    if (this.held) this.held.steps.push(step);
+    else step();
+  }
+
+  /** Drops the requests that are waiting. */
+  stop(): void {
+    this.held?.timer.cancel();
+    this.held = null;
+  }
+
+  private hold(request: Request): void {
+    const { world, server, configurationStore } = this.member;
+    const steps = [(): void => this.next.process(request)];
+    const release = (diskError: DiskError | null): void => {
+      if (this.held?.steps !== steps) return;
+      this.held.timer.cancel();
+      this.diskError = diskError;
+      try {
+        // Includes the requests that are submitted during the loop.
+        for (const step of steps) step();
+      } catch (error) {
+        this.failed(error);
+      }
+      this.held = null;
+    };
+    this.held = { steps, timer: world.clock.schedule(MAX_WAIT_TICKS * server.tickTimeMs, () => release(null)) };
+    configurationStore.probe().then(release, this.failed);
+  }
+}

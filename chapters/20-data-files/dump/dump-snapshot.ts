@@ -1,0 +1,41 @@
+/**
+ * A snapshot as text: one line for each session, access control list and node.
+ *
+ * @apache server.SnapshotFormatter
+ */
+
+import { hexText, plainText, quotedText, sizeText } from '#20-data-files/dump/format-record.js';
+import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { readSnapshot, type SnapshotSections } from '#20-data-files/snapshot-reader.js';
+import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
+
+/**
+ * @param source the file, unpacked
+ * @param print gets one line after the other
+ * @throws {SnapshotError} after the lines before the damage
+ */
+export function dumpSnapshot(source: ByteSource, print: (line: string) => void): void {
+  let nodes = 0;
+  let dataBytes = 0;
+  const sections = readSnapshot(
+    source,
+    {
+      session: (id, timeoutMs) => print(`session ${hexText(id)}  timeout ${timeoutMs} ms`),
+      acl: (aclId, acl) => print(`acl ${aclId}  ${acl.map(plainText).join('; ')}`),
+      node(path, data, aclId, stat) {
+        nodes++;
+        dataBytes += data?.length ?? 0;
+        print(`${quotedText(path)}  ${sizeText(data)}  acl ${aclId}  ${plainText(stat)}`);
+      },
+    },
+    { maxElementBytes: MAX_STORED_BYTES },
+  );
+  print(`${nodes === 1 ? '1 node' : `${nodes} nodes`} with ${dataBytes} bytes of data${sectionsText(sections)}`);
+}
+
+function sectionsText({ digest, lastProcessedZxid }: SnapshotSections): string {
+  const parts: string[] = [];
+  if (digest) parts.push(`; digest ${digest.version}:${hexText(digest.digest)} at ${hexText(digest.zxid)}`);
+  if (lastProcessedZxid !== null) parts.push(`; last zxid ${hexText(lastProcessedZxid)}`);
+  return parts.join('');
+}

@@ -1,0 +1,191 @@
+/** Snapshots that are packed: what comes out is what went in, or the seals say that it is not. */
+import { Buffer } from 'node:buffer';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { newStat } from '#01-data-model/data-node.js';
+import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { MAX_PACKED_AT_ONCE_BYTES, packBlock, unpackBlock } from '#20-data-files/io/snappy.js';
+import { isWholeSnapshot } from '#20-data-files/io/snapshot-checksum.js';
+import { packerFor, unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
+import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
+import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { inPieces } from '#testing/fixtures/sample-log.js';
+import { thrownBy } from '#testing/harness/thrown-by.js';
+
+type Packed = 'gz' | 'snappy';
+const KINDS: readonly Packed[] = ['gz', 'snappy'];
+
+async function pack(compression: Packed, pieces: readonly Buffer[]): Promise<Buffer> {
+  const packer = packerFor(compression, new RealDisk());
+  const packed: Uint8Array[] = [];
+  for (const piece of pieces) packed.push(await packer(piece));
+  return Buffer.concat(packed);
+}
+
+const sourceOf = (packed: Buffer, compression: Packed) =>
+  unpacked(bufferSource(`snapshot.1.${compression}`, packed), compression);
+
+function unpackAll(packed: Buffer, compression: Packed): Buffer {
+  const source = sourceOf(packed, compression);
+  const pieces: Buffer[] = [];
+  for (let at = 0; ; ) {
+    const piece = Buffer.alloc(10_000);
+    const readBytes = source.read(piece, at);
+    if (readBytes === 0) return Buffer.concat(pieces);
+    pieces.push(piece.subarray(0, readBytes));
+    at += readBytes;
+  }
+}
+
+/** Bytes as they are in a tree: some repeat, some don't. */
+function sampleBytes(seed: number, sizeBytes: number): Buffer {
+  const random = new SeededRandom(seed);
+  const lines: Buffer[] = [];
+  for (let left = sizeBytes; left > 0; ) {
+    const line =
+      random.integer(3) === 0
+        ? Buffer.from(Array.from({ length: 1 + random.integer(200) }, () => random.integer(256)))
+        : Buffer.from(`/payout/batch-${random.integer(50)} `.repeat(1 + random.integer(9)));
+    lines.push(line);
+    left -= line.length;
+  }
+  return Buffer.concat(lines).subarray(0, sizeBytes);
+}
+
+const VISITOR = { session() {}, acl() {}, node() {} };
+
+/** @param nodeBytes the data of each node */
+function snapshotOf(nodes: number, nodeBytes: number): Buffer[] {
+  const writer = new SnapshotWriter();
+  const pieces: Buffer[] = [];
+  writer.writeHeader(new Map(), new Map());
+  for (let i = 0; i < nodes; i++) {
+    const path = i === 0 ? '/' : `/node-${i}`;
+    writer.writeNode(path, Buffer.alloc(nodeBytes, `${i} `), -1n, newStat(zxid(1n), 0, NO_SESSION));
+    if (i % 100 === 99) pieces.push(Buffer.from(writer.drain()));
+  }
+  writer.finish();
+  return [...pieces, Buffer.from(writer.drain())];
+}
+
+const isWhole = (bytes: Buffer, compression: Packed | 'none', pieceBytes = 100_000): Promise<boolean> =>
+  isWholeSnapshot(
+    { ...inPieces(bufferSource('snapshot.1', bytes), pieceBytes), sizeBytes: () => bytes.length },
+    compression,
+    async () => {},
+  );
+
+describe.each(KINDS)('%s', (compression) => {
+  test('gives back what was packed, whatever the pieces', async () => {
+    for (const [seed, sizeBytes] of [0, 1, 3, 4, 70, 32_768, 32_769, 300_000].entries()) {
+      const bytes = sampleBytes(seed, sizeBytes);
+      const middle = Math.floor(sizeBytes / 3);
+      const packed = await pack(compression, [bytes.subarray(0, middle), bytes.subarray(middle)]);
+      expect(unpackAll(packed, compression).equals(bytes), `${sizeBytes} bytes`).toBe(true);
+      if (compression === 'gz') expect(gunzipSync(packed).equals(bytes)).toBe(true);
+    }
+  });
+
+  test('makes a snapshot smaller, and shows whether it is whole', async () => {
+    const plain = snapshotOf(500, 100);
+    const packed = await pack(compression, plain);
+    expect(packed.length).toBeLessThan(Buffer.concat(plain).length / 4);
+    expect(await isWhole(packed, compression)).toBe(true);
+    expect(await isWhole(packed, 'none')).toBe(false);
+  });
+
+  test('is never a smaller truth when the file is torn', async () => {
+    const plain = snapshotOf(30, 10);
+    const packed = await pack(compression, plain);
+    let sound = 0;
+    for (let sizeBytes = 0; sizeBytes < packed.length; sizeBytes++) {
+      const torn = packed.subarray(0, sizeBytes);
+      if (await isWhole(torn, compression)) {
+        expect(unpackAll(torn, compression).equals(Buffer.concat(plain))).toBe(true);
+        sound++;
+      } else {
+        const { reason } = thrownBy(SnapshotError, () => readSnapshot(sourceOf(torn, compression), VISITOR));
+        expect(reason, `cut at ${sizeBytes}`).toBe('end-of-data');
+      }
+    }
+    // Behind its data gzip has a mark, a checksum and a length.
+    expect(sound).toBeLessThanOrEqual(compression === 'gz' ? 10 : 0);
+  });
+
+  test('is never another truth when bits have changed', async () => {
+    const plain = snapshotOf(30, 10);
+    const packed = await pack(compression, plain);
+    const random = new SeededRandom(1);
+    let noticed = 0;
+    for (let i = 0; i < 500; i++) {
+      const damaged = Buffer.from(packed);
+      const at = random.integer(packed.length);
+      damaged[at] = (damaged[at] as number) ^ (1 << random.integer(8));
+      if (await isWhole(damaged, compression)) {
+        expect(unpackAll(damaged, compression).equals(Buffer.concat(plain))).toBe(true);
+      } else noticed++;
+    }
+    expect(noticed).toBeGreaterThan(400);
+  });
+});
+
+test('a length beyond the limits is refused before it is unpacked', () => {
+  const header = snapshotOf(1, 0)[0]?.subarray(0, 16) as Buffer;
+  // A node with 3 MiB of data.
+  const node = Buffer.from('00000000 00000000 00000000 00300000'.replaceAll(' ', ''), 'hex');
+  const zeroes = gzipSync(Buffer.alloc(0x30_0000), { level: 0 });
+  const packed = Buffer.concat([gzipSync(Buffer.concat([header, node])), zeroes]);
+  let readBytes = 0;
+  const file = bufferSource('snapshot.1.gz', packed);
+  const watched = {
+    path: file.path,
+    read(into: Uint8Array, at: number): number {
+      const count = file.read(into, at);
+      readBytes = at + count;
+      return count;
+    },
+  };
+  const error = thrownBy(SnapshotError, () => readSnapshot(unpacked(watched, 'gz'), VISITOR));
+  expect(error.reason).toBe('unreasonable-length');
+  expect(readBytes).toBeLessThan(packed.length / 10);
+});
+
+describe('a block of Snappy', () => {
+  test('is read as others write it', () => {
+    // From the format's description: "Wikipedia is a free, web-based, " and so on have the same steps.
+    const packed = Buffer.from([15, (3 - 1) << 2, ...Buffer.from('abc'), ((12 - 1) << 2) | 2, 3, 0]);
+    expect(unpackBlock(packed, 100)?.toString()).toBe('abcabcabcabcabc');
+    const short = Buffer.from([8, (1 - 1) << 2, 0x78, ((7 - 4) << 2) | 1, 1]);
+    expect(unpackBlock(short, 100)?.toString()).toBe('xxxxxxxx');
+    const far = Buffer.from([6, 60 << 2, 1, ...Buffer.from('ab'), ((4 - 1) << 2) | 3, 2, 0, 0, 0]);
+    expect(unpackBlock(far, 100)?.toString()).toBe('ababab');
+    expect(unpackBlock(far, 5)).toBeNull();
+  });
+
+  test('comes back as it was', () => {
+    const bytes = fc.oneof(
+      fc.uint8Array({ maxLength: 3000 }),
+      fc.array(fc.constantFrom(1, 2, 3), { maxLength: 3000 }).map((list) => Uint8Array.from(list)),
+    );
+    fc.assert(
+      fc.property(bytes, (list) => {
+        const block = packBlock(Buffer.from(list));
+        expect(unpackBlock(block, MAX_PACKED_AT_ONCE_BYTES)?.equals(Buffer.from(list))).toBe(true);
+      }),
+    );
+  });
+
+  test('of any bytes is refused, or has the length that it says', () => {
+    fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 60 }), (list) => {
+        const found = unpackBlock(Buffer.from(list), 1000);
+        if (found !== null) expect(found.length).toBe((list[0] as number) & 0x80 ? found.length : list[0]);
+      }),
+      { numRuns: 5000 },
+    );
+  });
+});

@@ -1,0 +1,59 @@
+/** Programs with Curator, with kazoo and with ours begin and end something together, on Apache's server and ours. */
+import { expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+
+const curatorProgram = `
+    var barrier = new DistributedDoubleBarrier(client, "/migration", 3);
+    barrier.enter();
+    System.out.println("inside");
+    in.readLine();
+    barrier.leave();
+    System.out.println("outside");
+    in.readLine();
+`;
+const kazooProgram = `
+barrier = client.DoubleBarrier('/migration', 3)
+barrier.enter()
+say('inside')
+sys.stdin.readline()
+barrier.leave()
+say('outside')
+sys.stdin.readline()
+`;
+
+describeWithPeers([peers.curator, peers.kazoo], 'a double barrier for programs of all kinds', () => {
+  describeServers('on', (server) => {
+    const running = startedOnce(server);
+
+    test('lets them in when all have come, and out when all want to go', async () => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      const barrier = new DoubleBarrier(client, '/migration', 3);
+      const haveCome = async (count: number): Promise<void> => {
+        for await (const _ of client.changes('/migration', { recursive: true })) {
+          if ((await client.getChildren('/migration').catch(() => null))?.children.length === count) return;
+        }
+      };
+      await using curator = converseWithCurator(running.port, curatorProgram);
+      await haveCome(1);
+      await expect(barrier.enter({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
+      await haveCome(1);
+      await using kazoo = converseWithKazoo(running.port, kazooProgram);
+      await haveCome(2);
+      const together = await barrier.enter();
+      await curator.waitFor(/inside\n/);
+      await kazoo.waitFor(/inside\n/);
+      curator.type('leave');
+      await expect(together.leave({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
+      kazoo.type('leave');
+      await Promise.all([together.leave(), curator.waitFor(/outside\n/), kazoo.waitFor(/outside\n/)]);
+      expect((await client.exists('/migration'))?.numChildren ?? 0).toBe(0);
+      proves('RE-11');
+    });
+  });
+});

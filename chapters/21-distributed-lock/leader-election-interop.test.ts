@@ -1,0 +1,75 @@
+/** Programs with Curator, with kazoo and with ours elect one leader, on Apache's server and ours. */
+import { expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { LeaderElection } from '#21-distributed-lock/leader-election.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+
+/** Takes part, tells who leads, and goes when it is told to. */
+const latchProgram = `
+    var latch = new LeaderLatch(client, "/scheduler", "curator");
+    latch.start();
+    in.readLine();
+    System.out.println("the leader is " + latch.getLeader().getId());
+    latch.await();
+    System.out.println("leads");
+    in.readLine();
+    latch.close();
+    System.out.println("gone");
+    in.readLine();
+`;
+/** An election of kazoo's is a lock, which gets the names of Curator's latch here. */
+const electionProgram = `
+from kazoo.recipe.lock import Lock
+class Latch(Lock):
+    _NODE_NAME = '-latch-'
+    _EXCLUDE_NAMES = ['-latch-']
+def lead():
+    say('leads')
+    sys.stdin.readline()
+election = client.Election('/scheduler')
+election.lock = Latch(client, '/scheduler', 'kazoo')
+election.run(lead)
+say('gone')
+sys.stdin.readline()
+`;
+
+describeWithPeers([peers.curator, peers.kazoo], "an election with Curator's LeaderLatch and kazoo's Election", () => {
+  describeServers('on', (server) => {
+    const running = startedOnce(server);
+
+    test('has one leader, of any kind', async () => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      const election = new LeaderElection(client, '/scheduler', 'ours');
+      const untilThere = async (count: number): Promise<void> => {
+        for await (const _ of client.changes('/scheduler', { recursive: true })) {
+          if ((await election.candidates()).length === count) return;
+        }
+      };
+      const first = await election.lead();
+      await using curator = converseWithCurator(running.port, latchProgram);
+      await untilThere(2);
+      await using kazoo = converseWithKazoo(running.port, electionProgram);
+      await untilThere(3);
+      const again = election.lead();
+      await untilThere(4);
+      expect(await election.candidates()).toEqual(['ours', 'curator', 'kazoo', 'ours']);
+      curator.type('who leads?');
+      await curator.waitFor(/the leader is ours\n/);
+      await first.release();
+      await curator.waitFor(/leads\n/);
+      expect(await election.candidates()).toEqual(['curator', 'kazoo', 'ours']);
+      curator.type('go');
+      await curator.waitFor(/gone\n/);
+      expect(await kazoo.waitFor(/leads\n/)).toBe('leads\n');
+      expect(await election.candidates()).toEqual(['kazoo', 'ours']);
+      kazoo.type('go');
+      await kazoo.waitFor(/gone\n/);
+      await (await again).release();
+      proves('RE-08');
+    });
+  });
+});

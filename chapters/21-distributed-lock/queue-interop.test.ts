@@ -1,0 +1,87 @@
+/** Programs with Curator, with kazoo and with ours put into one queue and take from it, on Apache's server and ours. */
+import { expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { Queue } from '#21-distributed-lock/queue.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+
+const ITEMS = 30;
+
+/** Puts its items, and says each that it takes. One that it is told to keep it works on until it is told to go on. */
+const curatorProgram = `
+    var serializer = new QueueSerializer<String>() {
+      public byte[] serialize(String item) { return item.getBytes(); }
+      public String deserialize(byte[] bytes) { return new String(bytes); }
+    };
+    var consumer = new QueueConsumer<String>() {
+      public void consumeMessage(String item) throws Exception {
+        System.out.println("took " + item + ";");
+        if (item.equals("keep")) in.readLine();
+      }
+      public void stateChanged(CuratorFramework client, org.apache.curator.framework.state.ConnectionState state) {}
+    };
+    var queue = QueueBuilder.builder(client, consumer, serializer, "/jobs/entries").lockPath("/jobs/taken").buildQueue();
+    queue.start();
+    for (int i = 0; i < ${ITEMS}; i++) queue.put("curator " + i);
+    queue.flushPuts(1, TimeUnit.MINUTES);
+    System.out.println("ready");
+    Thread.currentThread().join();
+`;
+
+const kazooProgram = `
+queue = client.LockingQueue('/jobs')
+for i in range(${ITEMS}):
+    queue.put(b'kazoo %d' % i)
+say('ready')
+while True:
+    item = queue.get()
+    say('took', item.decode('latin1') + ';')
+    if item == b'keep':
+        sys.stdin.readline()
+    queue.consume()
+`;
+
+/** Takes items until each is done, those of others, too. */
+async function untilEmpty(queue: Queue, take: () => Promise<void>): Promise<void> {
+  while ((await queue.size()) > 0) await take();
+}
+
+describeWithPeers([peers.curator, peers.kazoo], 'a queue shared with', () => {
+  describeServers('others on', (server) => {
+    const running = startedOnce(server);
+
+    test.each([
+      ['curator', (port: number) => converseWithCurator(port, curatorProgram)],
+      ['kazoo', (port: number) => converseWithKazoo(port, kazooProgram)],
+    ] as const)('%s: each item is taken by one, and what one keeps nobody else gets', async (format, start) => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      const queue = new Queue(client, '/jobs', { format });
+      await queue.put('keep');
+      await using other = start(running.port);
+      let said = await other.waitFor(/took keep;\n/);
+      // It holds this one, and so the rest is for us, with what it has put itself.
+      const ours: string[] = [];
+      const takeOne = async (): Promise<void> => {
+        const item = await queue.take({ timeoutMs: 200 }).catch(() => null);
+        if (!item) return;
+        ours.push(String(item.data));
+        await item.done();
+      };
+      if (!said.includes('ready')) said += await other.waitFor(/ready\n/);
+      for (let index = 0; index < ITEMS; index++) await queue.put(`ours ${index}`);
+      while (ours.length < ITEMS / 2) await takeOne();
+      other.type('go on');
+      await untilEmpty(queue, takeOne);
+      await queue.put('last');
+      said += await other.waitFor(/took last;\n/);
+      await untilEmpty(queue, takeOne);
+      const theirs = [...said.matchAll(/took (.*?);\n/g)].map(([, item]) => item);
+      const all = [format, 'ours'].flatMap((who) => Array.from({ length: ITEMS }, (_, index) => `${who} ${index}`));
+      expect([...ours, ...theirs].sort()).toEqual([...all, 'keep', 'last'].sort());
+      if (format === 'curator') proves('RE-15');
+    });
+  });
+});

@@ -1,0 +1,73 @@
+/** Programs with Curator, with kazoo and with ours read at the same time and write alone, on Apache's server and ours. */
+import { expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import type { Conversation } from '#testing/processes/interactive-process.node.js';
+
+/** Each reads, and then writes; it goes on when it is told to. */
+const curatorProgram = `
+    var lock = new InterProcessReadWriteLock(client, "/lock");
+    for (var one : new InterProcessMutex[] { lock.readLock(), lock.writeLock() }) {
+      one.acquire();
+      System.out.println("has it");
+      in.readLine();
+      one.release();
+      System.out.println("released");
+      in.readLine();
+    }
+`;
+const kazooProgram = `
+for lock in (client.ReadLock('/lock', extra_lock_patterns=['__WRIT__']),
+             client.WriteLock('/lock', extra_lock_patterns=['__WRIT__', '__READ__'])):
+    lock.acquire()
+    say('has it')
+    sys.stdin.readline()
+    lock.release()
+    say('released')
+    sys.stdin.readline()
+`;
+
+async function untilInLine(client: ZooKeeper, count: number): Promise<void> {
+  for await (const _ of client.changes('/lock', { recursive: true })) {
+    if ((await client.getChildren('/lock')).children.length === count) return;
+  }
+}
+
+describeWithPeers([peers.kazoo, peers.curator], 'one read-write lock for programs of all kinds', () => {
+  describeServers('with', (server) => {
+    const running = startedOnce(server);
+
+    test.each<[string, (port: number) => Conversation]>([
+      ["Curator's InterProcessReadWriteLock", (port) => converseWithCurator(port, curatorProgram)],
+      ["kazoo's ReadLock and WriteLock, that are told of ours", (port) => converseWithKazoo(port, kazooProgram)],
+    ])('%s', async (_, start) => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      const lock = new ReadWriteLock(client, '/lock');
+      const reading = await lock.read();
+      await using other = start(running.port);
+      // Both read.
+      await other.waitFor(/has it\n/);
+      await reading.release();
+      const writing = lock.write();
+      await untilInLine(client, 2);
+      other.type('release it');
+      await other.waitFor(/released\n/);
+      const written = await writing;
+      // It wants to write, and waits for ours.
+      other.type('go on');
+      await untilInLine(client, 2);
+      const readingAgain = lock.read();
+      await untilInLine(client, 3);
+      await written.release();
+      expect(await other.waitFor(/has it\n/)).toBe('has it\n');
+      expect((await client.getChildren('/lock')).children).toHaveLength(2);
+      other.type('release it');
+      await (await readingAgain).release();
+    });
+  });
+});

@@ -1,0 +1,90 @@
+/** Programs with Curator, with kazoo and with ours share the leases of one semaphore, on Apache's server and ours. */
+import { expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { Semaphore } from '#21-distributed-lock/semaphore.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { converseWithCurator } from '#testing/peers/curator.node.js';
+import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+
+/** Takes one lease, and then another; gives both back when it is told to. */
+const curatorProgram = `
+    var semaphore = new InterProcessSemaphoreV2(client, "/printers", 2);
+    var first = semaphore.acquire();
+    System.out.println("has one");
+    in.readLine();
+    var second = semaphore.acquire();
+    System.out.println("has two");
+    in.readLine();
+    semaphore.returnLease(first);
+    in.readLine();
+`;
+
+/** kazoo's Semaphore, which gets the nodes of Curator's: those who want a lease stand in line elsewhere. */
+const kazooProgram = `
+import uuid
+from kazoo.recipe.lock import Lock
+class Turn(Lock):
+    _NODE_NAME = '-lock-'
+    _EXCLUDE_NAMES = ['-lock-']
+client.Lock = lambda path, data: Turn(client, path, data)
+semaphore = client.Semaphore('/plotters/leases', max_leases=3)
+semaphore.lock_path = '/plotters/locks'
+semaphore.create_path = '/plotters/leases/' + uuid.uuid4().hex + '-lease-0000000000'
+semaphore.acquire()
+say('has one')
+sys.stdin.readline()
+semaphore.release()
+say('gave it back')
+sys.stdin.readline()
+`;
+
+describeWithPeers([peers.curator, peers.kazoo], 'a semaphore for programs of all kinds', () => {
+  describeServers('on', (server) => {
+    const running = startedOnce(server);
+
+    test('each has a lease, and there are no more', async () => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      const semaphore = new Semaphore(client, '/plotters', 3);
+      await using curator = converseWithCurator(
+        running.port,
+        curatorProgram.replace('"/printers", 2', '"/plotters", 3'),
+      );
+      await curator.waitFor(/has one\n/);
+      await using kazoo = converseWithKazoo(running.port, kazooProgram);
+      await kazoo.waitFor(/has one\n/);
+      const ours = await semaphore.acquire();
+      await expect(semaphore.acquire({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
+      kazoo.type('give it back');
+      await kazoo.waitFor(/gave it back\n/);
+      const another = await semaphore.acquire();
+      curator.type('take another');
+      await Promise.all([ours.release(), curator.waitFor(/has two\n/)]);
+      await another.release();
+    });
+  });
+});
+
+describeWithPeers([peers.curator], "a semaphore shared with Curator's InterProcessSemaphoreV2", () => {
+  describeServers('on', (server) => {
+    const running = startedOnce(server);
+
+    test('each waits for a lease of the other', async () => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      const semaphore = new Semaphore(client, '/printers', 2);
+      const ours = await semaphore.acquire();
+      await using curator = converseWithCurator(running.port, curatorProgram);
+      await curator.waitFor(/has one\n/);
+      curator.type('take another');
+      for await (const _ of client.changes('/printers/leases', { recursive: true })) {
+        if ((await client.getChildren('/printers/leases')).children.length === 3) break;
+      }
+      await ours.release();
+      await curator.waitFor(/has two\n/);
+      await expect(semaphore.acquire({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
+      const next = semaphore.acquire();
+      curator.type('give one back');
+      await (await next).release();
+    });
+  });
+});

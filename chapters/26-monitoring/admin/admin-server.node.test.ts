@@ -1,0 +1,336 @@
+/** The admin server: who may ask, what it answers, and what becomes of clients when their data are replaced. */
+import { Buffer } from 'node:buffer';
+import { once } from 'node:events';
+import { readdirSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { digestOf } from '#03-acl/auth-providers.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
+import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+
+const ROOT = 'root:secret';
+
+interface Answer {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly body: Buffer;
+  /** What stands in the body, if that is JSON. */
+  readonly json: unknown;
+}
+
+type Ask = (path: string, request?: RequestInit & { readonly user?: string | null }) => Promise<Answer>;
+
+/** Asks as `root:secret` unless another user is named; null for nobody. */
+const askAt =
+  (port: number): Ask =>
+  async (path, { user = ROOT, ...request } = {}) => {
+    const headers: Record<string, string> = user === null ? {} : { Authorization: `digest ${user}` };
+    const response = await fetch(`http://127.0.0.1:${port}${path}`, { ...request, headers });
+    const body = Buffer.from(await response.arrayBuffer());
+    const isJson = response.headers.get('content-type') === 'application/json';
+    return {
+      status: response.status,
+      headers: response.headers,
+      body,
+      json: isJson ? JSON.parse(body.toString()) : null,
+    };
+  };
+
+async function start(
+  config: Readonly<Record<string, string | number | boolean>> = {},
+): Promise<{ server: RunningServer; ask: Ask }> {
+  const port = await freePort();
+  const admin = { 'admin.serverPort': port, 'admin.serverAddress': '127.0.0.1', 'admin.rateLimiterIntervalInMS': 0 };
+  const server = await startServer({ quiet: true, config: { ...admin, ...config } });
+  onTestFinished(() => server.close());
+  return { server, ask: askAt(port) };
+}
+
+async function client(server: { readonly connectString: string }): Promise<ZooKeeper> {
+  const connected = await connect(server.connectString);
+  onTestFinished(() => connected.close());
+  return connected;
+}
+
+/** Its connection was closed; it may not know yet. */
+const reconnected = (zk: ZooKeeper): Promise<void> => zk.sync().catch(() => {});
+
+const restore = (body: Uint8Array): RequestInit => ({ method: 'POST', body: new Uint8Array(body) });
+
+test('there is none unless it is asked for, nor without the keys that HTTPS needs', async () => {
+  const port = await freePort();
+  const given = { dataDir: '/nowhere', clientPort: 0 };
+  const nobody = { server: null, restore: () => Promise.reject(new Error('nobody has data')) };
+  for (const config of [
+    {},
+    { adminServerPort: port, adminEnableServer: false },
+    { adminServerPort: port, adminForceHttps: true },
+  ]) {
+    expect(await startAdminServer(realWorld(), { server: withDefaults({ ...given, ...config }) }, nobody)).toBeNull();
+  }
+});
+
+test('a snapshot that it hands out takes the place of all data again', async () => {
+  const { server, ask } = await start();
+  const w1 = await client(server);
+  await w1.create('/payout', 'batch=7');
+  await w1.create('/payout/w1', '', { mode: CreateMode.ephemeral });
+  const taken = await ask('/commands/snapshot');
+  expect([taken.status, taken.headers.get('snapshot_size')]).toEqual([200, String(taken.body.length)]);
+  expect(taken.headers.get('last_zxid')).toBe('0x3');
+
+  await w1.setData('/payout', 'batch=8');
+  const w2 = await client(server);
+  await w2.create('/payout/w2', '', { mode: CreateMode.ephemeral });
+  const { status, json } = await ask('/commands/restore', restore(taken.body));
+  // Transactions are counted on, so that clients who have seen the last one are still served.
+  expect([status, json]).toEqual([200, { last_zxid: 6, command: 'restore', error: null }]);
+  await reconnected(w1);
+  expect(String((await w1.getData('/payout')).data)).toBe('batch=7');
+  expect((await w1.getChildren('/payout')).children).toEqual(['w1']);
+  // The session of w2 is younger than the snapshot.
+  if (!w2.lost.aborted) await once(w2.lost, 'abort');
+
+  await w1.create('/payout/later');
+  await server.restart();
+  await reconnected(w1);
+  expect((await w1.getChildren('/payout')).children.sort()).toEqual(['later', 'w1']);
+  proves('FI-11');
+});
+
+test('only who has all rights on the root may ask', async () => {
+  const { server, ask } = await start();
+  const owner = await client(server);
+  const acl = (perms: number) => [{ perms, id: { scheme: 'digest', id: digestOf(ROOT) } }];
+  expect((await ask('/commands/snapshot?streaming=false', { user: null })).status).toBe(401);
+  expect((await ask('/commands/snapshot?streaming=false', { user: 'some:body' })).status).toBe(200);
+  await owner.setACL('/', acl(Perms.all));
+  expect((await ask('/commands/snapshot', { user: 'some:body' })).status).toBe(403);
+  const { status, body, json, headers } = await ask('/commands/snap?streaming=false');
+  expect([status, json, headers.get('last_zxid')]).toEqual([200, { command: 'snapshot', error: null }, '0x2']);
+  expect(body.length).toBeLessThan(100);
+  proves('AD-29');
+});
+
+test('what is no whole snapshot changes nothing', async () => {
+  const { server, ask } = await start();
+  const w1 = await client(server);
+  await w1.create('/payout', 'batch=7');
+  const { body } = await ask('/commands/snapshot');
+  const damaged = Buffer.from(body);
+  damaged[30] = (damaged[30] as number) ^ 1;
+  for (const sent of [Buffer.from('no snapshot'), body.subarray(0, 100), damaged]) {
+    const { status, json } = await ask('/commands/restore', restore(sent));
+    expect([status, json]).toMatchObject([500, { error: expect.stringContaining('nothing has changed') }]);
+  }
+  expect(String((await w1.getData('/payout')).data)).toBe('batch=7');
+  expect(readdirSync(join(server.dataDir, 'version-2')).filter((name) => name.startsWith('unfinished'))).toEqual([]);
+});
+
+test('a packed snapshot is handed out as it is, and taken back', async () => {
+  const { server, ask } = await start({ 'snapshot.compression.method': 'gz' });
+  const w1 = await client(server);
+  await w1.create('/payout', 'batch=7');
+  const { body } = await ask('/commands/snapshot');
+  expect(body.subarray(0, 2)).toEqual(Buffer.from([0x1f, 0x8b]));
+  await w1.delete('/payout');
+  expect((await ask('/commands/restore', restore(body))).status).toBe(200);
+  await reconnected(w1);
+  expect(String((await w1.getData('/payout')).data)).toBe('batch=7');
+});
+
+test('who asks too often, in a wrong way, or for what is switched off is told so', async () => {
+  const { ask } = await start({ 'admin.rateLimiterIntervalInMS': 300_000, 'admin.restore.enabled': false });
+  expect((await ask('/commands/snapshot')).status).toBe(200);
+  expect((await ask('/commands/snapshot')).status).toBe(429);
+  expect((await ask('/commands/restore', restore(Buffer.alloc(1)))).status).toBe(503);
+  expect((await ask('/commands/restore')).status).toBe(405);
+  expect((await ask('/commands/no-such')).json).toEqual({ command: 'no-such', error: 'Unknown command: no-such' });
+  expect((await ask('/elsewhere')).status).toBe(404);
+  expect((await ask('/commands')).body.toString()).toContain('<a href="/commands/restore">restore</a>');
+  const { ask: askOther } = await start({ 'serializeLastProcessedZxid.enabled': false });
+  expect((await askOther('/commands/snapshot')).status).toBe(500);
+});
+
+test('a member of an ensemble hands out snapshots and its page, and takes a snapshot as its leader', async () => {
+  const [port, quorum, election] = [await freePort(), await freePort(), await freePort()];
+  const ensemble = {
+    'server.1': `127.0.0.1:${quorum}:${election}`,
+    standaloneEnabled: 'false',
+    initLimit: '9',
+    syncLimit: '9',
+  };
+  const admin = { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1' };
+  await using member = await startZoowalkProcess({ myId: 1, config: { ...ensemble, ...admin } });
+  // Connected means that there is a leader.
+  await client({ connectString: `127.0.0.1:${member.port}` });
+  const ask = askAt(port);
+  const { status, body } = await ask('/commands/snapshot');
+  expect(status).toBe(200);
+  expect(await ask('/commands/restore', restore(body))).toMatchObject({
+    status: 200,
+    json: { last_zxid: 0x2_0000_0001 },
+  });
+  const page = await ask('/');
+  expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");
+  expect(page.body.toString()).toContain('Server 1 leads, and all are in step');
+});
+
+describeWithPeers([peers.apacheServer], "Apache's servers", () => {
+  test('take over what their leader of ours was sent, and go on with it alone', async () => {
+    const port = await freePort();
+    const settings = { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1', initLimit: '40' };
+    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...settings, syncLimit: '20' });
+    await Promise.all([zoo.startOurs(3), zoo.startApache(1)]);
+    await zoo.allServe();
+    await zoo.startApache(2);
+    expect(await zoo.allServe()).toBe(3);
+    const create = async (path: string): Promise<void> => {
+      await zoo.allServe();
+      const writer = await connect(zoo.connectString);
+      await writer.create(path);
+      await writer.close();
+    };
+    await create('/before');
+    const { body } = await askAt(port)('/commands/snapshot');
+    await create('/after');
+    await zoo.kill(2);
+    expect(await askAt(port)('/commands/restore', restore(body))).toMatchObject({ status: 200, json: { error: null } });
+    await zoo.startApache(2);
+    await create('/later');
+    for (const id of [1, 2, 3]) await zoo.kill(id);
+    await Promise.all([zoo.startApache(1), zoo.startApache(2)]);
+    await create('/last');
+    await zoo.startOurs(3);
+    await zoo.allServe();
+    const paths = Object.keys(await treeOfAll(zoo)).filter((path) => !path.startsWith('/zookeeper'));
+    expect(paths.sort()).toEqual(['/', '/before', '/last', '/later']);
+    expect(zoo.logText()).not.toMatch(/digest.*(mismatch|not matching|should have)/i);
+  });
+});
+
+test('tells how the server is, under the names of Apache’s fields', async () => {
+  const { server, ask } = await start();
+  const w1 = await client(server);
+  await w1.create('/payout', 'batch=7', { mode: CreateMode.ephemeral });
+  await w1.exists('/payout', { watch: () => {} });
+  const tell = async (name: string): Promise<unknown> => (await ask(`/commands/${name}`, { user: null })).json;
+  const nodes = 6;
+  expect(await tell('ruok')).toEqual({ command: 'ruok', error: null });
+  expect(await tell('isro')).toMatchObject({ command: 'is_read_only', read_only: false });
+  expect(await tell('srvr')).toMatchObject({
+    server_stats: { server_state: 'standalone', num_alive_client_connections: 1, last_processed_zxid: 2 },
+    node_count: nodes,
+  });
+  expect(await tell('monitor')).toMatchObject({ znode_count: nodes, ephemerals_count: 1, server_state: 'standalone' });
+  expect(await tell('conf')).toMatchObject({ client_port: server.port, tick_time: 3000 });
+  expect(await tell('cons')).toMatchObject({
+    connections: [{ remote_socket_address: expect.stringMatching(/^127\.0\.0\.1:\d+$/), last_operation: 'EXIS' }],
+    secure_connections: [],
+  });
+  // Numbers of 64 bits are written in full.
+  const { body } = await ask('/commands/watches_by_path', { user: null });
+  expect(body.toString()).toContain(`"/payout": [\n      ${w1.sessionId}\n    ]`);
+  expect(await tell('dump')).toMatchObject({
+    session_id_to_ephemeral_paths: { [String(w1.sessionId)]: ['/payout'] },
+  });
+  proves('AD-02', 'AD-03', 'AD-06', 'AD-10', 'AD-13', 'AD-15', 'AD-16', 'AD-23');
+});
+
+test('names its newest snapshot, and when that was written', async () => {
+  const { server, ask } = await start();
+  const w1 = await client(server);
+  for (let i = 0; i < 10; i++) await w1.create(`/job-${i}`);
+  await ask('/commands/snapshot?streaming=false');
+  utimesSync(join(server.dataDir, 'version-2', 'snapshot.b'), 0, 1_700_000_000.5);
+  expect((await ask('/commands/lsnp')).json).toEqual({
+    zxid: 'b',
+    timestamp: 1_700_000_000,
+    command: 'last_snapshot',
+    error: null,
+  });
+  proves('AD-11');
+});
+
+test('a server alone answers what is asked about an ensemble', async () => {
+  const { ask } = await start();
+  for (const [command, fields] of Object.entries({
+    leader: { error: 'server is not initialized' },
+    voting_view: { current_config: {} },
+    zabstate: { voting: false, zabstate: '' },
+    observers: { synced_observers: 0, observers: [] },
+    observer_connection_stat_reset: {},
+  })) {
+    expect((await ask(`/commands/${command}`)).json).toEqual({ command, error: null, ...fields });
+  }
+  proves('AD-12', 'AD-14', 'AD-19', 'AD-21', 'AD-25');
+});
+
+test('says why it shows no passwords and traces nothing', async () => {
+  const { ask } = await start();
+  const tell = async (name: string): Promise<unknown> => (await ask(`/commands/${name}`)).json;
+  const error = expect.stringMatching(/passwords.*configuration/);
+  expect(await tell('icfg')).toEqual({ command: 'initial_configuration', error });
+  expect(await tell('sysp')).toEqual({ command: 'system_properties', error });
+  expect(await tell('stmk?traceMask=306')).toEqual({
+    command: 'set_trace_mask',
+    error: expect.stringContaining('no traces'),
+  });
+  expect(await tell('gtmk')).toEqual({ tracemask: 0, command: 'get_trace_mask', error: null });
+  proves('AD-08', 'AD-09', 'AD-20');
+});
+
+test('Prometheus finds the numbers under the names that dashboards for Apache’s server ask for', async () => {
+  const port = await freePort();
+  const metricsProvider = {
+    'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+    'metricsProvider.httpPort': port,
+    'metricsProvider.httpHost': '127.0.0.1',
+  };
+  const { server } = await start(metricsProvider);
+  await (await client(server)).create('/payout');
+  const ask = askAt(port);
+  const { status, headers, body } = await ask('/metrics');
+  expect([status, headers.get('content-type')]).toEqual([200, 'text/plain; version=0.0.4; charset=utf-8']);
+  const lines = body.toString().trimEnd().split('\n');
+  // Each line is one of these, or Prometheus takes none of them.
+  for (const line of lines) {
+    expect(line).toMatch(
+      /^(# TYPE \w+ (gauge|counter|summary)|\w+(\{quantile="0\.\d+"\})? (NaN|-?[\d.]+(e[-+]?\d+)?))$/,
+    );
+  }
+  expect(lines).toContain('num_alive_connections 1');
+  expect(lines).toContain('# TYPE process_cpu_seconds_total counter');
+  expect(lines).toContain('# TYPE process_resident_memory_bytes gauge');
+  const names = new Set(lines.map((line) => line.split(' ')[0]));
+  expect([...names]).toEqual(
+    expect.arrayContaining([
+      ...['znode_count', 'watch_count', 'ephemerals_count', 'approximate_data_size', 'outstanding_requests'],
+      ...['avg_latency', 'max_latency', 'packets_received', 'packets_sent', 'uptime', 'global_sessions'],
+      ...['fsynctime_count', 'fsynctime_sum', 'readlatency_count', 'updatelatency_sum', 'process_cpu_seconds_total'],
+    ]),
+  );
+  expect((await ask('/')).status).toBe(404);
+  proves('ME-11');
+});
+
+test('counts those who could not prove who they are', async () => {
+  const { server, ask } = await start();
+  const stranger = await connect(server.connectString, { auth: [{ scheme: 'unknown', auth: 'x' }] });
+  await expect(stranger.exists('/')).rejects.toThrow('AuthFailed');
+  await stranger.close();
+  expect((await ask('/commands/monitor')).json).toMatchObject({ auth_failed_count: expect.toSatisfy((n) => n > 0) });
+});

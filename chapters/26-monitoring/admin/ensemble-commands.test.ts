@@ -1,0 +1,147 @@
+/** What the admin server of a member answers, in each role. */
+import { expect, test } from 'vitest';
+import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import {
+  SimulatedEnsemble,
+  type SimulatedEnsembleOptions,
+  type SimulatedMember,
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { proves } from '#testing/harness/proves.js';
+
+/** Server 3 leads and server 4 observes; a client of that one has begun its session and made a node. */
+async function ensemble(options: Partial<SimulatedEnsembleOptions> = {}): Promise<SimulatedEnsemble> {
+  const zoo = new SimulatedEnsemble({ seed: 7, observers: 1, ...options });
+  await zoo.settle(zoo.startAll());
+  await zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer?.server));
+  const client = await zoo.settle(zoo.connect('w1', { to: 4 }));
+  await zoo.settle(client.create('/payout'));
+  await zoo.simulation.runFor(100);
+  return zoo;
+}
+
+async function ask({ peer }: SimulatedMember, command: string, method = 'GET'): Promise<Record<string, unknown>> {
+  if (!peer) throw new Error('the member does not run');
+  const port = await freePort();
+  const server = { ...peer.configuration.server, adminServerPort: port, adminServerAddress: '127.0.0.1' };
+  const admin = await startAdminServer(peer.world, { server }, peer);
+  try {
+    const response = await fetch(`http://127.0.0.1:${port}/commands/${command}`, {
+      method,
+      headers: { Authorization: 'digest root:secret' },
+    });
+    return (await response.json()) as Record<string, unknown>;
+  } finally {
+    await admin?.close();
+  }
+}
+
+test('a member that does not lead says where a snapshot has to be sent', async () => {
+  const zoo = await ensemble();
+  for (const id of [1, 4]) {
+    expect((await ask(zoo.member(id), 'restore', 'POST')).error).toContain('Server 3 leads');
+  }
+});
+
+test('each member says who leads, who votes, and how far it is', async () => {
+  const zoo = await ensemble();
+  const voter = (host: string) => ({
+    server_addresses: [`${host}:2888`],
+    election_addresses: [`${host}:3888`],
+    client_address: '0.0.0.0:2181',
+    learner_type: 'participant',
+  });
+  for (const id of [1, 3, 4]) {
+    const member = zoo.member(id);
+    expect(await ask(member, 'lead')).toMatchObject({ is_leader: id === 3, leader_id: 3, leader_ip: 'zoo3' });
+    expect((await ask(member, 'voting_view')).current_config).toEqual({
+      1: voter('zoo1'),
+      2: voter('zoo2'),
+      3: voter('zoo3'),
+    });
+    expect(await ask(member, 'zabstate')).toMatchObject({
+      myid: id,
+      is_leader: id === 3,
+      quorum_address: { all_addresses: [`zoo${id}:2888`], all_host_strings: [`zoo${id}`] },
+      election_address: { one: `zoo${id}:3888`, all_ports: [3888] },
+      client_address: '0.0.0.0:2181',
+      voting: id !== 4,
+      last_zxid: '0x100000002',
+      zab_epoch: 1,
+      zab_counter: 2,
+      zabstate: 'broadcast',
+    });
+  }
+  proves('AD-12', 'AD-21', 'AD-25');
+});
+
+test('the leader alone has the sizes of proposals', async () => {
+  const zoo = await ensemble();
+  const { last_proposal_size: bytes } = await ask(zoo.member(3), 'monitor');
+  expect(await ask(zoo.member(3), 'server_stats')).toMatchObject({
+    proposal_stats: { last_buffer_size: bytes, min_buffer_size: 48, max_buffer_size: bytes },
+  });
+  expect(await ask(zoo.member(1), 'server_stats')).not.toHaveProperty('proposal_stats');
+  proves('AD-16');
+});
+
+test.each([
+  ['leader', {}],
+  ['follower', { observerMasterPort: 2191 }],
+])('the %s that an observer learns from lists it, and counts anew when told to', async (mode, peer) => {
+  const zoo = await ensemble({ peer });
+  const master = zoo.member(Number((await ask(zoo.member(4), 'leader')).leader_id));
+  expect(master.peer?.server?.mode).toBe(mode);
+  const some = expect.toSatisfy((count: number) => count >= 2);
+  const who = { sid: 4, remote_socket_address: expect.stringMatching(/^\/.+:\d+$/), established: expect.any(Number) };
+  expect(await ask(master, 'obsr')).toMatchObject({
+    synced_observers: 1,
+    observers: [
+      {
+        ...who,
+        queued_packets_size: 0,
+        packets_received: some,
+        packets_sent: some,
+        requests: 2,
+        last_zxid: 0x1_0000_0002,
+      },
+    ],
+  });
+  await ask(master, 'orst');
+  expect(await ask(master, 'observers')).toMatchObject({
+    observers: [{ ...who, packets_received: 0, packets_sent: 0, requests: 0, last_zxid: -1 }],
+  });
+  for (const other of zoo.members.filter((member) => member !== master)) {
+    expect(await ask(other, 'observers')).toMatchObject({ synced_observers: 0, observers: [] });
+  }
+  proves('AD-14', 'AD-19');
+});
+
+test('a member that answers reads only names no leader', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 7, server: { readOnlyModeEnabled: true } });
+  const member = zoo.member(1);
+  await zoo.settle(member.start());
+  await zoo.simulation.runUntil(() => member.peer?.server?.isReadOnly === true);
+  expect(await ask(member, 'leader')).toEqual({ command: 'leader', error: 'server is not initialized' });
+  expect(await ask(member, 'zabstate')).toMatchObject({ voting: false, zabstate: '' });
+  proves('AD-12', 'AD-25');
+});
+
+test('a member without a leader answers what needs none', async () => {
+  const zoo = await ensemble();
+  const member = zoo.member(1);
+  for (const id of [2, 3]) zoo.member(id).crash();
+  await zoo.simulation.runFor(30_000);
+  const numbers = await ask(member, 'mntr');
+  expect(numbers).toMatchObject({ command: 'monitor', error: null, looking_count: 2, cnt_election_time: 1 });
+  expect(numbers).not.toHaveProperty('znode_count');
+  expect(await ask(member, 'environment')).toMatchObject({ 'node.version': process.version });
+  expect(await ask(member, 'zabstate')).toEqual({ voting: false, zabstate: '', command: 'zabstate', error: null });
+  expect(await ask(member, 'gtmk')).toMatchObject({ tracemask: 0 });
+  expect((await ask(member, 'stmk')).error).toContain('no traces');
+  expect((await ask(member, 'sysp')).error).toContain('passwords');
+  for (const name of ['ruok', 'leader', 'voting_view', 'observers', 'snapshot']) {
+    expect((await ask(member, name)).error).toContain('not currently serving');
+  }
+  proves('AD-07', 'AD-08', 'AD-13', 'AD-20', 'AD-25');
+});

@@ -1,0 +1,107 @@
+/**
+ * The commands of the admin server that tell of the ensemble, as this member sees it: no other one is asked. A member that answers
+ * reads only is a part of none, and says what a server alone says.
+ *
+ * @apache server.admin.Commands
+ */
+import type { Address } from '#00-introduction/world.js';
+import { hex } from '#06-network-protocol/ids.js';
+import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
+import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { ReportedLearner } from '#12-request-processors/request-chain.js';
+import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-server.js';
+import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
+import { serverId } from '#14-leader-election/server-id.js';
+import type { Vote } from '#14-leader-election/vote.js';
+import { type AdminAnswer, type AdminCommand, command, type Fields } from '#26-monitoring/admin/admin-command.js';
+import { epochOf } from '#29-zab/epochs.js';
+
+/** A server alone has neither. */
+export interface AskedMember {
+  /** The configuration in force. */
+  readonly verifier?: QuorumVerifier;
+  /** Under whom it is; null while it is looking. */
+  readonly currentVote?: Vote | null;
+}
+
+const NO_ZAB = { voting: false, zabstate: '' };
+
+export function ensembleCommands(member: AskedMember): readonly AdminCommand[] {
+  return [
+    { names: ['leader', 'lead'], method: 'GET', run: (server) => leader(server, member) },
+    command(['voting_view'], () => votingView(member)),
+    { ...command(['zabstate'], (server) => zabState(server, member)), withoutServer: () => ({ fields: NO_ZAB }) },
+    command(['observers', 'obsr'], ({ report }) => {
+      const observers = report?.observers ?? [];
+      return { synced_observers: observers.length, observers: observers.map(observerFields) };
+    }),
+    command(['observer_connection_stat_reset', 'orst'], ({ report }) => {
+      for (const observer of report?.observers ?? []) observer.resetStats();
+      return {};
+    }),
+  ];
+}
+
+function leader({ mode, report }: MonitoredServer, { verifier, currentVote }: AskedMember): AdminAnswer {
+  if (!verifier || !currentVote) return { error: 'server is not initialized' };
+  // An observer names the server that it learns from, also when that is a follower.
+  const id = serverId(BigInt(report?.metrics?.get('observer_master_id') ?? currentVote.leader));
+  const hosts = verifier.allMembers.get(id)?.addresses.map(({ quorum }) => quorum.host) ?? [];
+  return { fields: { is_leader: mode === 'leader', leader_id: id, leader_ip: [...new Set(hosts)].join('|') } };
+}
+
+function votingView({ verifier, currentVote }: AskedMember): Fields {
+  const voters = verifier && currentVote ? [...verifier.votingMembers.values()] : [];
+  return { current_config: Object.fromEntries(voters.map((voter) => [voter.id, voterFields(voter)])) };
+}
+
+const voterFields = ({ addresses, clientAddress, role }: QuorumServer): Fields => ({
+  server_addresses: addresses.map(({ quorum }) => formatAddress(quorum)),
+  election_addresses: addresses.map(({ election }) => formatAddress(election)),
+  client_address: clientAddress === null ? '' : formatAddress(clientAddress),
+  learner_type: role,
+});
+
+function zabState(server: MonitoredServer, { verifier, currentVote }: AskedMember): Fields {
+  if (!verifier || !currentVote) return NO_ZAB;
+  const { config, clientPort: port, mode, tree } = server;
+  const id = serverId(server.serverId);
+  // One that was taken out of the ensemble has no line any more.
+  const { addresses = [], clientAddress } = verifier.allMembers.get(id) ?? {};
+  const client = clientAddress ?? { host: config.clientPortAddress, port };
+  return {
+    myid: id,
+    is_leader: mode === 'leader',
+    quorum_address: addressFields(addresses.map(({ quorum }) => quorum)),
+    election_address: addressFields(addresses.map(({ election }) => election)),
+    client_address: client.port === NO_PORT ? null : formatAddress(client),
+    voting: verifier.votingMembers.has(id),
+    last_zxid: `0x${hex(tree.lastProcessedZxid)}`,
+    zab_epoch: epochOf(tree.lastProcessedZxid),
+    zab_counter: BigInt.asUintN(32, tree.lastProcessedZxid),
+    // In the phases before this one, no clients are served.
+    zabstate: 'broadcast',
+  };
+}
+
+/** @apache server.quorum.MultipleAddresses */
+const addressFields = (all: readonly Address[]): Fields => ({
+  empty: all.length === 0,
+  one: all.map(formatAddress)[0] ?? null,
+  all_addresses: all.map(formatAddress),
+  all_host_strings: [...new Set(all.map(({ host }) => host))],
+  all_ports: [...new Set(all.map(({ port }) => port))],
+  wildcard_addresses: [...new Set(all.map(({ port }) => `0.0.0.0:${port}`))],
+});
+
+/** @apache server.quorum.LearnerHandler#getLearnerHandlerInfo */
+const observerFields = (observer: ReportedLearner): Fields => ({
+  remote_socket_address: `/${observer.channel.remoteText}`,
+  sid: observer.id,
+  established: Math.floor(observer.establishedMs),
+  queued_packets_size: observer.channel.unsentBytes,
+  packets_received: observer.packetsReceived,
+  packets_sent: observer.channel.packetsSent,
+  requests: observer.requestsReceived,
+  last_zxid: observer.lastInformedZxid ?? -1,
+});

@@ -1,0 +1,151 @@
+/** What one member finds out about all of them, and the page that shows it. */
+import { Buffer } from 'node:buffer';
+import { chromium } from 'playwright-core';
+import { expect, onTestFinished, test } from 'vitest';
+import type { Connection } from '#00-introduction/world.js';
+import { AdminServer } from '#26-monitoring/admin/admin-server.node.js';
+import { ensemblePage } from '#26-monitoring/admin/ensemble-page.js';
+import { EnsembleView, type MemberView } from '#26-monitoring/ensemble-view.js';
+import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { chromiumBinary, peers } from '#testing/peers/peers.node.js';
+import { GUARD_MS } from '#testing/processes/child-process.node.js';
+
+async function start(): Promise<SimulatedEnsemble> {
+  const zoo = new SimulatedEnsemble({ seed: 7, observers: 1, server: { fourLetterWordsWhitelist: ['srvr', 'mntr'] } });
+  await zoo.settle(zoo.startAll());
+  await untilAllServe(zoo);
+  const client = await zoo.settle(zoo.connect('w1'));
+  await zoo.settle(client.create('/payout', 'batch=7'));
+  // The reply can arrive before the slower members have applied the write.
+  await zoo.simulation.runUntil(() =>
+    zoo.members.every(({ peer }) => peer?.database.tree.get('/payout') !== undefined),
+  );
+  return zoo;
+}
+
+const untilAllServe = (zoo: SimulatedEnsemble): Promise<void> =>
+  zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer === null || peer.server !== null));
+
+/** What one member sees. */
+function seenBy(zoo: SimulatedEnsemble, id: number): Promise<readonly MemberView[]> {
+  const { machine, peer } = zoo.member(id);
+  if (peer === null) throw new Error(`server ${id} does not run`);
+  const view = new EnsembleView(machine.world, peer, { words: fourLetterWords(), clientPort: CLIENT_PORT });
+  return zoo.settle(view.members());
+}
+
+/** The sentence on top of the page, and whether it is a good one. */
+function verdictOf(members: readonly MemberView[]): string[] {
+  const page = ensemblePage({ members, commandUrl: '/commands' });
+  return /<p id="verdict" role="status" class="(\w+)">([^<]*)</.exec(page)?.slice(1) ?? [];
+}
+
+test('each member sees who leads, and that all are in step', async () => {
+  const zoo = await start();
+  for (const id of [1, 3, 4]) {
+    const members = await seenBy(zoo, id);
+    expect(members.map(({ mode }) => mode)).toEqual(['follower', 'follower', 'leader', 'observer']);
+    expect(members.map(({ isInStep }) => isInStep)).toEqual([true, true, true, true]);
+    expect(members.map(({ numbers }) => numbers.get('zk_znode_count'))).toEqual(['6', '6', '6', '6']);
+    expect(verdictOf(members)).toEqual(['well', 'Server 3 leads, and all are in step']);
+  }
+});
+
+test('it sees who is dead, who is cut off, and who is behind', async () => {
+  const zoo = await start();
+  const { network } = zoo.simulation;
+  zoo.member(3).crash();
+  await zoo.simulation.runUntil(() => zoo.member(1).peer?.server === null);
+  await untilAllServe(zoo);
+  const members = await seenBy(zoo, 1);
+  expect(members.map(({ mode }) => mode)).toEqual(['follower', 'leader', null, 'observer']);
+  expect(members[2]?.silence).toMatch(/zoo3:2181/);
+  expect(verdictOf(members)).toEqual(['ill', 'Server 2 leads, server 3 does not serve']);
+
+  // For a while, the observer takes the silence of the leader for peace.
+  network.partition('zoo2', 'zoo4');
+  const client = await zoo.settle(zoo.connect('w1', { to: 1 }));
+  await zoo.settle(client.setData('/payout', 'batch=8'));
+  const torn = await seenBy(zoo, 1);
+  expect(torn.map(({ isInStep }) => isInStep)).toEqual([true, true, null, false]);
+  expect(verdictOf(torn)).toEqual(['ill', 'Server 2 leads, server 3 does not serve, server 4 is behind']);
+
+  for (const other of ['zoo2', 'zoo3', 'zoo4']) network.partition('zoo1', other);
+  await zoo.simulation.runUntil(() => zoo.member(1).peer?.server === null);
+  const alone = await seenBy(zoo, 1);
+  expect(alone.map(({ mode }) => mode)).toEqual([null, null, null, null]);
+  expect(alone[0]?.silence).toBe('it serves nobody: it has found no leader');
+  expect(verdictOf(alone)).toEqual(['ill', 'No leader is known here, servers 1 and 2 and 3 and 4 do not serve']);
+});
+
+/** Answers for a member whose process has ended. */
+async function standIn(zoo: SimulatedEnsemble, id: number, answer: (connection: Connection) => void): Promise<void> {
+  const { machine } = zoo.member(id);
+  zoo.member(id).kill();
+  machine.restart();
+  const listening = machine.world.network.listen({ host: '', port: CLIENT_PORT }, (connection) => {
+    connection.setHandler({ data: () => answer(connection), closed: () => {} });
+  });
+  await zoo.settle(listening);
+}
+
+test('what another one says stays text, and has an end', async () => {
+  const zoo = await start();
+  const evil = '<img src=x onerror="alert(1)">';
+  await standIn(zoo, 1, (connection) => {
+    connection.write(Buffer.from(`Mode: ${evil}\nZxid: 0x${'f'.repeat(99)}\nNode count: ${evil}\n`));
+    connection.end();
+  });
+  const members = await seenBy(zoo, 3);
+  expect(members[0]?.mode).toBe(evil);
+  const page = ensemblePage({ members, commandUrl: '/commands' });
+  expect(page).not.toContain('<img');
+  expect(page).toContain('&lt;img src=x onerror=&quot;alert(1)&quot;&gt;');
+
+  let sentBytes = 0;
+  await standIn(zoo, 2, (connection) => {
+    for (let piece = 0; piece < 100; piece++) connection.write(Buffer.alloc(0x1000, 'x'));
+    sentBytes += 100 * 0x1000;
+  });
+  const [, endless] = await seenBy(zoo, 3);
+  expect(sentBytes).toBeGreaterThan(0);
+  expect([endless?.mode, endless?.silence]).toEqual([null, 'its answer has no end']);
+});
+
+describeWithPeers([peers.chromium], 'Chromium', () => {
+  test('shows the page, and by itself what has changed; what others say is no markup', async () => {
+    const zoo = await start();
+    const { log } = zoo.member(1).machine.world;
+    let members = await seenBy(zoo, 1);
+    const server = new AdminServer({
+      config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: GUARD_MS },
+      ...{ log, administered: { server: null }, tls: null, commands: [], view: { members: async () => members } },
+    });
+    const port = await freePort();
+    await server.listen(port, '127.0.0.1');
+    onTestFinished(() => server.close());
+
+    // A browser that root starts has no sandbox; it sees nothing but our own page.
+    const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+    const browser = await chromium.launch({ executablePath: chromiumBinary, args });
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(GUARD_MS);
+    const complaints: string[] = [];
+    page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
+    page.on('pageerror', (error) => complaints.push(String(error)));
+    await page.goto(`http://127.0.0.1:${port}/`);
+    const verdict = page.getByRole('status');
+    expect(await verdict.textContent()).toBe('Server 3 leads, and all are in step');
+
+    const evil = '<img src=x onerror="document.title=1">';
+    members = members.map((member, index) => (index === 1 ? { ...member, mode: null, silence: evil } : member));
+    await verdict.filter({ hasText: 'Server 3 leads, server 2 does not serve' }).waitFor();
+    expect(await page.locator('section.ill').innerText()).toContain(evil);
+    expect(await page.locator('img').count()).toBe(0);
+    expect(complaints).toEqual([]);
+  });
+});

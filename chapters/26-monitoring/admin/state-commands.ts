@@ -1,0 +1,212 @@
+/**
+ * The commands of the admin server that tell how a server is: what the four-letter words say, as JSON, under the names that Apache's
+ * server gives its fields.
+ *
+ * @apache server.admin.Commands
+ */
+
+import { hex, NO_SESSION } from '#06-network-protocol/ids.js';
+import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import { FULL_VERSION } from '#07-standalone-startup/version.js';
+import { sortSnapshotNames } from '#20-data-files/file-names.js';
+import { type AdminAnswer, type AdminCommand, command, type Fields } from '#26-monitoring/admin/admin-command.js';
+import { type ProcessView, resetConnections, resetServer } from '#26-monitoring/four-letter-words/command-table.js';
+import { interestOps, operationName } from '#26-monitoring/four-letter-words/connection-commands.js';
+import { directorySizes, folders } from '#26-monitoring/four-letter-words/server-commands.js';
+import { watches } from '#26-monitoring/four-letter-words/watch-commands.js';
+import { type Measured, memberMetrics, metrics } from '#26-monitoring/metrics.js';
+import { addressText } from '#runtime/network-error.js';
+
+const SHOWS_PASSWORDS =
+  'This would show passwords to whoever asks: the command configuration has settings without them';
+const NO_TRACES = 'The log of this server has no traces to choose from: the mask stays 0';
+
+export function stateCommands(process: ProcessView, measured: Measured): readonly AdminCommand[] {
+  return [
+    command(['ruok'], () => ({})),
+    command(['is_read_only', 'isro'], ({ isReadOnly }) => ({ read_only: isReadOnly })),
+    command(['server_stats', 'srvr'], serverStats),
+    command(['stats', 'stat'], async (server) => ({ ...(await serverStats(server)), ...connections(server, briefly) })),
+    command(['connections', 'cons'], (server) => connections(server, inFull)),
+    command(['configuration', 'conf', 'config'], configuration),
+    always(['monitor', 'mntr'], () => ({ fields: monitor(measured, process) })),
+    always(['environment', 'env', 'envi'], () => ({
+      fields: { 'zookeeper.version': FULL_VERSION, ...Object.fromEntries(process.environment?.() ?? []) },
+    })),
+    command(['dirs'], async (server) => {
+      const { dataBytes, logBytes } = await directorySizes(server);
+      return { datadir_size: dataBytes, logdir_size: logBytes };
+    }),
+    command(['last_snapshot', 'lsnp'], (server) => lastSnapshot(server, process)),
+    command(['dump'], dump),
+    command(['hash'], ({ tree }) => ({
+      digests: (tree.digest?.history ?? []).map(({ zxid, digest }) => ({
+        zxid,
+        digest: BigInt.asIntN(64, digest),
+        digest_version: 2,
+      })),
+    })),
+    command(['watch_summary', 'wchs'], ({ watches: { data } }) => ({
+      num_connections: data.watcherCount,
+      num_paths: data.pathCount,
+      num_total_watches: data.watchCount,
+    })),
+    command(['watches', 'wchc'], (server) => ({
+      session_id_to_watched_paths: grouped([...watches(server)].map(([path, session]) => [String(session), path])),
+    })),
+    command(['watches_by_path', 'wchp'], (server) => ({ path_to_session_ids: grouped([...watches(server)]) })),
+    command(['connection_stat_reset', 'crst'], (server) => {
+      resetConnections(server);
+      return {};
+    }),
+    command(['stat_reset', 'srst'], (server) => {
+      resetServer(server);
+      return {};
+    }),
+    always(['get_trace_mask', 'gtmk'], () => ({ fields: { tracemask: 0 } })),
+    always(['set_trace_mask', 'stmk'], () => ({ error: NO_TRACES })),
+    always(['initial_configuration', 'icfg'], () => ({ error: SHOWS_PASSWORDS })),
+    always(['system_properties', 'sysp'], () => ({ error: SHOWS_PASSWORDS })),
+  ];
+}
+
+/** One that a member without a leader answers, too. */
+const always = (names: AdminCommand['names'], run: () => AdminAnswer): AdminCommand => ({
+  names,
+  method: 'GET',
+  run,
+  withoutServer: run,
+});
+
+function monitor({ server, metrics: ofMember }: Measured, process: ProcessView): Fields {
+  const ofProcess = process.metrics?.();
+  const all = server
+    ? [['server_state', server.mode] as const, ...(server.report?.metrics ?? []), ...metrics(server, ofProcess)]
+    : [...(ofProcess ?? []), ...(ofMember ? memberMetrics(ofMember) : [])];
+  return { version: FULL_VERSION, ...Object.fromEntries(all.map(asNumber)) };
+}
+
+/** Some are written with a decimal point, for those who read texts. */
+const asNumber = ([name, value]: readonly [string, string | number]): [string, string | number] => [
+  name,
+  typeof value === 'string' && value.trim() !== '' && !Number.isNaN(Number(value)) ? Number(value) : value,
+];
+
+async function serverStats(server: MonitoredServer): Promise<Fields> {
+  const { dataBytes, logBytes } = await directorySizes(server);
+  const { stats, tree, world, mode, outstanding } = server;
+  const { min, average, max } = stats.latencies;
+  return {
+    version: FULL_VERSION,
+    read_only: server.isReadOnly,
+    server_stats: {
+      packets_sent: stats.packetsSent,
+      packets_received: stats.packetsReceived,
+      min_latency: Math.floor(min),
+      avg_latency: Number(average.toFixed(4)),
+      max_latency: Math.ceil(max),
+      outstanding_requests: outstanding,
+      last_processed_zxid: tree.lastProcessedZxid,
+      data_dir_size: dataBytes,
+      log_dir_size: logBytes,
+      server_state: mode,
+      num_alive_client_connections: server.connections.length,
+      uptime: Math.floor(world.clock.monotonicMs() - server.startedMs),
+    },
+    client_response: {
+      last_buffer_size: stats.lastResponseBytes,
+      min_buffer_size: stats.minResponseBytes,
+      max_buffer_size: stats.maxResponseBytes,
+    },
+    ...(mode === 'leader' && { proposal_stats: proposalStats(server) }),
+    node_count: tree.nodeCount,
+  };
+}
+
+const proposalStats = ({ report }: MonitoredServer): Fields => ({
+  last_buffer_size: report?.metrics?.get('last_proposal_size'),
+  min_buffer_size: report?.metrics?.get('min_proposal_size'),
+  max_buffer_size: report?.metrics?.get('max_proposal_size'),
+});
+
+/** What is not known is -1, in hex as well. */
+async function lastSnapshot({ config, world }: MonitoredServer, process: ProcessView): Promise<Fields> {
+  const { data } = folders(config);
+  const [newest] = sortSnapshotNames(await world.disk.listAsync(data));
+  const writtenMs = newest && (await process.writtenMs?.(`${data}/${newest.name}`));
+  return {
+    zxid: newest ? hex(newest.zxid) : 'ffffffffffffffff',
+    timestamp: writtenMs === undefined ? -1 : Math.floor(writtenMs / 1000),
+  };
+}
+
+function configuration({ config, clientPort, mode, serverId }: MonitoredServer): Fields {
+  const { data, log } = folders(config);
+  return {
+    client_port: clientPort,
+    data_dir: data,
+    data_log_dir: log,
+    tick_time: config.tickTimeMs,
+    max_client_cnxns: config.maxClientCnxns,
+    min_session_timeout: config.minSessionTimeoutMs,
+    max_session_timeout: config.maxSessionTimeoutMs,
+    server_id: mode === 'standalone' ? 0 : serverId,
+    client_port_listen_backlog: config.clientPortListenBacklog,
+  };
+}
+
+/** Those with TLS stand by themselves. */
+function connections(server: MonitoredServer, describe: (connection: MonitoredConnection) => Fields): Fields {
+  const isSecure = ({ localPort }: MonitoredConnection): boolean => localPort === server.secureClientPort;
+  const plain = server.connections.filter((connection) => !isSecure(connection));
+  return {
+    connections: plain.map(describe),
+    secure_connections: server.connections.filter(isSecure).map(describe),
+  };
+}
+
+const briefly = (connection: MonitoredConnection): Fields => ({
+  remote_socket_address: addressText(connection.remote),
+  interest_ops: interestOps(connection),
+  outstanding_requests: connection.outstanding,
+  packets_received: connection.packetsReceived,
+  packets_sent: connection.packetsSent,
+});
+
+function inFull(connection: MonitoredConnection): Fields {
+  const { session, latencies } = connection;
+  return {
+    ...briefly(connection),
+    session_id: session?.id ?? NO_SESSION,
+    last_operation: operationName(connection.lastOpcode),
+    established: Math.floor(connection.establishedMs),
+    session_timeout: session?.timeoutMs ?? 0,
+    last_cxid: connection.lastXid ?? -1,
+    last_zxid: connection.lastZxid ?? -1n,
+    last_response_time: Math.floor(latencies.lastReplyMs),
+    last_latency: Math.floor(latencies.lastMs),
+    min_latency: Math.floor(latencies.min),
+    avg_latency: Math.floor(latencies.average),
+    max_latency: Math.ceil(latencies.max),
+  };
+}
+
+function dump({ sessions, tree, world: { clock } }: MonitoredServer): Fields {
+  const wallMs = (monotonicMs: number): number => Math.floor(clock.wallMs() + monotonicMs - clock.monotonicMs());
+  const expiring = sessions.buckets().map(([dueMs, due]) => [wallMs(dueMs), [...due].map(({ id }) => id)]);
+  const owners = [...tree.ephemeralOwners()].map((owner) => [String(owner), [...tree.ephemerals(owner)]]);
+  return {
+    expiry_time_to_session_ids: Object.fromEntries(expiring),
+    session_id_to_ephemeral_paths: Object.fromEntries(owners),
+  };
+}
+
+function grouped(pairs: readonly (readonly [group: string, member: unknown])[]): Fields {
+  const groups = new Map<string, unknown[]>();
+  for (const [group, member] of pairs) {
+    const members = groups.get(group);
+    if (members) members.push(member);
+    else groups.set(group, [member]);
+  }
+  return Object.fromEntries(groups);
+}

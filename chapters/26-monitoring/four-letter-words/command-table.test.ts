@@ -1,0 +1,390 @@
+/** Four-letter words: the answers as text, what counts as a word on a connection, and the answers of Apache's server beside ours. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { DataTree } from '#01-data-model/data-tree.js';
+import { TreeWatches } from '#02-watch/watch-manager.js';
+import { sessionId, zxid } from '#06-network-protocol/ids.js';
+import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import {
+  type FourLetterWord,
+  fourLetterAnswer,
+  type MonitoredConnection,
+  type MonitoredServer,
+} from '#07-standalone-startup/four-letter-words.js';
+import { FULL_VERSION } from '#07-standalone-startup/version.js';
+import { SessionTracker } from '#11-session-buckets/session-tracker.js';
+import { Latencies } from '#12-request-processors/stats/latencies.js';
+import { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { Summary } from '#runtime/summary.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { connectRaw } from '#testing/clients/raw-connection.node.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import { createNode } from '#testing/clients/requests.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { startApacheServer } from '#testing/peers/apache-server.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+
+const { world } = new Simulation({ seed: 1 }).machine('server');
+
+/** A server that has nothing to say but what a test gives it. */
+function monitored(shown: Partial<MonitoredServer> = {}): MonitoredServer {
+  return {
+    world,
+    config: withDefaults({ dataDir: '/data', clientPort: 0 }),
+    clientPort: 2181,
+    secureClientPort: -1,
+    serverId: 1n,
+    mode: 'standalone',
+    isReadOnly: false,
+    startedMs: 0,
+    stats: new ServerStats(),
+    connections: [],
+    connectionThrottle: { dropChance: 0 },
+    outstanding: 0,
+    database: {
+      commitTimes: new Summary(),
+      commitSizes: new Summary(),
+      snapshotTimes: new Summary(),
+      startTimes: new Summary(),
+      startTxns: new Summary(),
+      digestMismatches: 0,
+    },
+    tree: DataTree.fresh({ extendedTypes: false }),
+    watches: new TreeWatches(),
+    sessions: new SessionTracker(world.clock, 3000, sessionId(1n), () => {}),
+    localSessionCount: 0,
+    ...shown,
+  };
+}
+
+/** Of requests that took so long, whose replies left together. */
+function statsOf(...latenciesMs: number[]): ServerStats {
+  const stats = new ServerStats();
+  for (const latencyMs of latenciesMs) stats.readLatencies.answered(100 - latencyMs);
+  stats.repliesLeft({ monotonicMs: () => 100 });
+  return stats;
+}
+
+function connection(shown: Partial<MonitoredConnection> = {}): MonitoredConnection {
+  return {
+    remote: { host: '10.0.0.1', port: 1000 },
+    localPort: 2181,
+    establishedMs: 0,
+    session: null,
+    packetsReceived: 5,
+    packetsSent: 4,
+    outstanding: 1,
+    isRead: true,
+    hasUnsentBytes: false,
+    lastOpcode: null,
+    lastXid: null,
+    lastZxid: null,
+    latencies: new Latencies(),
+    resetStats() {},
+    process() {},
+    ...shown,
+  };
+}
+
+const answer = (word: string, shown?: Partial<MonitoredServer>, allowed: readonly string[] = ['*']) =>
+  fourLetterAnswer(fourLetterWords(), allowed, word, monitored(shown));
+
+describe('the answer to a word', () => {
+  test('needs the word in the whitelist, or a star there', () => {
+    expect(answer('ruok', {}, ['srvr', 'ruok'])).toBe('imok');
+    expect(answer('ruok', {}, ['*'])).toBe('imok');
+    expect(answer('ruok', {}, ['srvr'])).toBe('ruok is not executed because it is not in the whitelist.\n');
+    expect(answer('ruok', {}, [])).toBe('ruok is not executed because it is not in the whitelist.\n');
+    proves('CF-20');
+  });
+
+  test('is none when there is no such word, whatever the whitelist says', () => {
+    expect(answer('what', {}, ['*', 'what'])).toBeNull();
+    expect(answer('RUOK')).toBeNull();
+    expect(answer('')).toBeNull();
+  });
+
+  test('may come from a table with more words', () => {
+    const mode: FourLetterWord = (server) => server?.mode ?? 'none';
+    const words = new Map([...fourLetterWords(), ['mode', mode]]);
+    expect(fourLetterAnswer(words, ['mode'], 'mode', monitored())).toBe('standalone');
+    expect(fourLetterAnswer(words, ['mode'], 'mode', null)).toBe('none');
+  });
+
+  test('srvr shows numbers, those of latency rounded away from its mean', () => {
+    const stats = statsOf(0.6, 1.2, 2.3);
+    stats.packetsReceived = 12;
+    stats.packetsSent = 11;
+    const tree = DataTree.fresh({ extendedTypes: false });
+    tree.lastProcessedZxid = zxid(0x1_0000_000an);
+    expect(answer('srvr', { stats, outstanding: 3, tree })).toBe(
+      `Zookeeper version: ${FULL_VERSION}\nLatency min/avg/max: 0/1.3667/3\nReceived: 12\nSent: 11\nConnections: 0\n` +
+        'Outstanding: 3\nZxid: 0x10000000a\nMode: standalone\nNode count: 5\n',
+    );
+  });
+
+  test('srvr shows a latency of 0 before there was a request, and whole means with a decimal', () => {
+    expect(answer('srvr')).toContain('\nLatency min/avg/max: 0/0.0/0\n');
+    expect(answer('srvr', { stats: statsOf(2) })).toContain('\nLatency min/avg/max: 2/2.0/2\n');
+  });
+
+  test('stat shows the connections as well', () => {
+    const numbers = String(answer('srvr'))
+      .split('\n')
+      .slice(1)
+      .join('\n')
+      .replace('Connections: 0', 'Connections: 3') as string;
+    const connections = [
+      connection(),
+      connection({ remote: { host: '10.0.0.2', port: 2000 }, isRead: false }),
+      connection({ remote: { host: '::1', port: 3000 }, hasUnsentBytes: true }),
+    ];
+    expect(answer('stat', { connections })).toBe(
+      `Zookeeper version: ${FULL_VERSION}\nClients:\n` +
+        ' /10.0.0.1:1000[1](queued=1,recved=5,sent=4)\n' +
+        ' /10.0.0.2:2000[0](queued=1,recved=5,sent=4)\n' +
+        ` /[::1]:3000[5](queued=1,recved=5,sent=4)\n\n${numbers}`,
+    );
+  });
+
+  test('srvr and stat, conf and mntr show what the role of the server adds', async () => {
+    const report = {
+      statistics: ['Proposal sizes last/min/max: 48/32/129'],
+      configuration: ['initLimit=10', 'membership: ', 'server.1=a:2888:3888:participant'],
+      metrics: new Map([['synced_followers', 2]]),
+    };
+    const leader = { mode: 'leader', serverId: 3n, report };
+    for (const word of ['srvr', 'stat']) {
+      expect(answer(word, leader)).toMatch(
+        /\nMode: leader\nNode count: 5\nProposal sizes last\/min\/max: 48\/32\/129\n$/,
+      );
+    }
+    expect(answer('mntr', leader)).toContain(
+      '\nzk_server_state\tleader\nzk_synced_followers\t2\nzk_avg_latency\t0.0\n',
+    );
+    world.disk.makeDirectories('/data/version-2');
+    expect(await answer('conf', leader)).toMatch(
+      /^clientPort=2181\n[\s\S]*\nserverId=3\ninitLimit=10\nmembership: \nserver\.1=a:2888:3888:participant\n$/,
+    );
+  });
+
+  test('tells that a server only answers reads', () => {
+    expect(answer('isro', { isReadOnly: true })).toBe('ro');
+    expect(answer('srvr', { isReadOnly: true, mode: 'read-only' })).toMatch(
+      /^.*\nREAD-ONLY mode; serving only read-only clients\nLatency/,
+    );
+  });
+
+  test('of a server that serves nobody is that, but for the few words that need no server', () => {
+    const words = fourLetterWords();
+    const answers = [...words.keys()].map((word) => [word, fourLetterAnswer(words, ['*'], word, null)]);
+    const others = answers.filter(([, text]) => text !== 'This ZooKeeper instance is not currently serving requests\n');
+    expect(others).toEqual([
+      ['ruok', 'imok'],
+      ['envi', `Environment:\nzookeeper.version=${FULL_VERSION}\n`],
+      ['isro', 'null'],
+      ['gtmk', '0'],
+      ['stmk', '0'],
+    ]);
+    expect(answers).toHaveLength(18);
+  });
+
+  test('envi shows what the server was told of its surroundings, in that order', () => {
+    const environment = new Map([
+      ['host.name', 'here'],
+      ['user.dir', '/srv/a=b'],
+    ]);
+    expect(fourLetterAnswer(fourLetterWords({ environment: () => environment }), ['*'], 'envi', null)).toBe(
+      `Environment:\nzookeeper.version=${FULL_VERSION}\nhost.name=here\nuser.dir=/srv/a=b\n`,
+    );
+  });
+});
+
+/** Apache's shows no interest as long as one of its threads is busy with a connection, even after the reply. */
+const withoutInterest = (line: string) => line.replace(/\[\d\]/, '');
+
+describeServers('a word on a connection', (server) => {
+  const running = startedOnce(server);
+
+  /** Everything that comes back until the server closes the connection. */
+  async function answerTo(bytes: string | Buffer): Promise<string> {
+    using connection = await connectRaw(running.port);
+    connection.sendBytes(Buffer.from(bytes));
+    return (await connection.receiveRest()).toString();
+  }
+
+  /** Other words are answered: by then the server has read what was sent before. */
+  const untilRead = () => fourLetterWord(running.port, 'ruok');
+
+  test('is answered, and the connection closed', async () => {
+    expect(await answerTo('ruok')).toBe('imok');
+    proves('FL-09', 'FR-01');
+  });
+
+  test('may be followed by the end of a line, as telnet sends it, and by more', async () => {
+    expect(await answerTo('ruok\r\n')).toBe('imok');
+    expect(await answerTo('ruok\n')).toBe('imok');
+    expect(await answerTo('ruokruok')).toBe('imok');
+    expect(await answerTo(`ruok${'x'.repeat(100_000)}`)).toBe('imok');
+  });
+
+  test('may come in pieces', async () => {
+    using connection = await connectRaw(running.port);
+    for (const piece of ['r', 'uo', 'k']) {
+      connection.sendBytes(Buffer.from(piece));
+      await untilRead();
+    }
+    expect((await connection.receiveRest()).toString()).toBe('imok');
+  });
+
+  test('that there is not closes the connection without an answer', async () => {
+    expect(await answerTo('what')).toBe('');
+    expect(await answerTo('RUOK')).toBe('');
+    // What telnet sends at Ctrl-C.
+    expect(await answerTo(Buffer.from([0xff, 0xf4, 0xff, 0xfd]))).toBe('');
+    proves('FL-18');
+  });
+
+  test('is no word after the handshake: it is the length of a frame that nobody sends', async () => {
+    using session = await openSession(running.port);
+    session.connection.sendBytes(Buffer.from('ruok'));
+    expect((await session.connection.receiveRest()).toString()).toBe('');
+    proves('FR-01', 'FR-02');
+  });
+
+  test('counts as a packet that came and one that was sent', async () => {
+    const countsOf = (text: string) => [/Received: (\d+)/, /Sent: (\d+)/].map((line) => Number(line.exec(text)?.[1]));
+    const before = countsOf(await answerTo('srvr'));
+    const after = countsOf(await answerTo('srvr'));
+    expect(after.map((count, i) => count - (before[i] as number))).toEqual([1, 1]);
+  });
+
+  test('stat shows each connection: what came, what was sent, and that nothing is read from the one that asks', async () => {
+    using session = await openSession(running.port);
+    await createNode(session, '/counted');
+    await session.call('ping', null);
+    const connections = async () => {
+      const lines = (await answerTo('stat')).split('\n').filter((line) => line.startsWith(' /'));
+      return lines.map((line) => line.replace(/127\.0\.0\.1:\d+/, 'client')).sort();
+    };
+    // Apache's counts a reply after it has sent it: it may be asked before it has counted the last one.
+    await expect
+      .poll(async () => (await connections()).map(withoutInterest), { timeout: GUARD_MS })
+      .toEqual([' /client(queued=0,recved=1,sent=0)', ' /client(queued=0,recved=3,sent=3)']);
+    if (server.name === 'zoowalk')
+      expect((await connections()).map((line) => line.slice(0, 11))).toEqual([' /client[0]', ' /client[1]']);
+    proves('FL-11');
+  });
+});
+
+describeServers('the whitelist', (server) => {
+  const running = startedOnce(server, { config: { '4lw.commands.whitelist': 'ruok, envi' } });
+
+  test('lets its words pass, and srvr always', async () => {
+    expect(await fourLetterWord(running.port, 'ruok')).toBe('imok');
+    expect(await fourLetterWord(running.port, 'envi')).toMatch(/^Environment:\n/);
+    expect(await fourLetterWord(running.port, 'srvr')).toMatch(/^Zookeeper version: /);
+    expect(await fourLetterWord(running.port, 'stat')).toBe(
+      'stat is not executed because it is not in the whitelist.\n',
+    );
+    proves('CF-20');
+  });
+});
+
+describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
+  const words = ['envi', 'stat', 'srvr', 'ruok'] as const;
+  type Answers = Record<(typeof words)[number], string>;
+  let ours: Answers;
+  let apaches: Answers;
+  beforeAll(async () => {
+    [ours, apaches] = await Promise.all([answersOf(startZoowalkProcess), answersOf(startApacheServer)]);
+  });
+
+  /** What a server says after the same requests of one session. */
+  async function answersOf(start: typeof startZoowalkProcess | typeof startApacheServer): Promise<Answers> {
+    await using running = await start();
+    using session = await openSession(running.port);
+    await createNode(session, '/same');
+    // Apache's server counts a reply only after it has sent it.
+    await eventually('both replies are counted', async () =>
+      (await fourLetterWord(running.port, 'stat')).includes('sent=2)'),
+    );
+    const answers: Partial<Answers> = {};
+    for (const word of words) answers[word] = await fourLetterWord(running.port, word);
+    return answers as Answers;
+  }
+
+  test('envi has the same keys in the same order, but for those of Java', () => {
+    const keysOf = (text: string) => text.split('\n').map((line) => line.replace(/=.*/, ''));
+    const ourKeys = keysOf(ours.envi);
+    const apacheKeys = keysOf(apaches.envi);
+    expect(ourKeys.filter((key) => !apacheKeys.includes(key))).toEqual(['node.version', 'os.tmpdir']);
+    expect(apacheKeys.filter((key) => !ourKeys.includes(key))).toEqual([
+      'java.version',
+      'java.vendor',
+      'java.home',
+      'java.class.path',
+      'java.library.path',
+      'java.io.tmpdir',
+      'java.compiler',
+      // The most that the Java machine may take. What we say of memory is of the whole machine.
+      'os.memory.max',
+    ]);
+    const inBoth = apacheKeys.filter((key) => ourKeys.includes(key));
+    expect(inBoth).toHaveLength(12);
+    expect(ourKeys.filter((key) => apacheKeys.includes(key))).toEqual(inBoth);
+    proves('FL-06');
+  });
+
+  test('envi has values of the same kind', () => {
+    const values = [
+      /^zookeeper\.version=\d+\.\d+\.\d+-\S/m,
+      /^host\.name=\S+$/m,
+      /^user\.dir=\/\S+$/m,
+      /^os\.memory\.free=\d+MB$/m,
+      /^os\.memory\.total=\d+MB$/m,
+    ];
+    for (const value of values) {
+      expect(ours.envi).toMatch(value);
+      expect(apaches.envi).toMatch(value);
+    }
+  });
+
+  /** Without what is different in every run, and with connections in one order. */
+  function leveled(text: string): string[] {
+    const lines = text
+      .replace(/^Zookeeper version: \d+\.\d+\.\d+-.*$/m, 'Zookeeper version')
+      .replace(/^Latency min\/avg\/max: \d+\/\d+\.\d+\/\d+$/m, 'Latency')
+      // Apache's was asked until it served.
+      .replace(/^(Received|Sent): \d+$/gm, '$1')
+      .replace(/^ \/127\.0\.0\.1:\d+/gm, ' /client')
+      .split('\n');
+    const isConnection = (line: string) => line.startsWith(' /');
+    return [...lines.filter((line) => !isConnection(line)), ...lines.filter(isConnection).map(withoutInterest).sort()];
+  }
+
+  test.each(words.slice(1))('%s is the same, line by line', (word) => {
+    expect(leveled(ours[word])).toEqual(leveled(apaches[word]));
+  });
+
+  test('srvr has a line for each number', () => {
+    expect(leveled(ours.srvr)).toEqual([
+      'Zookeeper version',
+      'Latency',
+      'Received',
+      'Sent',
+      'Connections: 2',
+      'Outstanding: 0',
+      'Zxid: 0x2',
+      'Mode: standalone',
+      'Node count: 6',
+      '',
+    ]);
+    proves('FL-10');
+  });
+});

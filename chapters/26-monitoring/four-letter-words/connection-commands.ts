@@ -1,0 +1,70 @@
+/**
+ * A line for each connection: `cons` shows all that is known of it, `stat` the beginning of that.
+ *
+ * @apache server.ServerCnxn#dumpConnectionInfo
+ */
+
+import { hex } from '#06-network-protocol/ids.js';
+import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
+import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { Session } from '#11-session-buckets/session-tracker.js';
+import { lines } from '#26-monitoring/text-format.js';
+import { addressText } from '#runtime/network-error.js';
+
+export function connections({ connections: all }: MonitoredServer): string {
+  const texts = all.map((connection) => {
+    const { session } = connection;
+    return ` ${start(connection)}${session === null ? '' : `,${sessionPart(connection, session)}`})`;
+  });
+  return lines(...texts, '');
+}
+
+export function briefConnections({ connections: all }: MonitoredServer): string {
+  return lines(...all.map((connection) => ` ${start(connection)})`), '');
+}
+
+function start(connection: MonitoredConnection): string {
+  const { remote, outstanding, packetsReceived, packetsSent } = connection;
+  const counts = `queued=${outstanding},recved=${packetsReceived},sent=${packetsSent}`;
+  return `/${addressText(remote)}[${interestOps(connection)}](${counts}`;
+}
+
+/** What a selector of Java waits for: 1 is bytes to read, 4 is room to write. */
+export const interestOps = ({ isRead, hasUnsentBytes }: MonitoredConnection): number =>
+  (isRead ? 1 : 0) | (hasUnsentBytes ? 4 : 0);
+
+function sessionPart(connection: MonitoredConnection, { id, timeoutMs }: Session): string {
+  const { lastOpcode, lastXid, lastZxid, latencies } = connection;
+  return [
+    `sid=0x${hex(id)}`,
+    `lop=${operationName(lastOpcode)}`,
+    `est=${Math.floor(connection.establishedMs)}`,
+    `to=${timeoutMs}`,
+    ...(lastXid === null ? [] : [`lcxid=0x${lastXid.toString(16)}`]),
+    `lzxid=0x${hex(lastZxid ?? -1n)}`,
+    `lresp=${Math.floor(latencies.lastReplyMs)}`,
+    `llat=${Math.floor(latencies.lastMs)}`,
+    `minlat=${Math.floor(latencies.min)}`,
+    `avglat=${Math.floor(latencies.average)}`,
+    `maxlat=${Math.ceil(latencies.max)}`,
+  ].join(',');
+}
+
+/**
+ * Mostly how its name begins: `GETD` for getData.
+ * @apache server.FinalRequestProcessor
+ */
+export function operationName(opcode: number | null): string {
+  if (opcode === null) return 'NA';
+  return otherNames.get(opcode) ?? opCodeName(opcode).slice(0, 4).toUpperCase();
+}
+
+const otherNames: ReadonlyMap<number, string> = new Map([
+  [OpCode.error, 'NA'],
+  [OpCode.createSession, 'SESS'],
+  [OpCode.multiRead, 'MLTR'],
+  [OpCode.setWatches2, 'STW2'],
+  [OpCode.getAllChildrenNumber, 'GETACN'],
+  [OpCode.checkWatches, 'CHKW'],
+  [OpCode.whoAmI, 'HOMI'],
+]);

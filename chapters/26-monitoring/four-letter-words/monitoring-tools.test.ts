@@ -1,0 +1,94 @@
+/** Programs that look after servers read the words, each in its own way: what they look for is there. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { openSession } from '#testing/clients/raw-session.node.js';
+import { createNode } from '#testing/clients/requests.js';
+import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { collectdBinary, collectdPlugins, peers } from '#testing/peers/peers.node.js';
+import { spawnTied } from '#testing/processes/child-process.node.js';
+
+describeServers('what others read', (server) => {
+  const running = startedOnce(server);
+
+  test('srvr, as go-zookeeper and Metricbeat take it apart', async () => {
+    const text = await fourLetterWord(running.port, 'srvr');
+    // Debian's package has `${mvngit.commit.id}` where Apache's own builds have a number.
+    expect(text.replace(/\$\{[a-z.]+\}/, '0')).toMatch(
+      /^Zookeeper version: [A-Za-z0-9.-]+, built on \d{4}-\d\d-\d\d \d\d:\d\d [A-Z]{3}\nLatency min\/avg\/max: \d+\/[0-9.]+\/\d+\nReceived: \d+\nSent: \d+\nConnections: \d+\nOutstanding: \d+\nZxid: 0x[0-9a-f]+\nMode: \w+\nNode count: \d+\n$/,
+    );
+  });
+
+  test('each line of mntr, as Telegraf takes it apart, and all that Metricbeat must have', async () => {
+    const lines = (await fourLetterWord(running.port, 'mntr\n')).trimEnd().split('\n');
+    const names = lines.map((line) => /^(zk_\w+)\s+[\w.-]+/.exec(line)?.[1]);
+    expect(names).not.toContain(undefined);
+    const latency = ['zk_avg_latency', 'zk_min_latency', 'zk_max_latency'];
+    const traffic = ['zk_packets_received', 'zk_packets_sent', 'zk_num_alive_connections', 'zk_outstanding_requests'];
+    const tree = ['zk_znode_count', 'zk_watch_count', 'zk_ephemerals_count', 'zk_approximate_data_size'];
+    const files = ['zk_open_file_descriptor_count', 'zk_max_file_descriptor_count'];
+    const needed = ['zk_version', 'zk_server_state', ...latency, ...traffic, ...tree];
+    expect(names).toEqual(expect.arrayContaining(process.platform === 'linux' ? [...needed, ...files] : needed));
+  });
+
+  describeWithPeers([peers.collectd], 'collectd', () => {
+    test('finds every number that it looks for in mntr', async () => {
+      using session = await openSession(running.port);
+      await createNode(session, '/collected', { flags: 1 });
+      const folder = mkdtempSync(join(tmpdir(), 'zoowalk-collectd-'));
+      const configFile = join(folder, 'collectd.conf');
+      writeFileSync(configFile, collectdConfig(folder, running.port));
+      const collectd = spawnTied(collectdBinary, ['-f', '-C', configFile], { stdio: ['ignore', 'ignore', 'pipe'] });
+      const seen = new Map<string, number>();
+      try {
+        let text = '';
+        for await (const chunk of collectd.stderr ?? []) {
+          text += chunk;
+          const values = [...text.matchAll(/^PUTVAL here\/zookeeper\/(\S+) \S+ [\d.]+:(\S+)\n/gm)];
+          for (const [, name, value] of values) seen.set(name as string, Number(value));
+          // Each server has an order of its own; between two of the same there was a whole round.
+          if (values.length > seen.size) break;
+        }
+      } finally {
+        collectd.kill('SIGKILL');
+        rmSync(folder, { recursive: true, force: true });
+      }
+      expect(Object.fromEntries(seen)).toEqual({
+        'latency-avg': expect.any(Number),
+        'latency-min': expect.any(Number),
+        'latency-max': expect.any(Number),
+        'packets-received': expect.any(Number),
+        'packets-sent': expect.any(Number),
+        current_connections: 2,
+        'requests-outstanding': 0,
+        'gauge-znode': 6,
+        'gauge-watch': 0,
+        'gauge-ephemerals': 1,
+        'bytes-approximate_data_size': expect.any(Number),
+        'file_handles-open': expect.any(Number),
+        'file_handles-max': expect.any(Number),
+        'count-quorum': 0,
+      });
+    });
+  });
+});
+
+/** What it reads, it prints at once: to `stdout` it would come in blocks. */
+const collectdConfig = (folder: string, port: number): string => `
+Hostname "here"
+BaseDir "${folder}"
+PIDFile "${folder}/pid"
+PluginDir "${collectdPlugins}"
+Interval 1
+LoadPlugin csv
+<Plugin csv>
+  DataDir "stderr"
+</Plugin>
+LoadPlugin zookeeper
+<Plugin zookeeper>
+  Host "127.0.0.1"
+  Port "${port}"
+</Plugin>
+`;

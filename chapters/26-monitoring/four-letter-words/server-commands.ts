@@ -1,0 +1,103 @@
+/** The words about a server as a whole: how it does, how it is configured, and what it takes on the disk. */
+import { type Disk, DiskError } from '#00-introduction/world.js';
+import { hex } from '#06-network-protocol/ids.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import { FULL_VERSION } from '#07-standalone-startup/version.js';
+import { VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { briefConnections } from '#26-monitoring/four-letter-words/connection-commands.js';
+import { fraction, lines } from '#26-monitoring/text-format.js';
+
+/**
+ * `srvr`, and `stat` with a line for each client.
+ * @apache server.command.StatCommand
+ */
+export function serverText(server: MonitoredServer, { withClients = false } = {}): string {
+  const { stats, connections, outstanding, tree, mode, report } = server;
+  const { min, average, max } = stats.latencies;
+  return (
+    lines(`Zookeeper version: ${FULL_VERSION}`) +
+    (server.isReadOnly ? lines('READ-ONLY mode; serving only read-only clients') : '') +
+    (withClients ? `Clients:\n${briefConnections(server)}` : '') +
+    lines(
+      `Latency min/avg/max: ${Math.floor(min)}/${fraction(average)}/${Math.ceil(max)}`,
+      `Received: ${stats.packetsReceived}`,
+      `Sent: ${stats.packetsSent}`,
+      `Connections: ${connections.length}`,
+      `Outstanding: ${outstanding}`,
+      `Zxid: 0x${hex(tree.lastProcessedZxid)}`,
+      `Mode: ${mode}`,
+      `Node count: ${tree.nodeCount}`,
+      ...(report?.statistics ?? []),
+    )
+  );
+}
+
+/** @apache server.ZooKeeperServer#dumpConf */
+export async function configuration(server: MonitoredServer): Promise<string> {
+  const { config, clientPort, secureClientPort, mode, report } = server;
+  const { data, log } = folders(config);
+  const { dataBytes, logBytes } = await directorySizes(server);
+  // Alone it has no number, though its sessions do as if it were 1.
+  const serverId = mode === 'standalone' ? 0 : server.serverId;
+  return lines(
+    `clientPort=${clientPort}`,
+    `secureClientPort=${secureClientPort}`,
+    `dataDir=${data}`,
+    `dataDirSize=${dataBytes}`,
+    `dataLogDir=${log}`,
+    `dataLogSize=${logBytes}`,
+    `tickTime=${config.tickTimeMs}`,
+    `maxClientCnxns=${config.maxClientCnxns}`,
+    `minSessionTimeout=${config.minSessionTimeoutMs}`,
+    `maxSessionTimeout=${config.maxSessionTimeoutMs}`,
+    `clientPortListenBacklog=${config.clientPortListenBacklog}`,
+    `serverId=${serverId}`,
+    ...(report?.configuration ?? []),
+  );
+}
+
+/** @apache server.command.DirsCommand */
+export async function folderSizes(server: MonitoredServer): Promise<string> {
+  const { dataBytes, logBytes } = await directorySizes(server);
+  return lines(`datadir_size: ${dataBytes}`, `logdir_size: ${logBytes}`);
+}
+
+/**
+ * The digests of the tree after every 128th transaction, to find out when two servers parted.
+ * @apache server.command.DigestCommand
+ */
+export function digests({ tree }: MonitoredServer): string {
+  const history = tree.digest?.history ?? [];
+  return lines(...history.map(({ zxid, digest }) => `${hex(zxid)}: ${BigInt.asIntN(64, digest)}`));
+}
+
+export const folders = ({ dataDir, dataLogDir }: ServerConfig) => ({
+  data: `${dataDir}/${VERSION_FOLDER}`,
+  log: `${dataLogDir}/${VERSION_FOLDER}`,
+});
+
+export async function directorySizes({
+  config,
+  world,
+}: MonitoredServer): Promise<{ dataBytes: number; logBytes: number }> {
+  const { data, log } = folders(config);
+  const dataBytes = await sizeBytes(world.disk, data);
+  return { dataBytes, logBytes: log === data ? dataBytes : await sizeBytes(world.disk, log) };
+}
+
+async function sizeBytes(disk: Disk, folder: string): Promise<number> {
+  let sum = 0;
+  for (const name of await disk.listAsync(folder)) sum += await fileSizeBytes(disk, `${folder}/${name}`);
+  return sum;
+}
+
+/** One that has just been removed counts no more. */
+async function fileSizeBytes(disk: Disk, path: string): Promise<number> {
+  try {
+    return await disk.sizeAsync(path);
+  } catch (error) {
+    if (error instanceof DiskError && error.code === 'ENOENT') return 0;
+    throw error;
+  }
+}

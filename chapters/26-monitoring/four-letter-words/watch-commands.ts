@@ -1,0 +1,43 @@
+/**
+ * Who watches what: `wchs` in numbers, `wchp` by path, `wchc` by session. Of the two sets of watches, they show that of
+ * the nodes' data.
+ *
+ * @apache server.command.WatchCommand
+ */
+import type { Watcher } from '#02-watch/watch-manager.js';
+import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
+import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import { lines } from '#26-monitoring/text-format.js';
+
+export function watchSummary({ watches: { data } }: MonitoredServer): string {
+  return lines(`${data.watcherCount} connections watching ${data.pathCount} paths`, `Total watches:${data.watchCount}`);
+}
+
+export function watchesByPath(server: MonitoredServer): string {
+  return groups([...watches(server)].map(([path, session]) => [path, `0x${hex(session)}`]));
+}
+
+export function watchesBySession(server: MonitoredServer): string {
+  return groups([...watches(server)].map(([path, session]) => [`0x${hex(session)}`, path]));
+}
+
+/** Each path with each session that watches it. */
+export function* watches({
+  watches: { data },
+  connections,
+}: MonitoredServer): Iterable<[path: string, session: SessionId]> {
+  const sessionOf = new Map<Watcher, SessionId>(connections.map((each) => [each, each.session?.id ?? NO_SESSION]));
+  for (const [path, watchers] of data.entries?.() ?? []) {
+    for (const watcher of watchers.keys()) yield [path, sessionOf.get(watcher) ?? NO_SESSION];
+  }
+}
+
+function groups(pairs: readonly (readonly [group: string, member: string])[]): string {
+  const membersOf = new Map<string, string[]>();
+  for (const [group, member] of pairs) {
+    const members = membersOf.get(group);
+    if (members) members.push(`\t${member}`);
+    else membersOf.set(group, [`\t${member}`]);
+  }
+  return lines(...[...membersOf].flat(2), '');
+}

@@ -1,0 +1,66 @@
+/**
+ * The data directories as `Autopurge` sees them in a running server. A purge expects the directory listings at once, and listing
+ * a directory can block. So they are read asynchronously before each step of a purge: when its timer fires, and after each
+ * checksum and each removal.
+ */
+import { type Clock, DiskError } from '#00-introduction/world.js';
+import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { DataFolders } from '#27-log-purging/data-dirs.js';
+
+interface Listing {
+  readonly snapshots: SnapshotFileName[];
+  readonly logs: LogFileName[];
+}
+
+export class BackgroundFolders extends DataFolders {
+  /** Null until the first step: the purge at startup may block, because the server does not serve yet. */
+  private listing: Listing | DiskError | null = null;
+
+  /** The clock for `Autopurge`: its timers refresh the listings first. */
+  readonly purgeClock: Clock = {
+    monotonicMs: () => this.clock.monotonicMs(),
+    wallMs: () => this.clock.wallMs(),
+    atEndOfTurn: (run) => this.clock.atEndOfTurn(run),
+    schedule: (delayMs, run, isBackground) =>
+      this.clock.schedule(delayMs, () => void this.refresh().then(run), isBackground),
+  };
+
+  override get snapshots(): SnapshotFileName[] {
+    return this.listed?.snapshots ?? super.snapshots;
+  }
+
+  override get logs(): LogFileName[] {
+    return this.listed?.logs ?? super.logs;
+  }
+
+  override async isWhole(snapshot: SnapshotFileName): Promise<boolean> {
+    const isWhole = await super.isWhole(snapshot);
+    await this.refresh();
+    return isWhole;
+  }
+
+  override async remove(file: SnapshotFileName | LogFileName): Promise<void> {
+    await super.remove(file);
+    await this.refresh();
+  }
+
+  /** @throws {DiskError} the last refresh has failed */
+  private get listed(): Listing | null {
+    if (this.listing instanceof DiskError) throw this.listing;
+    return this.listing;
+  }
+
+  private async refresh(): Promise<void> {
+    const { disk, directories } = this;
+    try {
+      const [snapshots, logs] = await Promise.all([
+        disk.listAsync(directories.snapshotDirectory),
+        disk.listAsync(directories.logDirectory),
+      ]);
+      this.listing = { snapshots: sortSnapshotNames(snapshots), logs: sortLogNames(logs) };
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.listing = error;
+    }
+  }
+}

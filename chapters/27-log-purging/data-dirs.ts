@@ -1,0 +1,69 @@
+/** The version-2 folders of a server, for those who tidy them up while it runs. */
+import { type Clock, type Disk, DiskError } from '#00-introduction/world.js';
+import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
+import { isWholeSnapshot } from '#20-data-files/io/snapshot-checksum.js';
+import type { PurgedFolders } from '#27-log-purging/purge.js';
+import type { DataDirectories } from '#32-storage/truncate-log.js';
+
+/** More than one slice of the checksum needs, even of a compressed file. */
+const PREFETCH_BYTES = 0x20_0000;
+
+export class DataFolders implements PurgedFolders {
+  protected readonly clock: Clock;
+  protected readonly disk: Disk;
+  protected readonly directories: DataDirectories;
+
+  constructor({ clock, disk }: { readonly clock: Clock; readonly disk: Disk }, directories: DataDirectories) {
+    this.clock = clock;
+    this.disk = disk;
+    this.directories = directories;
+  }
+
+  get snapshots(): SnapshotFileName[] {
+    return sortSnapshotNames(this.disk.list(this.directories.snapshotDirectory));
+  }
+
+  get logs(): LogFileName[] {
+    return sortLogNames(this.disk.list(this.directories.logDirectory));
+  }
+
+  /**
+   * Reads a snapshot from front to back, and others get their turns meanwhile.
+   * @returns false also for one that is gone, or that the disk can't read: no start can rely on it
+   */
+  async isWhole({ name, compression }: SnapshotFileName): Promise<boolean> {
+    try {
+      const file = await this.disk.openAsync(`${this.directories.snapshotDirectory}/${name}`, 'read');
+      try {
+        const prefetched = new PrefetchedFile(file);
+        await prefetched.prefetch(PREFETCH_BYTES);
+        return await isWholeSnapshot(prefetched, compression, async () => {
+          await prefetched.prefetch(PREFETCH_BYTES);
+          await this.pause();
+        });
+      } finally {
+        file.close();
+      }
+    } catch (error) {
+      if (error instanceof DiskError) return false;
+      throw error;
+    }
+  }
+
+  /** @throws {DiskError} (as a rejection) */
+  async remove(file: SnapshotFileName | LogFileName): Promise<void> {
+    const { snapshotDirectory, logDirectory } = this.directories;
+    const directory = 'compression' in file ? snapshotDirectory : logDirectory;
+    try {
+      await this.disk.removeAsync(`${directory}/${file.name}`);
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
+    }
+    await this.disk.syncDirectoryAsync(directory);
+  }
+
+  private pause(): Promise<void> {
+    return new Promise((resolve) => this.clock.schedule(0, resolve));
+  }
+}

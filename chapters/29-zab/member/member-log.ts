@@ -1,0 +1,94 @@
+/**
+ * The transaction log of an ensemble member: makes proposals durable and reports when they are.
+ *
+ * It never waits for the disk on the event loop. The other members can form a quorum without this disk, and they must
+ * keep getting replies to their pings and requests while it is slow.
+ */
+import type { Clock } from '#00-introduction/world.js';
+import { type BatchSettings, SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { Database } from '#32-storage/database.js';
+
+/**
+ * How far a log or a follower may fall behind the committed transactions. That much waits in memory for it. Beyond the
+ * limit, the slow server leaves the ensemble and synchronizes again.
+ */
+export const MAX_LAG_BYTES = 0x800_0000;
+
+/** The disk of this server can't keep up with the ensemble. */
+export class LogStalledError extends Error {
+  override readonly name = 'LogStalledError';
+}
+
+export interface MemberLogCallbacks {
+  /** A transaction is on disk, and all before it. */
+  readonly durable: (txn: LoggedTxn) => void;
+  /** Called after `durable` was called for all that one sync has made so. */
+  readonly batchDone?: () => void;
+  /** Called when the log can't be written. Nothing is durable after that. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class MemberLog {
+  private readonly clock: Clock;
+  private readonly database: Database;
+  private readonly syncLimitMs: number;
+  private readonly sync: SyncRequestProcessor<LoggedTxn>;
+  /** When the commit that is in flight began; null when there is none. */
+  private commitStartMs: number | null = null;
+  /** Of the transactions that were added and are not durable yet. */
+  private unloggedBytes = 0;
+
+  constructor(member: EnsembleMember, settings: BatchSettings, callbacks: MemberLogCallbacks) {
+    const { durable, batchDone = () => {}, failed } = callbacks;
+    this.clock = member.world.clock;
+    this.database = member.database;
+    this.syncLimitMs = member.limits.syncLimitTicks * member.server.tickTimeMs;
+    const process = (txn: LoggedTxn): void => {
+      this.unloggedBytes -= txn.bytes.length;
+      durable(txn);
+    };
+    this.sync = new SyncRequestProcessor<LoggedTxn>(
+      { clock: this.clock, leavesWork: () => false, readsAnswered: () => 0, batchDone, failed },
+      // A commit writes everything that was added, so a smaller batch would only delay the ACKs of durable transactions.
+      // The limit still ends a flush delay early.
+      settings.flushDelayMs > 0 ? settings : { ...settings, maxBatchSize: 0 },
+      { append: () => {}, commit: () => this.commit() },
+      { process },
+    );
+  }
+
+  /** Appended at once, not when its turn comes: should the role end before, nothing is left out. */
+  add(txn: LoggedTxn): void {
+    this.unloggedBytes += txn.bytes.length;
+    this.database.appendSerialized(txn);
+    this.sync.process(txn);
+  }
+
+  /**
+   * Why this server should leave the ensemble because of its disk; null while the log keeps up.
+   * @param uncommittedBytes the size of the transactions that were added and are not committed yet
+   */
+  stall(uncommittedBytes: number): string | null {
+    if (this.unloggedBytes - uncommittedBytes > MAX_LAG_BYTES) {
+      return `the transaction log is more than ${MAX_LAG_BYTES >> 20} MiB behind the ensemble; ${ADVICE}`;
+    }
+    if (this.commitStartMs !== null && this.clock.monotonicMs() - this.commitStartMs > this.syncLimitMs) {
+      return `a write or fsync of the transaction log has exceeded syncLimit (${this.syncLimitMs} ms); ${ADVICE}`;
+    }
+    return null;
+  }
+
+  stop(): void {
+    this.sync.stop();
+  }
+
+  private async commit(): Promise<void> {
+    this.commitStartMs = this.clock.monotonicMs();
+    await this.database.commit();
+    this.commitStartMs = null;
+  }
+}
+
+const ADVICE = 'check the disk that holds dataLogDir. This server rejoins when the disk has caught up';

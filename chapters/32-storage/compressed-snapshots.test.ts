@@ -1,0 +1,85 @@
+/** A server whose snapshots are packed: for a start, for a purge, and for whoever changes the method, they are what others are. */
+import { Buffer } from 'node:buffer';
+import { describe, expect, test } from 'vitest';
+import { zxid } from '#06-network-protocol/ids.js';
+import type { SnapshotCompression } from '#20-data-files/file-names.js';
+import { DataFolders } from '#27-log-purging/data-dirs.js';
+import { newestWhole } from '#27-log-purging/purge.js';
+import { type Database, openDatabase } from '#32-storage/database.js';
+import { DATABASE_SETTINGS, LOGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
+
+const open = (stored: StoredData, snapshotCompression: SnapshotCompression): Promise<Database> =>
+  stored.simulation.settle(openDatabase(stored.machine.world, { ...DATABASE_SETTINGS, snapshotCompression }));
+
+/** Writes nodes, and takes a snapshot of them. */
+async function write(stored: StoredData, database: Database, first: number, last: number): Promise<void> {
+  for (let number = first; number <= last; number++) {
+    const transaction = createNode(number, Buffer.alloc(50_000, `${number} `), null);
+    database.append(transaction);
+    database.commitNow();
+    database.apply(transaction);
+  }
+  await stored.simulation.settle(database.takeSnapshot());
+}
+
+function restart(stored: StoredData): void {
+  stored.machine.crash();
+  stored.machine.restart();
+}
+
+const names = (stored: StoredData): string[] => stored.disk.list(SNAPSHOTS).filter((name) => name.startsWith('s'));
+
+describe.each(['gz', 'snappy'] as const)('snapshots with %s', (compression) => {
+  test('are taken, found whole, and started from', async () => {
+    const stored = new StoredData();
+    const database = await open(stored, compression);
+    await write(stored, database, 1, 30);
+    expect(names(stored)).toEqual([`snapshot.0.${compression}`, `snapshot.1e.${compression}`]);
+    const folders = new DataFolders(stored.machine.world, { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS });
+    const whole = await stored.simulation.settle(newestWhole(folders, 9));
+    expect(whole.map(({ name }) => name)).toEqual(names(stored).reverse());
+    restart(stored);
+    const again = await open(stored, 'none');
+    expect(again.tree.nodeCount).toBe(database.tree.nodeCount);
+    expect(again.tree.require('/node-30').data?.length).toBe(50_000);
+    expect(stored.warnings).toEqual([]);
+  });
+
+  test('are passed over when they are torn, with a word about it', async () => {
+    const stored = new StoredData();
+    const database = await open(stored, 'none');
+    await write(stored, database, 1, 5);
+    restart(stored);
+    await write(stored, await open(stored, compression), 6, 9);
+    const newest = `${SNAPSHOTS}/snapshot.9.${compression}`;
+    stored.damage(newest, (bytes) => bytes.subarray(0, bytes.length - 20));
+    const folders = new DataFolders(stored.machine.world, { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS });
+    const whole = await stored.simulation.settle(newestWhole(folders, 9));
+    expect(whole.map(({ name }) => name)).toEqual(['snapshot.5', 'snapshot.0']);
+    restart(stored);
+    const { tree } = await open(stored, compression);
+    expect(tree.lastProcessedZxid).toBe(9n);
+    expect(stored.warnings).toEqual([expect.stringContaining(`passing over a snapshot: ${newest}: `)]);
+  });
+});
+
+test('one that is to take the place of all data is told of when others wrote meanwhile', async () => {
+  const stored = new StoredData();
+  const database = await open(stored, 'none');
+  await write(stored, database, 1, 30);
+  const exact = { name: 'snapshot.1e', zxid: zxid(30n), compression: 'none' } as const;
+  expect(database.readReplacement(exact).tree.nodeCount).toBe(database.tree.nodeCount);
+  expect(stored.warnings).toEqual([]);
+
+  const taken = database.takeSnapshot();
+  await stored.simulation.step();
+  const late = createNode(31, Buffer.from('late'), null);
+  database.append(late);
+  database.commitNow();
+  database.apply(late);
+  await stored.simulation.settle(taken);
+  // Transactions are counted on from the last one, though it is not in there.
+  expect(database.readReplacement(exact).tree.lastProcessedZxid).toBe(31n);
+  expect(stored.warnings).toEqual([expect.stringContaining('snapshot.1e was taken while others wrote')]);
+});

@@ -1,0 +1,122 @@
+/**
+ * Files that are not as they were written: a disk that grows old changes a bit, a copy lacks a file or its end. A start has all
+ * data, or none and says which file it is and what to do about it. It never has less in silence.
+ */
+import { Buffer } from 'node:buffer';
+import { beforeAll, expect, test } from 'vitest';
+import { zxid } from '#06-network-protocol/ids.js';
+import { logsFrom, sortLogNames } from '#20-data-files/file-names.js';
+import { TxnLogError } from '#20-data-files/txn-log-error.js';
+import { recover } from '#32-storage/recovery.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { ReadOnlyDisk } from '#runtime/dry-run-disk.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { DATABASE_SETTINGS, LOGS, SNAPSHOTS } from '#testing/fixtures/data-dir-fixture.js';
+import { StoredWork } from '#testing/fixtures/database-workload.js';
+import { KnownHistory } from '#testing/fixtures/model-history.js';
+
+const HISTORY = KnownHistory.drawn(3, 40);
+const IN_SNAPSHOT = 10;
+const LENGTH = 30;
+
+let machine: SimulatedMachine;
+/** By their paths, as they were written. */
+let files: ReadonlyMap<string, Buffer>;
+let snapshots: readonly string[];
+/** Those that a start reads, oldest first. */
+let logs: readonly string[];
+
+beforeAll(async () => {
+  const simulation = new Simulation({ seed: 1 });
+  machine = simulation.machine('server');
+  const settings = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 400, preAllocSizeBytes: 512 };
+  const work = new StoredWork(machine.world, { settings, isMember: false }, [{ history: HISTORY, least: 0 }]);
+  const write = (count: number): Promise<void> => work.write(Array.from({ length: count }, () => 1));
+  await simulation.settle(work.start().then(() => write(IN_SNAPSHOT)));
+  await simulation.settle(work.database.takeSnapshot());
+  await simulation.settle(write(LENGTH - IN_SNAPSHOT));
+  await simulation.settle(work.database.close());
+  const { disk } = machine.world;
+  snapshots = disk.list(SNAPSHOTS).map((name) => `${SNAPSHOTS}/${name}`);
+  const needed = logsFrom(sortLogNames(disk.list(LOGS)), zxid(BigInt(IN_SNAPSHOT + 1)));
+  logs = needed.map(({ name }) => `${LOGS}/${name}`);
+  files = new Map([...snapshots, ...logs].map((path) => [path, disk.readFile(path)]));
+});
+
+/** What a start makes of the folders when one file is like this; null: it is gone. */
+function startWith(path: string, bytes: Uint8Array | null): string {
+  const { disk } = machine.world;
+  const warnings: string[] = [];
+  const log = { info() {}, warn: (message: string) => void warnings.push(message), error() {} };
+  const settings = {
+    ...{ snapshotDirectory: SNAPSHOTS, logDirectory: LOGS, extendedTypes: true, digest: true },
+    ...{ maxElementBytes: 2_097_150, trustEmptySnapshot: false },
+  };
+  write(path, bytes);
+  try {
+    const found = recover(new ReadOnlyDisk(disk), log, settings);
+    if (!HISTORY.makes(found)) return found.isWhole ? 'WRONG DATA' : 'refused';
+    const missing = LENGTH - HISTORY.lengthAt(found.tree.lastProcessedZxid);
+    if (missing === 0) return 'all data';
+    if (!found.isWhole) return 'refused';
+    return warnings.some((warning) => warning.includes(path)) ? `warned: ${missing} less` : `SILENT: ${missing} less`;
+  } catch (error) {
+    if (!(error instanceof RecoveryError || error instanceof TxnLogError)) throw error;
+    return /put|restore|move/i.test(error.message) && error.message.includes(path.slice(0, path.lastIndexOf('/')))
+      ? 'refused'
+      : `UNCLEAR: ${error.message}`;
+  } finally {
+    write(path, files.get(path) ?? null);
+  }
+}
+
+function write(path: string, bytes: Uint8Array | null): void {
+  const { disk } = machine.world;
+  if (bytes === null) {
+    disk.remove(path);
+    return;
+  }
+  const file = disk.open(path, 'create');
+  file.writeNow(bytes, 0);
+  file.close();
+}
+
+const bytesOf = (path: string): Buffer => files.get(path) as Buffer;
+
+/** What becomes of a start for each place in a file at which something may have happened to it. */
+function outcomes(path: string, damage: (bytes: Buffer, at: number) => Uint8Array, stepBytes = 5): string[] {
+  const found = new Set<string>();
+  for (let at = 0; at < bytesOf(path).length; at += stepBytes)
+    found.add(startWith(path, damage(Buffer.from(bytesOf(path)), at)));
+  return [...found].sort();
+}
+
+const changed = (bytes: Buffer, at: number): Buffer => {
+  bytes.writeUInt8(bytes.readUInt8(at) ^ 0x41, at);
+  return bytes;
+};
+const cutOff = (bytes: Buffer, at: number): Buffer => bytes.subarray(0, at);
+
+test('a snapshot is not needed, whatever has become of it', () => {
+  expect(snapshots).toHaveLength(2);
+  for (const path of snapshots) {
+    expect(outcomes(path, changed), path).toEqual(['all data']);
+    expect(outcomes(path, cutOff, 11), path).toEqual(['all data']);
+    expect(startWith(path, null), path).toBe('all data');
+  }
+});
+
+test('a log that another one follows is whole, or the server does not start', () => {
+  expect(logs.length).toBeGreaterThan(3);
+  for (const path of logs.slice(0, -1)) {
+    expect(outcomes(path, changed), path).toEqual(['all data', 'refused']);
+    expect(outcomes(path, cutOff, 11), path).toEqual(['all data', 'refused']);
+    expect(startWith(path, null), path).toBe('refused');
+  }
+});
+
+test('of the newest log, a change may cost the very last transaction, as a power cut may, and that is said', () => {
+  const path = logs.at(-1) as string;
+  expect(outcomes(path, changed, 1)).toEqual(['all data', 'refused', 'warned: 1 less']);
+});

@@ -1,0 +1,230 @@
+/**
+ * The snapshots and logs of a server as a start reads them: one file at a time. What a power cut has left at the end of the
+ * newest log is cut off on the way.
+ */
+import { Buffer } from 'node:buffer';
+import { type Disk, DiskError, type DiskFile, type Log } from '#00-introduction/world.js';
+import type { DataNode } from '#01-data-model/data-node.js';
+import { DataTree } from '#01-data-model/data-tree.js';
+import type { ZxidDigest } from '#01-data-model/digest/tree-digest.js';
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { PrefetchedFile, type ReadableFile } from '#20-data-files/io/prefetched-file.js';
+import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { isPlausibleSnapshot } from '#20-data-files/snapshot-format.js';
+import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
+import { lacksFirstSector } from '#20-data-files/torn-tail.js';
+import { TxnLogError, unreadableTransaction } from '#20-data-files/txn-log-error.js';
+import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
+import { readTxnLog, type TxnLogOptions } from '#20-data-files/txn-log-reader.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import type { StartProgress } from '#32-storage/startup/startup-progress.js';
+import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+
+export interface RecoverySettings {
+  readonly snapshotDirectory: string;
+  readonly logDirectory: string;
+  readonly extendedTypes: boolean;
+  /** Whether digests are kept and compared. */
+  readonly digest: boolean;
+  readonly maxElementBytes: number;
+  readonly trustEmptySnapshot: boolean;
+  /** What comes after this transaction is passed over, in logs and snapshots. Default: nothing. */
+  readonly upTo?: Zxid;
+  /** Is told how far it is. Default: nobody is. */
+  readonly progress?: StartProgress;
+}
+
+export const maxStoredBytes = ({ maxElementBytes }: Pick<RecoverySettings, 'maxElementBytes'>): number =>
+  Math.max(maxElementBytes, MAX_STORED_BYTES);
+
+/** What is in a snapshot. */
+export interface LoadedSnapshot extends TreeAndSessions {
+  /** What the snapshot says of the tree as it was when the last node was written; null when it does not. */
+  readonly digest: ZxidDigest | null;
+  /** The latest time at which a node in it was changed, in milliseconds since 1970; 0 when there is none. */
+  readonly lastTimeMs: number;
+}
+
+export class StoredFiles {
+  private readonly disk: Disk;
+  private readonly log: Log;
+  private readonly settings: RecoverySettings;
+
+  constructor(disk: Disk, log: Log, settings: RecoverySettings) {
+    this.disk = disk;
+    this.log = log;
+    this.settings = settings;
+  }
+
+  /** Newest first. Any of them may be damaged. */
+  get snapshots(): SnapshotFileName[] {
+    return sortSnapshotNames(this.disk.list(this.settings.snapshotDirectory));
+  }
+
+  /** Oldest first. */
+  get logs(): LogFileName[] {
+    return sortLogNames(this.disk.list(this.settings.logDirectory));
+  }
+
+  /** @throws {RecoveryError} the snapshot is damaged, or the disk can't read it any more */
+  load(snapshot: SnapshotFileName): LoadedSnapshot {
+    let file: DiskFile | null = null;
+    try {
+      file = this.disk.open(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
+      return loadSnapshot(file, snapshot, this.settings);
+    } catch (error) {
+      throw asRecoveryError(error);
+    } finally {
+      file?.close();
+    }
+  }
+
+  /** The same, but it reads the whole file into memory first, without blocking. */
+  async loadAsync(snapshot: SnapshotFileName): Promise<LoadedSnapshot> {
+    let file: DiskFile | null = null;
+    try {
+      file = await this.disk.openAsync(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
+      const prefetched = new PrefetchedFile(file);
+      await prefetched.prefetch(Number.POSITIVE_INFINITY);
+      return loadSnapshot(prefetched, snapshot, this.settings);
+    } catch (error) {
+      throw asRecoveryError(error);
+    } finally {
+      file?.close();
+    }
+  }
+
+  /**
+   * Gives out the transactions of a log, in their order.
+   * @param isLastLog only such a one may end in the middle of a transaction; it is cut behind the last whole one
+   * @param take is told the path, too, for messages
+   * @throws {TxnLogError} the log is damaged
+   */
+  replay({ name }: LogFileName, isLastLog: boolean, take: (transaction: Transaction, path: string) => void): void {
+    const path = `${this.settings.logDirectory}/${name}`;
+    const file = this.disk.open(path, isLastLog ? 'write' : 'read');
+    try {
+      const reader = readTxnLog(this.settings.progress?.watch(file) ?? file, this.readingOptions(isLastLog));
+      for (const { transaction, startBytes } of reader) {
+        try {
+          take(transaction, path);
+        } catch (error) {
+          throw unreadableTransaction(error, path, startBytes);
+        }
+      }
+      if (isLastLog && reader.end.needsCut) {
+        const { endBytes, reason } = reader.end;
+        this.log.warn(`${path}: cutting what follows the last whole transaction, at ${endBytes} bytes`);
+        if (reason === 'torn-batch') keepCopy(this.disk, this.log, file, endBytes);
+        file.truncate(endBytes);
+        file.syncNow();
+      }
+    } finally {
+      file.close();
+    }
+  }
+
+  /** Logs that were made right before a power cut. Were they left, the log before them would not be the last one. */
+  removeUnwrittenLogs(): void {
+    const names = this.logs;
+    for (let last = names.pop(); last !== undefined; last = names.pop()) {
+      const path = `${this.settings.logDirectory}/${last.name}`;
+      if (this.isWritten(path)) return;
+      this.log.warn(`${path}: removing this log, since its beginning is not on the disk`);
+      this.disk.remove(path);
+      this.disk.syncDirectory(this.settings.logDirectory);
+    }
+  }
+
+  private isWritten(path: string): boolean {
+    const file = this.disk.open(path, 'read');
+    try {
+      const reader = readTxnLog(file, this.readingOptions(true));
+      return reader.next() !== null || reader.end.reason !== 'no-header';
+    } catch (error) {
+      if (!(error instanceof TxnLogError && lacksFirstSector(file))) throw error;
+      keepCopy(this.disk, this.log, file, 0);
+      return false;
+    } finally {
+      file.close();
+    }
+  }
+
+  private readingOptions(isLastLog: boolean): TxnLogOptions {
+    return { maxEntryBytes: maxStoredBytes(this.settings), isLastLog, onTornTail: 'cut' };
+  }
+}
+
+function asRecoveryError(error: unknown): unknown {
+  const isDamaged = error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO');
+  return isDamaged ? new RecoveryError(error.message) : error;
+}
+
+/** @throws {RecoveryError | SnapshotError | DiskError} */
+function loadSnapshot(
+  file: ReadableFile,
+  { zxid, compression }: SnapshotFileName,
+  settings: RecoverySettings,
+): LoadedSnapshot {
+  const { path } = file;
+  const tree = new DataTree(settings);
+  const sessionTimeoutsMs = new Map<SessionId, number>();
+  let lastTimeMs = 0;
+  if (!isPlausibleSnapshot(file, compression))
+    throw new RecoveryError(`${path}: the file is not whole; it is left where it is`);
+  const sections = readSnapshot(
+    unpacked(settings.progress?.watch(file) ?? file, compression),
+    {
+      session: (id, timeoutMs) => sessionTimeoutsMs.set(id, timeoutMs),
+      acl: (aclId, acl) => tree.acls.restore(Number(aclId), acl),
+      treeNode: (nodePath, node) => {
+        restoreNode(tree, path, nodePath, node);
+        if (node.mtime > lastTimeMs) lastTimeMs = node.mtime;
+      },
+    },
+    { maxElementBytes: maxStoredBytes(settings) },
+  );
+  tree.createReservedNodes();
+  tree.quotas.restore();
+  tree.acls.purgeUnused();
+  tree.lastProcessedZxid = zxid;
+  if (tree.digest !== null && sections.digest !== null) tree.digest.fuzzyUntilZxid = sections.digest.zxid;
+  return { tree, sessionTimeoutsMs, digest: sections.digest, lastTimeMs };
+}
+
+/** The checksum is at the end: until then the nodes may be anything. */
+function restoreNode(tree: DataTree, path: string, nodePath: string, node: DataNode): void {
+  try {
+    tree.restoreNode(nodePath, node);
+  } catch (error) {
+    if (!(error instanceof KeeperException)) throw error;
+    const what = error.code === ErrorCode.NodeExists ? 'is there twice' : 'stands before its parent';
+    throw new RecoveryError(`${path}: the node ${nodePath} ${what}; the file is left where it is`);
+  }
+}
+
+/** To be on the safe side: whole transactions are among what is cut. */
+function keepCopy(disk: Disk, log: Log, file: DiskFile, fromBytes: number): void {
+  const directory = file.path.slice(0, file.path.lastIndexOf('/'));
+  // Apache's servers take whatever begins with `log.` for a log.
+  const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
+  const copy = disk.open(path, 'create');
+  try {
+    const piece = Buffer.alloc(0x4_0000);
+    for (let at = fromBytes, read = file.read(piece, at); read > 0; read = file.read(piece, at)) {
+      copy.writeNow(piece.subarray(0, read), at - fromBytes);
+      at += read;
+    }
+    copy.syncNow();
+  } finally {
+    copy.close();
+  }
+  disk.syncDirectory(directory);
+  log.warn(
+    `${path} keeps what was cut, since whole transactions are in it. After a power cut that is usual: nobody was told that ` +
+      'they were done, and the file can go. If the power did not fail, the disk has lost something: keep it, and restore a backup.',
+  );
+}

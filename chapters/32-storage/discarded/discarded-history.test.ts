@@ -1,0 +1,200 @@
+/** History that a SNAP, a TRUNC or a restore discards is set aside, can be recovered, and takes bounded space. */
+import { Buffer } from 'node:buffer';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { zxid } from '#06-network-protocol/ids.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+import { type Database, openDatabase } from '#32-storage/database.js';
+import { discardedFiles, prefixOf } from '#32-storage/discarded/discarded-history.js';
+import { relateHistories } from '#32-storage/discarded/history-relation.js';
+import type { Recovered } from '#32-storage/recovery.js';
+import type { UnsyncedFate } from '#simulator/world/disk/power-loss.js';
+import { DATABASE_SETTINGS, LOGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { CHANGING_CALLS, watchedDisk } from '#testing/fixtures/intercepted-disk.js';
+import { KnownHistory } from '#testing/fixtures/model-history.js';
+import type { Choice } from '#testing/fixtures/model-tree.js';
+
+const SETTINGS = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 300 };
+const DIRECTORIES = { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS };
+
+const create = (path: string): Choice => ({ does: 'create', path, kind: 'persistent', data: path, acl: 1 });
+const setData = (path: string): Choice => ({ does: 'setData', path, data: 'changed' });
+const creates = (name: string, count: number): Choice[] =>
+  Array.from({ length: count }, (_, i) => create(`/${name}${i}`));
+
+const OURS = new KnownHistory(creates('ours', 12));
+const THEIRS = new KnownHistory(['new epoch', ...creates('theirs', 40)]);
+
+let stored: StoredData;
+beforeEach(() => {
+  stored = new StoredData();
+});
+
+const settle = <T>(promise: Promise<T>): Promise<T> => stored.simulation.settle(promise);
+
+function write(database: Database, transactions: readonly Transaction[]): void {
+  for (const transaction of transactions) {
+    database.append(transaction);
+    database.commitNow();
+    database.apply(transaction);
+  }
+}
+
+/** A database with all of `OURS`, in several logs and with a snapshot after the ninth transaction. */
+async function withOurHistory(disk = stored.disk): Promise<Database> {
+  const database = await settle(openDatabase({ ...stored.machine.world, disk }, SETTINGS));
+  write(database, OURS.transactions.slice(0, 9));
+  await settle(database.takeSnapshot());
+  write(database, OURS.transactions.slice(9));
+  return database;
+}
+
+const prefixes = (): string[] => [...new Set(discardedFiles(stored.disk, DIRECTORIES).map(prefixOf))];
+
+/** Loads the sets with these prefixes on another machine, together with some of the live files. */
+function recoverSets(wanted: readonly string[], liveNames: readonly string[] = []): Recovered {
+  const target = new StoredData();
+  for (const directory of [SNAPSHOTS, LOGS]) {
+    for (const name of stored.disk.list(directory)) {
+      const prefix = liveNames.includes(name) ? '' : wanted.find((one) => name.startsWith(one));
+      if (prefix === undefined) continue;
+      const file = target.disk.open(`${directory}/${name.slice(prefix.length)}`, 'create');
+      file.writeNow(stored.disk.readFile(`${directory}/${name}`), 0);
+      file.close();
+    }
+  }
+  return target.recover();
+}
+
+function expectAllOfOurs(recovered: Recovered): void {
+  expect(recovered.tree.lastProcessedZxid).toBe(12n);
+  expect(OURS.makes(recovered)).toBe(true);
+}
+
+describe('replacing the data', () => {
+  test('sets the old history aside and says where', async () => {
+    await settle((await withOurHistory()).replaceBy(THEIRS.dataAfter(1)));
+    expect(stored.warnings).toEqual([
+      expect.stringContaining(`${LOGS}/discarded.1.unrelated.* and ${SNAPSHOTS}/discarded.1.unrelated.*`),
+    ]);
+    expectAllOfOurs(recoverSets(['discarded.1.unrelated.']));
+    expect(THEIRS.makes(stored.recoverAfterCrash())).toBe(true);
+  });
+
+  test('sets nothing aside on a new server', async () => {
+    const database = await settle(openDatabase(stored.machine.world, SETTINGS));
+    await settle(database.replaceBy(THEIRS.dataAfter(3)));
+    expect([stored.disk.list(SNAPSHOTS), stored.warnings]).toEqual([['snapshot.100000003'], []]);
+  });
+
+  test('keeps only the last state of a follower that had fallen behind, and only once', async () => {
+    const database = await withOurHistory();
+    await settle(database.replaceBy(THEIRS.dataAfter(1)));
+    for (let length = 1; length < 37; length += 4) {
+      write(database, THEIRS.transactions.slice(length, length + 1));
+      await settle(database.takeSnapshot());
+      await settle(database.replaceBy(THEIRS.dataAfter(length + 4)));
+    }
+    expect(prefixes()).toEqual(['discarded.1.unrelated.', 'discarded.10.superseded.']);
+    expect(stored.disk.list(SNAPSHOTS).filter((name) => name.includes('superseded'))).toHaveLength(1);
+    expect(recoverSets(['discarded.10.superseded.']).tree.lastProcessedZxid).toBe(0x1_0000_0022n);
+    expectAllOfOurs(recoverSets(['discarded.1.unrelated.']));
+  });
+
+  test('keeps the oldest and the two newest histories that a restore has discarded', async () => {
+    const database = await withOurHistory();
+    for (let length = 11; length > 5; length--) await settle(database.replaceBy(OURS.dataAfter(length)));
+    expect(prefixes()).toEqual([1, 5, 6].map((number) => `discarded.${number}.diverged.`));
+    expectAllOfOurs(recoverSets(['discarded.1.diverged.']));
+  });
+});
+
+describe('truncating the log', () => {
+  test.each([2, 4, 10])('after transaction %i sets the rest aside and names the files it follows on', async (last) => {
+    const database = await withOurHistory();
+    expect(await settle(database.cutBackTo(zxid(BigInt(last))))).toBe(true);
+    const [warning = ''] = stored.warnings;
+    expect(warning).toContain(`${LOGS}/discarded.1.truncated.*`);
+    expectAllOfOurs(recoverSets(['discarded.1.truncated.'], /follow on (.*?)\. /.exec(warning)?.[1]?.split(', ')));
+    expect(stored.recoverAfterCrash().tree.lastProcessedZxid).toBe(BigInt(last));
+  });
+
+  test('keeps ten sets', async () => {
+    const database = await withOurHistory();
+    for (let round = 0; round < 15; round++) {
+      await settle(database.cutBackTo(zxid(11n)));
+      write(database, OURS.transactions.slice(11));
+    }
+    expect(prefixes()).toHaveLength(10);
+  });
+});
+
+describe.each<UnsyncedFate>(['lost', 'reordered', 'any'])('a power cut (%s) at any step loses nothing', (fate) => {
+  /** Runs `discard` once per disk call, with a power cut at that call, and restarts the server before `check`. */
+  async function atEveryStep(discard: (database: Database) => Promise<unknown>, check: (database: Database) => void) {
+    for (let step = 0; ; step++) {
+      stored = new StoredData(step);
+      const { machine, simulation } = stored;
+      let stepsLeft = Number.POSITIVE_INFINITY;
+      const disk = watchedDisk(stored.disk, (call) => {
+        if (CHANGING_CALLS.has(call) && stepsLeft-- === 0) machine.crash(fate);
+      });
+      const database = await withOurHistory(disk);
+      stepsLeft = step;
+      let isDone = false;
+      discard(database).then(
+        () => {
+          isDone = true;
+        },
+        () => {},
+      );
+      await simulation.run({ until: () => isDone || !machine.isRunning });
+      if (isDone) return expect(step).toBeGreaterThan(8);
+      machine.restart();
+      check(await settle(openDatabase(machine.world, SETTINGS)));
+    }
+  }
+
+  test('of a replacement', () =>
+    atEveryStep(
+      (database) => database.replaceBy(THEIRS.dataAfter(1)),
+      (database) => {
+        const isReplaced = database.lastLoggedZxid !== 12n;
+        expect(prefixes()).toEqual(isReplaced ? ['discarded.1.unrelated.'] : []);
+        expectAllOfOurs(isReplaced ? recoverSets(prefixes()) : stored.recover());
+      },
+    ));
+
+  test('of a truncation', () =>
+    atEveryStep(
+      (database) => database.cutBackTo(zxid(2n)),
+      () => {
+        const logs = stored.disk.list(LOGS).map((name) => stored.disk.readFile(`${LOGS}/${name}`));
+        for (let i = 0; i < 12; i++) expect(Buffer.concat(logs).includes(`/ours${i}`)).toBe(true);
+      },
+    ));
+});
+
+describe('the relation of two histories', () => {
+  const relate = (old: KnownHistory, next: KnownHistory, oldLength = old.transactions.length): Promise<string> =>
+    relateHistories(old.dataAfter(oldLength).tree, next.dataAfter(next.transactions.length).tree, async () => {});
+  const base: Choice[] = [create('/a'), create('/b')];
+
+  test('a prefix of a history is superseded by it', async () => {
+    for (let seed = 1; seed <= 15; seed++) {
+      const history = new KnownHistory([create('/kept')]).goingOnLike(KnownHistory.drawn(seed, 60), 1);
+      for (const length of [1, 10, 30, 59]) expect(await relate(history, history, length)).toBe('superseded');
+    }
+  });
+
+  test.each<[string, Choice[], Choice[]]>([
+    ['a create', [create('/c')], []],
+    ['a create, behind a later create', [create('/c')], [create('/d')]],
+    ['a setData', [setData('/a')], []],
+    ['a setData, behind a later setData', [setData('/a')], [setData('/a')]],
+    ['a setACL', [{ does: 'setAcl', path: '/a', acl: 2 }], []],
+    ['a delete', [{ does: 'delete', path: '/b' }], []],
+  ])('a history that has lost %s has diverged', async (_, lost, later) => {
+    const next = new KnownHistory([...base, 'new epoch', ...later]);
+    expect(await relate(new KnownHistory([...base, ...lost]), next)).toBe('diverged');
+  });
+});

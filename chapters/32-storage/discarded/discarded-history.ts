@@ -1,0 +1,79 @@
+/**
+ * History that a SNAP, a TRUNC or a restore discards may be the only copy of some data, so its files are set aside instead of
+ * deleted. They stay in their directory, under a prefix that neither this server nor Apache's takes for a log or a snapshot:
+ *
+ *     discarded.1.unrelated.snapshot.0  discarded.1.unrelated.log.1  discarded.2.truncated.log.200000007
+ *
+ * The files with one prefix are a set. Each kind of set has its own limit, so routine synchronization never evicts the rare
+ * set that matters.
+ */
+import type { Disk, Log } from '#00-introduction/world.js';
+import type { HistoryRelation } from '#32-storage/discarded/history-relation.js';
+
+export interface DataDirectories {
+  readonly snapshotDirectory: string;
+  readonly logDirectory: string;
+}
+
+export type DiscardKind = HistoryRelation | 'truncated';
+
+/** How many sets of each kind are kept: the oldest, because the first accident is what later ones follow from, and the newest. */
+const RETENTION: Readonly<Record<DiscardKind, { readonly oldest: number; readonly newest: number }>> = {
+  superseded: { oldest: 0, newest: 1 },
+  diverged: { oldest: 1, newest: 2 },
+  unrelated: { oldest: 1, newest: 2 },
+  truncated: { oldest: 1, newest: 9 },
+};
+
+const DISCARDED_NAME = /^discarded\.([1-9]\d{0,14})\.(superseded|diverged|unrelated|truncated)\.(.+)$/;
+
+export interface DiscardedSet {
+  /** Counts up from 1. */
+  readonly number: number;
+  readonly kind: DiscardKind;
+}
+
+export interface DiscardedFile extends DiscardedSet {
+  readonly directory: string;
+  /** The name without the prefix. */
+  readonly originalName: string;
+}
+
+export const prefixOf = ({ number, kind }: DiscardedSet): string => `discarded.${number}.${kind}.`;
+
+export const distinctDirectories = ({ snapshotDirectory, logDirectory }: DataDirectories): string[] => [
+  ...new Set([logDirectory, snapshotDirectory]),
+];
+
+/** @returns the files of the oldest set first */
+export function discardedFiles(disk: Disk, directories: DataDirectories): DiscardedFile[] {
+  const files: DiscardedFile[] = [];
+  for (const directory of distinctDirectories(directories)) {
+    for (const name of disk.list(directory)) {
+      const [, number, kind, originalName] = DISCARDED_NAME.exec(name) ?? [];
+      if (originalName) files.push({ number: Number(number), kind: kind as DiscardKind, directory, originalName });
+    }
+  }
+  return files.sort((a, b) => a.number - b.number);
+}
+
+/** Names a new set, and makes room for it by removing the sets of its kind that would exceed the limit. */
+export function beginSet(disk: Disk, log: Log, directories: DataDirectories, kind: DiscardKind): DiscardedSet {
+  const files = discardedFiles(disk, directories);
+  const { oldest, newest } = RETENTION[kind];
+  const numbers = [...new Set(files.filter((file) => file.kind === kind).map(({ number }) => number))];
+  for (const number of numbers.slice(oldest, Math.max(0, numbers.length - (newest - 1)))) {
+    const prefix = prefixOf({ number, kind });
+    for (const file of files) {
+      if (prefixOf(file) === prefix) disk.remove(`${file.directory}/${prefix}${file.originalName}`);
+    }
+    log.info(`removed ${prefix}*: only ${oldest + newest} of that kind of discarded history can be kept`);
+  }
+  return { number: (files.at(-1)?.number ?? 0) + 1, kind };
+}
+
+/** Where the files of a set are, for a log message. */
+export const locationOf = (set: DiscardedSet, directories: DataDirectories): string =>
+  distinctDirectories(directories)
+    .map((directory) => `${directory}/${prefixOf(set)}*`)
+    .join(' and ');

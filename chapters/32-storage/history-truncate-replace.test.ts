@@ -1,0 +1,245 @@
+/** What only members of an ensemble do with their data: remember for others, go back, take over those of another server. */
+import { Buffer } from 'node:buffer';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { DataTree } from '#01-data-model/data-tree.js';
+import { sessionId, zxid } from '#06-network-protocol/ids.js';
+import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import type { LoggedTxn } from '#32-storage/committed-log.js';
+import {
+  applyTo,
+  type Database,
+  type DatabaseSettings,
+  openDatabase,
+  type TreeAndSessions,
+} from '#32-storage/database.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
+import { proves } from '#testing/harness/proves.js';
+
+/** Several logs: a file has room for three of the transactions below. */
+const SETTINGS = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 300 };
+
+let simulation: Simulation;
+let machine: SimulatedMachine;
+beforeEach(() => begin(1));
+
+function begin(seed: number): void {
+  simulation = new Simulation({ seed });
+  machine = simulation.machine('server');
+}
+
+const open = (settings: Partial<DatabaseSettings> = {}): Promise<Database> =>
+  simulation.settle(openDatabase(machine.world, { ...SETTINGS, ...settings }));
+
+/** The server starts again after a power cut. */
+function reopen(settings?: Partial<DatabaseSettings>): Promise<Database> {
+  machine.crash();
+  machine.restart();
+  return open(settings);
+}
+
+const transaction = (id: number, dataBytes = 1): Transaction => createNode(id, Buffer.alloc(dataBytes, id), null);
+const logged = (id: number, dataBytes?: number): LoggedTxn => ({
+  zxid: zxid(BigInt(id)),
+  bytes: encodeTransaction(transaction(id, dataBytes)),
+});
+const numbers = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, i) => from + i);
+
+/** Transactions that are proposed, committed, and remembered. */
+function write(database: Database, from: number, to: number, dataBytes?: number): void {
+  for (const id of numbers(from, to)) {
+    database.appendSerialized(logged(id, dataBytes));
+    database.commitNow();
+    database.applyCommitted(logged(id, dataBytes), transaction(id, dataBytes));
+  }
+}
+
+/** Which nodes there are, beside those that are always there. */
+const nodesOf = ({ tree }: Pick<Database, 'tree'>): number[] =>
+  [...tree.require('/').children]
+    .flatMap((name) => /^node-(\d+)$/.exec(name)?.[1] ?? [])
+    .map(Number)
+    .sort((a, b) => a - b);
+
+test.each([
+  ['ended before a sync', 0],
+  ['ended because a sync had failed', 1],
+])('what a process left that %s is durable before anybody counts on it', async (_, failSyncs) => {
+  for (let seed = 1; seed <= 10; seed++) {
+    begin(seed);
+    const database = await open();
+    write(database, 1, 1);
+    machine.disk.faults.failSyncs = failSyncs;
+    database.appendSerialized(logged(2));
+    const committing = database.commit().catch(() => {});
+    if (failSyncs > 0) await simulation.settle(committing);
+    machine.kill();
+    machine.restart();
+    const next = await open();
+    expect(next.lastLoggedZxid).toBe(2n);
+    await simulation.settle(next.makeDurable());
+    expect((await reopen()).lastLoggedZxid).toBe(2n);
+  }
+});
+
+function history(database: Database, from: number): Promise<number[] | undefined> {
+  const first = zxid(BigInt(from));
+  return database.history.load(first, () => database.historyFrom(first)?.map(({ zxid: id }) => Number(id)));
+}
+
+describe('what a server that was away lacks', () => {
+  test('is in memory: the last 500 transactions', async () => {
+    const database = await open();
+    write(database, 1, 510);
+    expect(database.committed.length).toBe(500);
+    expect(await history(database, 508)).toEqual([508, 509, 510]);
+    expect(await history(database, 600)).toEqual([510]);
+    proves('SY-4', 'SY-13');
+  });
+
+  test('is read from the log when memory does not reach back, as after a start', async () => {
+    write(await open(), 1, 20);
+    const database = await reopen();
+    expect(await history(database, 8)).toEqual(numbers(8, 20));
+    write(database, 21, 25);
+    expect(await history(database, 18)).toEqual(numbers(18, 25));
+    expect(await history(database, 22)).toEqual([22, 23, 24, 25]);
+    proves('SY-5');
+  });
+
+  test.each([
+    ['leads into an epoch of which the log has the beginning', 0x2_0000_0001, [2, 0x2_0000_0001]],
+    ['is not to be had when only a snapshot has the beginning of an epoch', 0x2_0000_0008, undefined],
+  ])('%s', async (_what, next, expected) => {
+    const database = await open();
+    write(database, 1, 2);
+    const { header, ...rest } = transaction(3);
+    const later = { ...rest, header: { ...header, zxid: zxid(BigInt(next)) } };
+    database.append(later);
+    database.commitNow();
+    database.apply(later);
+    await simulation.settle(database.takeSnapshot());
+    expect(await history(await reopen(), 2)).toEqual(expected);
+  });
+
+  test('is not to be had when the log begins later, lacks some, or would take longer than the tree', async () => {
+    const database = await open();
+    await simulation.settle(database.replaceBy(otherData(4)));
+    write(database, 5, 9);
+    expect(await history(await reopen(), 4)).toBeUndefined();
+    // Committed by others, and in the snapshot, before this server's own log was synced: a power cut takes them from the log.
+    const next = await reopen();
+    for (const id of [10, 11]) {
+      next.appendSerialized(logged(id));
+      next.applyCommitted(logged(id), transaction(id));
+    }
+    await simulation.settle(next.takeSnapshot());
+    const later = await reopen();
+    write(later, 12, 13);
+    const last = await reopen();
+    expect([await history(last, 12), await history(last, 9)]).toEqual([[12, 13], undefined]);
+    begin(1);
+    write(await open(), 1, 30, 100_000);
+    const large = await reopen();
+    expect(await history(large, 25)).toEqual(numbers(25, 30));
+    expect(await history(large, 1)).toBeUndefined();
+    proves('SY-5', 'SY-6');
+  });
+});
+
+describe('how much is kept for a server that was away', () => {
+  const reaches = async (database: Database, from: number): Promise<boolean> =>
+    (await history(database, from)) !== undefined;
+
+  test('in memory, is as many transactions as commitLogCount says', async () => {
+    const database = await open({ commitLogCount: 700 });
+    write(database, 1, 1500);
+    expect([database.committed.length, database.committed.first?.zxid]).toEqual([700, 801n]);
+  });
+
+  test('in the log, is what snapshotSizeFactor allows', async () => {
+    write(await open(), 1, 30, 100_000);
+    expect(await reaches(await reopen({ snapshotSizeFactor: 0.33 }), 1)).toBe(false);
+    expect(await reaches(await reopen({ snapshotSizeFactor: 1 }), 2)).toBe(true);
+    expect(await reaches(await reopen({ snapshotSizeFactor: 0 }), 1)).toBe(true);
+    expect(await reaches(await reopen({ snapshotSizeFactor: -1 }), 29)).toBe(false);
+  });
+});
+
+describe('when a role ends', () => {
+  test('what was logged and not committed takes effect, and is durable', async () => {
+    const database = await open();
+    write(database, 1, 3);
+    for (const id of [4, 5]) database.appendSerialized(logged(id));
+    // 6 was proposed when the log could take nothing any more.
+    await simulation.settle(database.bringForward([4, 5, 6].map((id) => logged(id))));
+    expect([nodesOf(database), database.lastLoggedZxid]).toEqual([[1, 2, 3, 4, 5], 5n]);
+    expect(nodesOf(await reopen())).toEqual([1, 2, 3, 4, 5]);
+    proves('ZB-25');
+  });
+});
+
+describe('going back to an earlier transaction', () => {
+  const cutBackTo = (database: Database, id: number): Promise<boolean> =>
+    simulation.settle(database.cutBackTo(zxid(BigInt(id))));
+
+  test('forgets what came after it, on the disk and in memory, and goes on from there', async () => {
+    const database = await open();
+    write(database, 1, 20);
+    expect(await cutBackTo(database, 8)).toBe(true);
+    expect([nodesOf(database), database.lastLoggedZxid, database.committed.length]).toEqual([numbers(1, 8), 8n, 0]);
+    write(database, 9, 10, 50);
+    expect(nodesOf(await reopen())).toEqual(numbers(1, 10));
+    proves('LS-1');
+  });
+
+  test('passes over snapshots that know too much', async () => {
+    const database = await open();
+    write(database, 1, 9);
+    await simulation.settle(database.takeSnapshot());
+    write(database, 10, 12);
+    expect(await cutBackTo(database, 8)).toBe(true);
+    expect(nodesOf(await reopen())).toEqual(numbers(1, 8));
+  });
+
+  test.each([
+    ['no snapshot is that old', 4, 3],
+    ['that transaction is not here', 4, 15],
+  ])('changes nothing when %s', async (_what, first, last) => {
+    const database = await open();
+    await simulation.settle(database.replaceBy(otherData(first)));
+    write(database, first + 1, 10);
+    const before = nodesOf(database);
+    expect(await cutBackTo(database, last)).toBe(false);
+    expect([nodesOf(database), database.lastLoggedZxid]).toEqual([before, 10n]);
+    write(database, 11, 11);
+    expect(nodesOf(await reopen())).toEqual([...before, 11].sort((a, b) => a - b));
+  });
+});
+
+/** What another server has: its nodes are 101 to 104, and the last transaction has this number. */
+function otherData(last: number): TreeAndSessions {
+  const data = { tree: DataTree.fresh({ extendedTypes: true }), sessionTimeoutsMs: new Map([[sessionId(7n), 4000]]) };
+  for (const id of numbers(1, 4)) {
+    const { header, ...rest } = transaction(100 + id);
+    applyTo(data, { ...rest, header: { ...header, zxid: zxid(BigInt(id)) } });
+  }
+  data.tree.lastProcessedZxid = zxid(BigInt(last));
+  return data;
+}
+
+describe("another server's data", () => {
+  test('take the place of the old ones, which leave nothing behind', async () => {
+    const database = await open();
+    write(database, 1, 9);
+    await simulation.settle(database.replaceBy(otherData(5)));
+    expect([nodesOf(database), database.lastLoggedZxid, database.committed.length]).toEqual([numbers(101, 104), 5n, 0]);
+    write(database, 6, 7);
+    const again = await reopen();
+    expect(nodesOf(again)).toEqual([6, 7, ...numbers(101, 104)]);
+    expect([...again.sessionTimeoutsMs]).toEqual([[7n, 4000]]);
+    proves('LS-1');
+  });
+});

@@ -1,0 +1,38 @@
+import { Buffer } from 'node:buffer';
+import { expect, test } from 'vitest';
+import type { Clock } from '#00-introduction/world.js';
+import { openDatabase } from '#32-storage/database.js';
+import { DATABASE_SETTINGS, newTree, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { createNode } from '#testing/fixtures/sample-log.js';
+
+/** @param readMs how long the disk takes for each piece of a file */
+async function startLines(readMs: number): Promise<string[]> {
+  const stored = new StoredData();
+  await stored.writeSnapshot(newTree());
+  stored.writeLog(...Array.from({ length: 20 }, (_, i) => createNode(i + 1, Buffer.alloc(100_000), null)));
+  const { world } = stored.machine;
+  let nowMs = 0;
+  const clock: Clock = {
+    monotonicMs: () => (nowMs += readMs),
+    wallMs: () => world.clock.wallMs(),
+    schedule: (delayMs, run, isBackground) => world.clock.schedule(delayMs, run, isBackground),
+    atEndOfTurn: (run) => world.clock.atEndOfTurn(run),
+  };
+  const opening = openDatabase({ clock, disk: world.disk, log: world.log, random: world.random }, DATABASE_SETTINGS);
+  await stored.simulation.settle(opening);
+  return stored.machine.logEntries.map(({ message }) => message);
+}
+
+test('a start that takes long tells every few seconds how far it is, and at last what it has found', async () => {
+  expect(await startLines(1000)).toEqual([
+    'reading /logs/version-2/log.1: 0 of 2 MB',
+    'reading /logs/version-2/log.1: 1 of 2 MB',
+    'reading /logs/version-2/log.1: 1 of 2 MB',
+    'reading /logs/version-2/log.1: 2 of 2 MB',
+    'read 25 nodes and 20 transactions after the snapshot in 14.0 s',
+  ]);
+});
+
+test('a quick one tells nothing', async () => {
+  expect(await startLines(1)).toEqual([]);
+});

@@ -1,0 +1,211 @@
+/**
+ * Takes back the end of a history. A member of an ensemble may have logged transactions that no quorum ever had; when its
+ * leader has gone on without them, they must go, and nothing of them may come back with the next start.
+ *
+ * What is taken back or replaced is set aside, not deleted: see discarded-history.ts.
+ *
+ * @apache server.persistence.FileTxnSnapLog#truncateLog
+ */
+import type { Disk, DiskFile, Log } from '#00-introduction/world.js';
+import { hex, NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import {
+  formatLogName,
+  type LogFileName,
+  logsFrom,
+  sortLogNames,
+  sortSnapshotNames,
+} from '#20-data-files/file-names.js';
+import { txnLogHeader } from '#20-data-files/txn-log-format.js';
+import { readTxnLog } from '#20-data-files/txn-log-reader.js';
+import {
+  beginSet,
+  type DataDirectories,
+  type DiscardedSet,
+  type DiscardKind,
+  discardedFiles,
+  locationOf,
+  prefixOf,
+} from '#32-storage/discarded/discarded-history.js';
+import type { HistoryRelation } from '#32-storage/discarded/history-relation.js';
+
+export type { DataDirectories };
+
+const HOW_TO_RECOVER =
+  'copy these files into an empty version-2 directory, without the prefix, and start a standalone server on it ' +
+  '(chapter 27, "Discarded history")';
+
+/**
+ * Removes every transaction after `last` from the folders, durably. After a crash in the middle some of them may be there
+ * again, and are taken back like the first time.
+ */
+export function removeAfter(
+  disk: Disk,
+  log: Log,
+  directories: DataDirectories,
+  last: Zxid,
+  maxEntryBytes: number,
+): void {
+  const { snapshotDirectory, logDirectory } = directories;
+  const snapshots = sortSnapshotNames(disk.list(snapshotDirectory));
+  const logs = sortLogNames(disk.list(logDirectory));
+  const set = beginSet(disk, log, directories, 'truncated');
+  const base = snapshots.find((file) => file.zxid <= last);
+  const baseLogs = logsFrom(logs, zxid((base?.zxid ?? NO_ZXID) + 1n)).filter((file) => file.zxid <= last);
+  const baseNames = [...(base ? [base] : []), ...baseLogs].map(({ name }) => name).join(', ');
+  log.warn(
+    `the leader does not have the transactions after 0x${hex(last)}, so they are set aside as ${locationOf(set, directories)}. ` +
+      `That is normal after a failover, unless a quorum has lost its data. They follow on ${baseNames}. ` +
+      `To recover them, ${HOW_TO_RECOVER}.`,
+  );
+  for (const file of snapshots) if (file.zxid > last) setAside(disk, snapshotDirectory, file.name, set);
+  disk.syncDirectory(snapshotDirectory);
+  // The newest first, and each durably: what is left is a history without a gap at any moment.
+  for (const file of logs.toReversed()) {
+    if (file.zxid <= last) {
+      cutLog(disk, logDirectory, file.name, { last, maxEntryBytes, set });
+      return;
+    }
+    setAside(disk, logDirectory, file.name, set);
+    disk.syncDirectory(logDirectory);
+  }
+}
+
+/** Before the name of a snapshot that is to take the place of everything else in the folders. */
+export const REPLACEMENT = 'replacement.';
+/** An empty file of this name belongs to a set while files are moved into it, so that a start after a crash continues that set. */
+const INCOMPLETE = 'incomplete';
+
+const WHY_REPLACED: Readonly<Partial<Record<DiscardKind, string>>> = {
+  superseded: 'The new data appears to be a later state of the same history',
+  diverged: 'It may hold writes that the new data lacks',
+  unrelated: 'The new data has no znode in common with it, so THIS MAY BE THE ONLY COPY',
+};
+
+/**
+ * Decides where the current files will go. To be called before the replacement is written, so that a start after a crash
+ * finds the decision.
+ * @returns null when there is no history to keep, as on a new server
+ */
+export function beginReplacement(
+  disk: Disk,
+  log: Log,
+  directories: DataDirectories,
+  relation: HistoryRelation,
+): DiscardedSet | null {
+  const { snapshotDirectory, logDirectory } = directories;
+  removeMarkers(disk, directories);
+  const hasLogs = sortLogNames(disk.list(logDirectory)).length > 0;
+  if (!hasLogs && !sortSnapshotNames(disk.list(snapshotDirectory)).some((file) => file.zxid > NO_ZXID)) return null;
+  const set = beginSet(disk, log, directories, relation);
+  disk.open(`${snapshotDirectory}/${prefixOf(set)}${INCOMPLETE}`, 'create').close();
+  disk.syncDirectory(snapshotDirectory);
+  return set;
+}
+
+/**
+ * Puts a replacement in its place, if there is one. Until it is there, old logs and snapshots make no whole; so a start
+ * after a crash does this before it reads them.
+ */
+export function finishReplacement(disk: Disk, log: Log, directories: DataDirectories): void {
+  const { snapshotDirectory } = directories;
+  const replacement = disk.list(snapshotDirectory).find((name) => name.startsWith(REPLACEMENT));
+  if (replacement !== undefined) {
+    // An earlier version that crashed here has left no marker.
+    const set = markers(disk, directories).at(-1) ?? beginReplacement(disk, log, directories, 'diverged');
+    if (set) {
+      log.warn(
+        `this server's data is replaced, and its previous history is set aside as ${locationOf(set, directories)}. ` +
+          `${WHY_REPLACED[set.kind]}. To recover it, ${HOW_TO_RECOVER}.`,
+      );
+    }
+    clearDirectories(disk, directories, set);
+    disk.rename(`${snapshotDirectory}/${replacement}`, `${snapshotDirectory}/${replacement.slice(REPLACEMENT.length)}`);
+    disk.syncDirectory(snapshotDirectory);
+  }
+  removeMarkers(disk, directories);
+}
+
+/** Moves all logs and snapshots into the set. Of a superseded history, only the files that make up its last state are kept. */
+function clearDirectories(disk: Disk, directories: DataDirectories, set: DiscardedSet | null): void {
+  const { snapshotDirectory, logDirectory } = directories;
+  const logs = sortLogNames(disk.list(logDirectory));
+  const snapshots = sortSnapshotNames(disk.list(snapshotDirectory));
+  const newest = set?.kind === 'superseded' ? snapshots[0] : undefined;
+  const kept = new Set(newest ? [newest, ...logsFrom(logs, zxid(newest.zxid + 1n))] : [...snapshots, ...logs]);
+  const clear = (directory: string, files: readonly LogFileName[]): void => {
+    for (const file of files) {
+      if (set && kept.has(file)) setAside(disk, directory, file.name, set);
+      else disk.remove(`${directory}/${file.name}`);
+    }
+    disk.syncDirectory(directory);
+  };
+  clear(logDirectory, logs);
+  clear(snapshotDirectory, snapshots.toReversed());
+}
+
+const markers = (disk: Disk, { snapshotDirectory }: DataDirectories): DiscardedSet[] =>
+  discardedFiles(disk, { snapshotDirectory, logDirectory: snapshotDirectory }).filter(
+    ({ originalName }) => originalName === INCOMPLETE,
+  );
+
+function removeMarkers(disk: Disk, directories: DataDirectories): void {
+  for (const set of markers(disk, directories)) {
+    disk.remove(`${directories.snapshotDirectory}/${prefixOf(set)}${INCOMPLETE}`);
+    disk.syncDirectory(directories.snapshotDirectory);
+  }
+}
+
+function setAside(disk: Disk, directory: string, name: string, set: DiscardedSet): void {
+  disk.rename(`${directory}/${name}`, `${directory}/${prefixOf(set)}${name}`);
+}
+
+interface Cut {
+  readonly last: Zxid;
+  readonly maxEntryBytes: number;
+  readonly set: DiscardedSet;
+}
+
+/** Truncates a log after `last`, once the transactions behind it are durable in a log of their own. */
+function cutLog(disk: Disk, directory: string, name: string, { last, maxEntryBytes, set }: Cut): void {
+  const file = disk.open(`${directory}/${name}`, 'write');
+  try {
+    const reader = readTxnLog(file, { maxEntryBytes, isLastLog: true, onTornTail: 'cut', checkPadding: false });
+    let first: { readonly zxid: Zxid; readonly startBytes: number } | null = null;
+    for (const { transaction, startBytes } of reader) {
+      if (transaction.header.zxid > last) first ??= { zxid: transaction.header.zxid, startBytes };
+    }
+    if (first === null) return;
+    const tailPath = `${directory}/${prefixOf(set)}${formatLogName(first.zxid)}`;
+    copyAsLog(disk, file, first.startBytes, reader.end.endBytes, tailPath);
+    disk.syncDirectory(directory);
+    file.truncate(first.startBytes);
+    file.syncNow();
+  } finally {
+    file.close();
+  }
+}
+
+const COPY_BYTES = 0x4_0000;
+/** Readers take a checksum and a length of zero for the end of a log. */
+const END_OF_LOG = new Uint8Array(12);
+
+function copyAsLog(disk: Disk, source: DiskFile, startBytes: number, endBytes: number, path: string): void {
+  const copy = disk.open(path, 'create', source.path);
+  try {
+    let written = 0;
+    const append = (bytes: Uint8Array): void => {
+      copy.writeNow(bytes, written);
+      written += bytes.length;
+    };
+    append(txnLogHeader());
+    const piece = new Uint8Array(Math.min(COPY_BYTES, endBytes - startBytes));
+    for (let at = startBytes, read = 1; at < endBytes && read > 0; at += read) {
+      read = source.read(piece.subarray(0, endBytes - at), at);
+      append(piece.subarray(0, read));
+    }
+    append(END_OF_LOG);
+    copy.syncNow();
+  } finally {
+    copy.close();
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * What was committed lately, for a server that was away: from memory, and where that does not reach back far enough, from
+ * the log. The log is read without blocking the event loop, so the server keeps committing meanwhile.
+ *
+ * @apache server.ZKDatabase#getProposalsFromTxnLog
+ */
+import { type ByteRange, type Disk, DiskError } from '#00-introduction/world.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
+import { logsFrom, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { readEntries, TxnLogCursor } from '#20-data-files/io/txn-log-cursor.js';
+import { dueZxid } from '#20-data-files/next-zxid.js';
+import type { CommittedLog, LoggedTxn } from '#32-storage/committed-log.js';
+import type { LogIndex } from '#32-storage/txn-log/log-index.js';
+
+export interface LogSources {
+  readonly disk: Disk;
+  readonly logDirectory: string;
+  readonly snapshotDirectory: string;
+  readonly maxEntryBytes: number;
+  /** Default: a log is scanned from its start. */
+  readonly index?: LogIndex;
+}
+
+/** What `History` needs of its database. The values change over time. */
+export interface HistorySources extends LogSources {
+  /** The last transaction that was committed. */
+  readonly lastZxid: Zxid;
+  /** The limit for the transactions that are read from the log. */
+  readonly maxBytes: number;
+}
+
+/** The limit for the transactions that are committed while the log is being read. */
+const MAX_LATER_BYTES = 0x400_0000;
+
+export class History {
+  private readonly committed: CommittedLog;
+  private readonly sources: () => HistorySources;
+  /** What `load` has read, while its callback runs. */
+  private loaded: LoggedTxn[] | null = null;
+  private loading: Promise<unknown> | null = null;
+
+  constructor(committed: CommittedLog, sources: () => HistorySources) {
+    this.committed = committed;
+    this.sources = sources;
+  }
+
+  /**
+   * Everything that was committed from a transaction on, as far as it is in memory.
+   * @param first the list begins with this transaction, or with the last one before it
+   * @returns null when memory does not reach back that far
+   */
+  from(first: Zxid): LoggedTxn[] | null {
+    const txns = this.loaded ?? this.committed.all();
+    const start = txns.findLastIndex(({ zxid }) => zxid <= first);
+    return start === -1 ? null : txns.slice(start);
+  }
+
+  /** Whether a learner with this last transaction needs no `load`, and would not overtake one that does. */
+  isReadyFor(last: Zxid): boolean {
+    return this.loading === null && !this.needsLog(last);
+  }
+
+  private needsLog(last: Zxid): boolean {
+    const { first } = this.committed;
+    return last !== this.sources().lastZxid && (first === undefined || first.zxid > last);
+  }
+
+  /**
+   * Reads the log from a transaction on, and then calls `use`. During that call, `from` reaches back to the transaction, unless
+   * the log does not or the history is too long. Loads run one at a time, which bounds their memory.
+   * @throws {DiskError} (as a rejection)
+   */
+  async load<T>(first: Zxid, use: () => T): Promise<T> {
+    while (this.loading) await this.loading;
+    const result = this.readAndUse(first, use).finally(() => {
+      this.loading = null;
+    });
+    this.loading = result.catch(() => {});
+    return result;
+  }
+
+  private async readAndUse<T>(first: Zxid, use: () => T): Promise<T> {
+    if (!this.needsLog(first)) return use();
+    const sources = this.sources();
+    const [oldest, ...later] = this.committed.all();
+    let laterBytes = 0;
+    // The committed log may drop these before the read has finished.
+    const stopWatching = this.committed.watch((txn) => {
+      laterBytes += txn.bytes.length;
+      if (laterBytes <= MAX_LATER_BYTES) later.push(txn);
+    });
+    try {
+      const earlier = await readHistory(sources, first, oldest?.zxid ?? sources.lastZxid, sources.maxBytes);
+      if (earlier !== null && laterBytes <= MAX_LATER_BYTES) this.loaded = earlier.concat(later);
+      return use();
+    } finally {
+      this.loaded = null;
+      stopWatching();
+    }
+  }
+}
+
+/**
+ * @param maxBytes the limit for the transactions after `from`
+ * @returns the transactions from the last one at or before `from` through `until`; null if the log cannot supply them
+ * @throws {DiskError} (as a rejection)
+ */
+export async function readHistory(
+  sources: LogSources,
+  from: Zxid,
+  until: Zxid,
+  maxBytes: number,
+): Promise<LoggedTxn[] | null> {
+  if (maxBytes < 0) return null;
+  const { disk, snapshotDirectory } = sources;
+  try {
+    // First, because a purge may remove the snapshot that reveals a gap.
+    const snapshots = sortSnapshotNames(await disk.listAsync(snapshotDirectory));
+    const ranges = await locate(sources, from, until, maxBytes);
+    if (ranges === null) return null;
+    const txns: LoggedTxn[] = [];
+    for (const range of ranges) {
+      const entries = await readEntries(disk, range.path, range);
+      if (entries === null) return null;
+      for (const entry of entries) txns.push(entry);
+    }
+    return hasGap(snapshots, txns) ? null : txns;
+  } catch (error) {
+    // A purge has removed the log meanwhile.
+    if (error instanceof DiskError && error.code === 'ENOENT') return null;
+    throw error;
+  }
+}
+
+/** Consecutive entries of one log file. */
+interface LogRange extends ByteRange {
+  readonly path: string;
+}
+
+/** Looks only at entry headers, so a history that turns out to be too large costs no memory. */
+async function locate(sources: LogSources, from: Zxid, until: Zxid, maxBytes: number): Promise<LogRange[] | null> {
+  const { disk, logDirectory, maxEntryBytes, index } = sources;
+  const first = from < until ? from : until;
+  const ranges: LogRange[] = [];
+  let missingBytes = 0;
+  for (const { name } of logsFrom(sortLogNames(await disk.listAsync(logDirectory)), from)) {
+    const path = `${logDirectory}/${name}`;
+    const cursor = new TxnLogCursor(disk, path, maxEntryBytes, index?.positionBefore(path, first));
+    if (ranges.length === 0) await cursor.seek(first);
+    let startBytes = ranges.length === 0 ? null : cursor.startBytes;
+    while (cursor.nextInMemory() || (await cursor.next())) {
+      const { zxid, endBytes } = cursor;
+      if (zxid <= from && ranges.length === 0) startBytes = cursor.startBytes;
+      else missingBytes += endBytes - cursor.startBytes;
+      if (startBytes === null || zxid > until || missingBytes > maxBytes) return null;
+      if (zxid === until) return [...ranges, { path, startBytes, endBytes }];
+    }
+    if (cursor.isCorrupt) return null;
+    if (startBytes !== null) ranges.push({ path, startBytes, endBytes: cursor.endBytes });
+  }
+  return null;
+}
+
+/**
+ * After a power failure, a snapshot can contain transactions that the log lacks. Within an epoch, the zxids reveal such a
+ * gap. At the end of an epoch only the snapshot does: its zxid falls between two adjacent log entries.
+ */
+function hasGap(snapshots: readonly SnapshotFileName[], txns: readonly LoggedTxn[]): boolean {
+  return txns.some(({ zxid: next }, index) => {
+    const last = txns[index - 1]?.zxid;
+    if (last === undefined || next === last + 1n) return false;
+    if (next !== dueZxid(last, next)) return true;
+    // A counter of 0 marks the start of an epoch, not a transaction.
+    return snapshots.some(({ zxid }) => zxid > last && zxid < next && (zxid & 0xffff_ffffn) !== 0n);
+  });
+}

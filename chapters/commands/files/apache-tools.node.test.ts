@@ -1,0 +1,122 @@
+/** What `zoowalk files` prints for scripts that were written for Apache's tools, beside those tools. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { readTxnLog } from '#20-data-files/txn-log-reader.js';
+import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { sampleLog } from '#testing/fixtures/sample-log.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { runJava } from '#testing/peers/java.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+
+const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** What one of Apache's tools prints. */
+async function apache(tool: string, args: readonly string[], stdin = ''): Promise<string> {
+  const main = `org.apache.zookeeper.server.${tool}`;
+  const java = ['-Duser.language=en', '-Duser.country=US', main];
+  return (await runJava([...java, ...args], { stdin })).stdout;
+}
+
+async function ours(args: readonly string[], answers?: readonly string[]): Promise<string> {
+  const { out, errors } = await runFiles(args, answers);
+  expect(errors).toEqual([]);
+  return `${out.join('\n')}\n`;
+}
+
+/** The golden log, without what has no text: binary data, and the multis that have their steps as bytes. */
+function writeTextLog(): string {
+  const path = join(folder, 'log.1');
+  const transactions = [...readTxnLog(bufferSource(path, readFileSync(golden('log.1'))))].map(
+    ({ transaction }) => transaction,
+  );
+  const texts = transactions.filter(({ header }) => header.type !== OpCode.multi && ![4n, 5n].includes(header.zxid));
+  expect(texts).toHaveLength(23);
+  const { bytes, boundaries } = sampleLog(texts, 100);
+  // A bit of the time of the second entry.
+  const at = (boundaries[1] ?? 0) + 12 + 27;
+  bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+  writeFileSync(path, bytes);
+  return path;
+}
+
+describeWithPeers([peers.apacheServer], "beside Apache's tools", () => {
+  test('a log is the same, byte by byte, also where a checksum is wrong', async () => {
+    const log = writeTextLog();
+    const text = await ours(['log', '-d', log]);
+    expect(text).toContain('CRC ERROR - ');
+    expect(text).toBe(await apache('persistence.TxnLogToolkit', ['-d', log]));
+    proves('FI-7');
+  });
+
+  test.each([
+    ['--apache', []],
+    ['-d', ['-d']],
+  ])('a snapshot has the same nodes and sessions with %s', async (option, theirs) => {
+    const snapshot = golden('snapshot.1b');
+    const [text, expected] = [
+      await ours(['snapshot', option, snapshot]),
+      await apache('SnapshotFormatter', [...theirs, snapshot]),
+    ];
+    // Java goes through the children of a node in an order of its own.
+    const parts = (whole: string): string[] => whole.split('----\n').sort();
+    expect(parts(text)).toEqual(parts(expected));
+    proves('FI-8');
+  });
+
+  test('a snapshot has the same sizes for ncdu', async () => {
+    const snapshot = golden('snapshot.1b');
+    const [text, expected] = [
+      await ours(['snapshot', '-json', snapshot]),
+      await apache('SnapshotFormatter', ['-json', snapshot]),
+    ];
+    expect(sizesIn(JSON.parse(text))).toEqual(sizesIn(JSON.parse(expected)));
+    proves('FI-8');
+  });
+
+  test.each([[[]], [['-d']], [['-i']]])('two snapshots differ by the same sizes, with %j', async (more) => {
+    const args = ['-l', golden('snapshot.0'), '-r', golden('snapshot.1b'), '-b', '2', '-n', '1', ...more];
+    const typed = ['', '/plain', '4', '/nowhere', '1', '', '', '', ''];
+    const [text, expected] = [
+      await ours(['compare', ...args], typed),
+      await apache('SnapshotComparer', args, `${typed.join('\n')}\n`),
+    ];
+    // Before that, Apache's tool says how long it took.
+    expect(text).toBe(expected.slice(expected.indexOf('Node count')));
+    proves('FI-9');
+  });
+});
+
+interface NcduInfo {
+  readonly name: string;
+  readonly asize: number;
+  readonly ino: number;
+}
+type NcduItem = NcduInfo | [NcduInfo, ...NcduItem[]];
+
+/** The paths with their sizes, in order; a number that two have would make them one to ncdu. */
+function sizesIn([major, , , root]: [number, number, object, NcduItem]): string[] {
+  expect(major).toBe(1);
+  const inodes = new Set<number>();
+  const sizes: string[] = [];
+  const visit = (item: NcduItem, above: string): void => {
+    const [info, ...children] = Array.isArray(item) ? item : [item];
+    inodes.add(info.ino);
+    sizes.push(`${above}${info.name} ${info.asize}`);
+    for (const child of children) visit(child, `${above}${info.name}>`);
+  };
+  visit(root, '');
+  expect(inodes.size).toBe(sizes.length);
+  return sizes.sort();
+}

@@ -1,0 +1,59 @@
+/** The tools as programs, with a heap that has no room for something of every node. */
+import { Buffer } from 'node:buffer';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { newStat } from '#01-data-model/data-node.js';
+import { AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/digest/tree-digest.js';
+import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
+import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { sampleLog } from '#testing/fixtures/sample-log.js';
+
+const PROGRAM = fileURLToPath(new URL('../../../dist/zoowalk.js', import.meta.url));
+const HEAP_MB = 48;
+/** Their names alone are more than that. */
+const NODES = 60_000;
+const NAME_CHARACTERS = 1000;
+
+let folder: string;
+let snapshot: string;
+
+/** A snapshot, and behind it the first transaction of another epoch. */
+beforeAll(() => {
+  folder = makeThrowawayFolder();
+  mkdirSync(join(folder, 'version-2'));
+  const writer = new SnapshotWriter();
+  const sum = new AdHash();
+  const stat = newStat(zxid(0x1_0000_0001n), 0, NO_SESSION);
+  writer.writeHeader(new Map(), new Map());
+  const names = Array.from({ length: NODES }, (_, i) => String(i).padEnd(NAME_CHARACTERS, 'x'));
+  for (const name of ['', 'zookeeper', ...names]) {
+    writer.writeNode(`/${name}`, Buffer.alloc(0), -1n, stat);
+    sum.add(nodeDigest(`/${name}`, Buffer.alloc(0), stat));
+  }
+  writer.finish();
+  snapshot = join(folder, 'version-2', 'snapshot.100000001');
+  writeFileSync(snapshot, writer.drain());
+  const type = OpCode.createSession;
+  const header = { clientId: sessionId(1n), cxid: 0, zxid: zxid(0x2_0000_0001n), time: 0, type };
+  const digest = { version: DIGEST_VERSION, treeDigest: sum.value };
+  const { bytes } = sampleLog([{ header, body: { type, record: { timeOut: 4000 } }, digest }]);
+  writeFileSync(join(folder, 'version-2', 'log.200000001'), bytes);
+});
+afterAll(() => removeThrowawayFolder(folder));
+
+test.each([
+  ['compare', () => ['compare', snapshot, snapshot], 'have the same nodes'],
+  ['compare -b', () => ['compare', '-b', '1', snapshot, snapshot], `Count of nodes at depth 1: ${NODES + 1}`],
+  ['snapshot -json', () => ['snapshot', '-json', snapshot], '"name":"zookeeper"'],
+  ['mend', () => ['mend', '--dry-run', folder], 'everything up to transaction 0x200000001'],
+])('files %s', (_, args, expected) => {
+  const command = [`--max-old-space-size=${HEAP_MB}`, PROGRAM, 'files', ...args()];
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8', maxBuffer: 2 ** 28 });
+  expect(status, stderr).toBe(0);
+  expect(stdout.includes(expected)).toBe(true);
+});

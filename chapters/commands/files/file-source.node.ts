@@ -1,0 +1,20 @@
+/** A data file as the readers of this chapter take it: unpacked, if its name says that it is packed. */
+import { basename } from 'node:path';
+import { parseSnapshotName } from '#20-data-files/file-names.js';
+import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
+
+/**
+ * @param use reads it once, from front to back
+ * @throws {DiskError} it can't be opened
+ */
+export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
+  const path = absolutePath(file);
+  const opened = new RealDisk().open(path, 'read');
+  try {
+    return use(unpacked(opened, parseSnapshotName(basename(path))?.compression ?? 'none'));
+  } finally {
+    opened.close();
+  }
+}

@@ -1,0 +1,282 @@
+/** `zoowalk files`, on files of Apache's server; its mended logs are read by Apache's tool. */
+
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { readTxnLog, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
+import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { temporaryDirectory } from '#testing/harness/platform.node.js';
+import { proves } from '#testing/harness/proves.js';
+import { runJava } from '#testing/peers/java.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+
+const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
+
+let folder: string;
+let log: string;
+beforeEach(() => {
+  folder = temporaryDirectory('zoowalk-files-');
+  log = join(folder, 'log.1');
+  copyFileSync(golden('log.1'), log);
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const entriesIn = (path: string): TxnLogEntry[] => [...readTxnLog(bufferSource(path, readFileSync(path)))];
+
+/** Changes a bit of the time in some entries. */
+function damage(...indices: readonly number[]): void {
+  const entries = entriesIn(log);
+  const bytes = readFileSync(log);
+  for (const index of indices) {
+    const at = (entries[index]?.startBytes ?? 0) + 12 + 27;
+    bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+  }
+  writeFileSync(log, bytes);
+}
+
+describe('zoowalk files log', () => {
+  test('prints a line for each transaction', async () => {
+    const { status, out } = await runFiles(['log', log]);
+    expect(status).toBe(0);
+    expect(out).toHaveLength(28);
+    expect(out[0]).toBe(
+      '@16  0x1  2026-11-23T09:43:15.403Z  session 0x1000013599a0000  cxid 0  createSession timeOut 10000  digest 2:0x51c6d660',
+    );
+    expect(out[14]).toContain(
+      'multi { create path "/multi", data 1 byte, acl [perms 31, id (scheme "world", id "anyone")]',
+    );
+    expect(out[14]).toContain('| delete path "/big" }');
+    expect(out[27]).toBe('27 transactions; the log ends at offset 4946 (padding)');
+  });
+
+  test('prints them as JSON, with all data', async () => {
+    const { out } = await runFiles(['log', '--json', log]);
+    const all = out.map((line) => JSON.parse(line));
+    expect(all).toHaveLength(27);
+    expect(all[0]).toEqual({
+      ...{ offset: 16, zxid: '0x1', time: '2026-11-23T09:43:15.403Z', session: '0x1000013599a0000', cxid: 0 },
+      ...{ type: 'createSession', timeOut: 10_000, digest: '0x51c6d660' },
+    });
+    const created = all.find(({ path }) => path === '/plain');
+    expect(Buffer.from(created.data, 'base64')).toEqual(Buffer.from('some data'));
+    expect(all[14].steps.map(({ type }: { type: string }) => type)).toContain('delete');
+  });
+
+  test('mends the checksums that somebody wants to have mended', async () => {
+    damage(3, 5);
+    expect((await runFiles(['log', log])).status).toBe(1);
+    const { out, status } = await runFiles(['log', '-r', log], ['what?', 'n', 'Yes']);
+    expect(status).toBe(0);
+    expect(out.at(-1)).toBe(`${log}.fixed has 27 transactions, 1 of them with a new checksum`);
+    expect(() => entriesIn(`${log}.fixed`)).toThrow('has the checksum');
+    expect((await runFiles(['log', '-r', '-y', log])).errors[0]).toContain('is there already');
+    rmSync(`${log}.fixed`);
+    await runFiles(['log', '-r', '-y', log]);
+    expect(entriesIn(`${log}.fixed`)).toHaveLength(27);
+    proves('FI-7');
+  });
+
+  test('mends what it can reach, and says what comes behind it', async () => {
+    const [{ startBytes = 0 } = {}, { startBytes: next = 0 } = {}] = entriesIn(log).slice(10);
+    const bytes = readFileSync(log);
+    bytes.writeInt32BE(-1, startBytes + 8);
+    writeFileSync(log, bytes);
+    const said = `at offset ${startBytes} is no transaction, but whole ones follow from offset ${next} on`;
+    const { status, out, errors } = await runFiles(['log', '-r', log]);
+    expect(out).toEqual([`${log}.fixed has 10 transactions, 0 of them with a new checksum`]);
+    expect([status, errors[0]]).toEqual([1, expect.stringContaining(said)]);
+    expect(await runFiles(['log', '-d', log])).toMatchObject({ status: 1, errors: [expect.stringContaining(said)] });
+  });
+
+  test('prints whatever time a transaction has', async () => {
+    const { header, ...rest } = createNode(1, null);
+    writeFileSync(log, sampleLog([{ header: { ...header, time: 2 ** 53 }, ...rest }]).bytes);
+    for (const option of ['-v', '--json', '-d']) {
+      expect((await runFiles(['log', option, log])).out.join('\n')).toContain('9007199254740992 ms');
+    }
+  });
+
+  test('reads what a server could write with a larger jute.maxbuffer', async () => {
+    writeFileSync(log, sampleLog([createNode(1, Buffer.alloc(3_000_000, 'a'))]).bytes);
+    for (const option of ['--json', '-d']) expect((await runFiles(['log', option, log])).status).toBe(0);
+    expect((await runFiles(['log', log])).out.at(-1)).toContain('1 transaction;');
+  });
+
+  test('writes nothing when nobody can be asked, or somebody wants no more', async () => {
+    damage(3);
+    for (const answers of [[], ['abort']]) {
+      expect((await runFiles(['log', '-r', log], answers)).status).toBe(1);
+      expect(existsSync(`${log}.fixed`)).toBe(false);
+    }
+  });
+
+  test('cuts a log behind a transaction', async () => {
+    const { out } = await runFiles(['log', '-c', '-z', '0xa', log]);
+    expect(out).toEqual([`${log}.chopped10 has 10 transactions`]);
+    expect(entriesIn(`${log}.chopped10`).map(({ transaction }) => transaction.header.zxid)).toEqual(
+      entriesIn(log)
+        .slice(0, 10)
+        .map(({ transaction }) => transaction.header.zxid),
+    );
+    expect((await runFiles(['log', '-c', log])).errors[0]).toContain('-c needs -z');
+    expect((await runFiles(['log', '-c', '-z', 'ten', log])).errors[0]).toContain('It has to be a number');
+    proves('FI-14');
+  });
+});
+
+describe('zoowalk files snapshot', () => {
+  test('prints a line for each session, list and node, packed or not', async () => {
+    const { status, out } = await runFiles(['snapshot', golden('snapshot.1b')]);
+    expect(status).toBe(0);
+    expect(out[0]).toBe('session 0x1000013599a0000  timeout 10000 ms');
+    expect(out).toContainEqual(expect.stringMatching(/^"\/plain" {2}10 bytes {2}acl 2 {2}czxid 0x3, mzxid 0xb,/));
+    expect(out.at(-1)).toBe('18 nodes with 94 bytes of data; digest 2:0x4ba2fe626 at 0x1b');
+    for (const end of ['gz', 'snappy']) {
+      expect((await runFiles(['snapshot', golden(`snapshot.1b.${end}`)])).out.slice(1)).toEqual(out.slice(1));
+    }
+  });
+
+  test('prints them as JSON, with all data', async () => {
+    const { out } = await runFiles(['snapshot', '--json', golden('snapshot.1b')]);
+    const all = out.map((line) => JSON.parse(line));
+    expect(all[0]).toEqual({ session: '0x1000013599a0000', timeoutMs: 10_000 });
+    const plain = all.find(({ path }) => path === '/plain');
+    expect(Buffer.from(plain.data, 'base64').toString()).toBe('other data');
+    expect(plain).toMatchObject({ czxid: '0x3', mzxid: '0xb' });
+    expect(all.at(-1).digest).toMatchObject({ zxid: '0x1b' });
+  });
+});
+
+describe('zoowalk files check', () => {
+  const copied = (...names: readonly string[]): string[] => {
+    const directory = join(folder, 'version-2');
+    for (const name of names) copyFileSync(golden(name), join(directory, name));
+    return ['check', folder];
+  };
+  beforeEach(() => {
+    mkdirSync(join(folder, 'version-2'));
+  });
+
+  test('says what a start would find', async () => {
+    const { out, status } = await runFiles(copied('snapshot.0', 'log.1'));
+    expect(out).toEqual([
+      'A start finds 19 nodes, as they were at transaction 0x1b; 27 transactions come from the log.',
+    ]);
+    expect(status).toBe(0);
+  });
+
+  test('says what a start would do about damage, and changes nothing', async () => {
+    const args = copied('snapshot.0', 'log.1');
+    const path = join(folder, 'version-2', 'log.1');
+    const torn = readFileSync(path).subarray(0, 4940);
+    writeFileSync(path, torn);
+    const { out, status } = await runFiles(args);
+    expect(out[0]).toContain('cutting what follows the last whole transaction');
+    expect(out[1]).toContain('at transaction 0x1a');
+    expect(status).toBe(0);
+    expect(readFileSync(path)).toEqual(torn);
+  });
+
+  test('knows, as a start does, that the logs end before the snapshot was finished', async () => {
+    copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'snapshot.10'));
+    const { status, errors } = await runFiles(['check', folder]);
+    expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('their end is missing')]);
+  });
+
+  test('takes a replacement, as a start does, and leaves it where it is', async () => {
+    copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'replacement.snapshot.1b'));
+    const { status, out } = await runFiles(copied('snapshot.0', 'snapshot.1b', 'log.1'));
+    expect([status, out]).toEqual([0, [expect.stringContaining('0x1b; 0 transactions')]]);
+    rmSync(join(folder, 'version-2', 'snapshot.1b'));
+    expect((await runFiles(['check', folder])).out).toEqual(out);
+    expect(readdirSync(join(folder, 'version-2'))).toEqual(['log.1', 'replacement.snapshot.1b', 'snapshot.0']);
+  });
+
+  test('does without a snapshot, as a start does, if the zoo.cfg says so', async () => {
+    copied('log.1');
+    const config = join(folder, 'zoo.cfg');
+    for (const isTrusting of [true, false]) {
+      writeFileSync(config, `dataDir=${escapeProperty(folder)}\nsnapshot.trust.empty=${isTrusting}\n`);
+      expect((await runFiles(['check', config])).status).toBe(isTrusting ? 0 : 1);
+    }
+  });
+
+  test('refuses logs in the wrong folder, as a start does, and so does mend', async () => {
+    copied('snapshot.0', 'log.1');
+    mkdirSync(join(folder, 'logs', 'version-2'), { recursive: true });
+    for (const tool of [['check'], ['mend', '--dry-run']]) {
+      const { status, errors } = await runFiles([...tool, folder, join(folder, 'logs')]);
+      expect([status, errors]).toEqual([1, [expect.stringContaining('Was dataLogDir changed?')]]);
+    }
+  });
+
+  test.each([[['check']], [['mend', '--dry-run']]])('%j warns when there is no log here', async (tool) => {
+    copied('snapshot.0');
+    expect(await runFiles([...tool, folder])).toMatchObject({
+      status: 0,
+      errors: [expect.stringMatching(/has no transaction log.*dataLogDir/)],
+    });
+    copied('log.1');
+    expect((await runFiles([...tool, folder])).errors).toEqual([]);
+  });
+
+  test('says it in JSON, the warnings too', async () => {
+    writeFileSync(join(folder, 'version-2', 'snapshot.5'), 'not a snapshot');
+    const { status, out } = await runFiles([...copied('snapshot.0', 'log.1'), '--json']);
+    expect(status).toBe(0);
+    expect(out.map((line) => JSON.parse(line))).toEqual([
+      { warning: expect.stringContaining('passing over a snapshot') },
+      { nodes: 19, lastZxid: '0x1b', transactions: 27, isWhole: true, digestMismatches: 0 },
+    ]);
+  });
+
+  test('says why there would be no start', async () => {
+    expect(await runFiles(copied('log.1'))).toMatchObject({
+      status: 1,
+      errors: [expect.stringContaining('no snapshot')],
+    });
+    rmSync(join(folder, 'version-2', 'log.1'));
+    expect(await runFiles(['check', folder])).toMatchObject({
+      status: 1,
+      errors: [expect.stringContaining('neither')],
+    });
+    expect(await runFiles(['check', join(folder, 'nowhere')])).toMatchObject({ status: 1 });
+  });
+});
+
+test('what is wrong with a file is said, with the exit code 1', async () => {
+  expect(await runFiles(['snapshot', log])).toMatchObject({
+    status: 1,
+    errors: [expect.stringContaining('not with ZKSN')],
+  });
+  expect(await runFiles(['log', golden('snapshot.0')])).toMatchObject({
+    status: 1,
+    errors: [expect.stringContaining('is no transaction log')],
+  });
+  expect(await runFiles(['log', golden('log.2')])).toMatchObject({
+    status: 1,
+    errors: [expect.stringContaining('log.2')],
+  });
+  expect((await runFiles(['nonsense'])).status).toBe(1);
+});
+
+describeWithPeers([peers.apacheServer], "beside Apache's TxnLogToolkit", () => {
+  test('a damaged log is mended in the same way', async () => {
+    damage(3, 5);
+    const theirs = join(folder, 'theirs');
+    copyFileSync(log, theirs);
+    const main = 'org.apache.zookeeper.server.persistence.TxnLogToolkit';
+    await runJava([main, '-r', '-y', theirs]);
+    await runFiles(['log', '-r', '-y', log]);
+    const ours = readFileSync(`${log}.fixed`);
+    expect(readFileSync(`${theirs}.fixed`).subarray(0, ours.length)).toEqual(ours);
+    const { stdout } = await runJava([main, '-d', `${log}.fixed`]);
+    expect(stdout).toContain('EOF reached after 27 txns.');
+    expect(stdout).not.toContain('CRC ERROR');
+  });
+});

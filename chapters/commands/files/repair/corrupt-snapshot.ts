@@ -1,0 +1,76 @@
+/**
+ * What can still be read of a damaged snapshot: its nodes up to the first place that makes no sense. Which of their bytes have
+ * changed nobody can tell: the checksum is one for all of them.
+ */
+import type { Buffer } from 'node:buffer';
+import type { Disk } from '#00-introduction/world.js';
+import { parentPath } from '#01-data-model/node-path.js';
+import { ArchiveError, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { FileHeader } from '#05-jute/records/persistence.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { Adler32 } from '#20-data-files/io/adler32.js';
+import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
+import { SNAPSHOT_MAGIC, TERMINATOR } from '#20-data-files/snapshot-format.js';
+import { ContentError, readSnapshotContents } from '#20-data-files/snapshot-reader.js';
+import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
+
+export interface ReadableNodes {
+  readonly count: number;
+  /** Where the last of them ends. */
+  readonly endBytes: number;
+  /** The last transaction that they know of. */
+  readonly latestZxid: Zxid;
+}
+
+/** @returns null when not even the root can be read */
+export function findReadableNodes(source: ByteSource): ReadableNodes | null {
+  const archive = new SourceInputArchive(source, MAX_STORED_BYTES);
+  const paths = new Set<string>();
+  let [endBytes, latestZxid] = [0, NO_ZXID];
+  try {
+    if (FileHeader.read(archive).magic !== SNAPSHOT_MAGIC) return null;
+    const node = (path: string, _data: Buffer | null, _aclId: bigint, { mzxid, pzxid }: Times): void => {
+      const isInPlace = path === '/' ? paths.size === 0 : path.startsWith('/') && paths.has(parentPath(path));
+      if (!isInPlace || paths.has(path)) throw new ContentError('bad-content', 'a node stands in a wrong place');
+      paths.add(path);
+      endBytes = archive.offsetBytes;
+      for (const id of [mzxid, pzxid]) if (id > latestZxid) latestZxid = id;
+    };
+    readSnapshotContents(archive, { session() {}, acl() {}, node }, MAX_STORED_BYTES);
+  } catch (error) {
+    if (!(error instanceof ArchiveError || error instanceof ContentError)) throw error;
+  }
+  return paths.size === 0 ? null : { count: paths.size, endBytes, latestZxid };
+}
+
+interface Times {
+  readonly mzxid: Zxid;
+  readonly pzxid: Zxid;
+}
+
+/** Writes a snapshot of the nodes up to there, with a seal that fits. */
+export function writeReadableNodes(source: ByteSource, endBytes: number, disk: Disk, path: string): void {
+  const file = disk.open(path, 'create');
+  try {
+    const adler = new Adler32();
+    const piece = new Uint8Array(0x4_0000);
+    let at = 0;
+    while (at < endBytes) {
+      const read = source.read(piece.subarray(0, endBytes - at), at);
+      if (read === 0) break;
+      adler.update(piece, 0, read);
+      file.writeNow(piece.subarray(0, read), at);
+      at += read;
+    }
+    const end = new BinaryOutputArchive();
+    end.writeString(TERMINATOR);
+    adler.update(end.bytes(), 0, end.position);
+    end.writeLong(BigInt(adler.value));
+    end.writeString(TERMINATOR);
+    file.writeNow(end.bytes(), at);
+    file.syncNow();
+  } finally {
+    file.close();
+  }
+}

@@ -1,0 +1,43 @@
+/** A part of a tree and one number for the rest give the digests that Apache's server has logged for the whole. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { applyTxn } from '#01-data-model/apply-txn.js';
+import { DataTree } from '#01-data-model/data-tree.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { readTxnLog } from '#20-data-files/txn-log-reader.js';
+import { readTouchedTree } from '#commands/files/repair/partial-tree.js';
+import { applyAll, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+
+const log = bufferSource('log.1', readFileSync(new URL('../../../20-data-files/golden/log.1', import.meta.url)));
+const LOGGED = [...readTxnLog(log)].map(({ transaction }) => transaction);
+
+/** As a server logs it when the list would be too long. */
+const withoutEphemerals = (transaction: Transaction): Transaction =>
+  transaction.body.type === OpCode.closeSession
+    ? { ...transaction, body: { type: OpCode.closeSession, record: null } }
+    : transaction;
+
+test.each([
+  ['with', LOGGED],
+  ['without', LOGGED.map(withoutEphemerals)],
+])('from any snapshot on, %s the nodes of a session in the transaction that ends it', async (_, all) => {
+  let leftOut = 0;
+  for (let taken = 0; taken < all.length; taken++) {
+    const whole = applyAll(DataTree.fresh({ extendedTypes: true }), all.slice(0, taken));
+    const stored = new StoredData();
+    const bytes = stored.disk.readFile(await stored.writeSnapshot(whole));
+    for (const later of [all.slice(taken, taken + 1), all.slice(taken)]) {
+      const open = <T>(use: (source: typeof log) => T): T => use(bufferSource('snapshot', bytes));
+      const { tree, restDigest } = readTouchedTree(open, whole.lastProcessedZxid, later);
+      leftOut += whole.nodeCount - tree.nodeCount;
+      for (const { header, body, digest } of later) {
+        applyTxn(tree, header, body);
+        // A request that has failed has none.
+        if (digest) expect((tree.digest?.value ?? 0n) + restDigest, `${taken}, ${header.zxid}`).toBe(digest.treeDigest);
+      }
+    }
+  }
+  expect(leftOut).toBeGreaterThan(all.length);
+});

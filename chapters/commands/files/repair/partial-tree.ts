@@ -1,0 +1,94 @@
+/**
+ * The part of a snapshot that some transactions touch, for a tool that wants their digests and not the memory of a server.
+ * The digest of a tree is a sum over its nodes. So those that no transaction touches need not be kept: one number stands for
+ * all of them.
+ */
+import { DataNode } from '#01-data-model/data-node.js';
+import { DataTree } from '#01-data-model/data-tree.js';
+import { AdHash, nodeDigest, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
+import { parentPath } from '#01-data-model/node-path.js';
+import { RESERVED_PATHS } from '#01-data-model/reserved-paths.js';
+import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
+import { NO_SESSION, type Zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { readSnapshot, type SnapshotVisitor } from '#20-data-files/snapshot-reader.js';
+import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
+
+export interface TouchedTree {
+  /** Without its lists of permissions, which are in no digest. */
+  readonly tree: DataTree;
+  /** What the nodes that are not in it add to the digest. */
+  readonly restDigest: bigint;
+  /** What the snapshot says of itself. */
+  readonly digest: ZxidDigest | null;
+}
+
+/**
+ * @param withSnapshot is called twice: a node goes with its session, though no transaction may name it
+ * @param zxid that in the name of the snapshot
+ * @throws {SnapshotError}
+ */
+export function readTouchedTree(
+  withSnapshot: <T>(use: (source: ByteSource) => T) => T,
+  zxid: Zxid,
+  transactions: Iterable<Transaction>,
+): TouchedTree {
+  const read = (node: SnapshotVisitor['node']) =>
+    withSnapshot((source) =>
+      readSnapshot(source, { session() {}, acl() {}, node }, { maxElementBytes: MAX_STORED_BYTES }),
+    );
+  const touched = new PathFilter();
+  for (const path of RESERVED_PATHS) touched.add(path);
+  for (const { header, body } of transactions) {
+    for (const path of pathsOf(body)) touched.add(path);
+    if (body.type === OpCode.closeSession) touched.add(String(header.clientId));
+  }
+  read((path, _data, _aclId, { ephemeralOwner }) => {
+    if (ephemeralOwner !== NO_SESSION && touched.mayHave(String(ephemeralOwner))) touched.add(path);
+  });
+  const tree = new DataTree({ extendedTypes: true });
+  const rest = new AdHash();
+  const { digest } = read((path, data, _aclId, stat) => {
+    const isKept = (path === '/' || (touched.mayHave(path) && tree.get(parentPath(path)))) && !tree.get(path);
+    if (isKept) tree.restoreNode(path, new DataNode(data, OPEN_UNSAFE_ACL_ID, stat));
+    else rest.add(nodeDigest(path, data, stat));
+  });
+  tree.createReservedNodes();
+  tree.lastProcessedZxid = zxid;
+  return { tree, restDigest: rest.value, digest };
+}
+
+function pathsOf(body: TxnBody): readonly string[] {
+  if (body.type === OpCode.multi) return body.record.steps.flatMap(pathsOf);
+  if (body.type === OpCode.closeSession) return (body.record?.paths2Delete ?? []).map((path) => path ?? '');
+  return 'path' in body.record ? [body.record.path ?? ''] : [];
+}
+
+const FILTER_BITS = 2 ** 27;
+
+/** Any number of paths in 16 MiB, a bit for each. Now and then it takes one for another: that only keeps a node more. */
+class PathFilter {
+  private readonly bits = new Uint8Array(FILTER_BITS / 8);
+
+  /** With those above it. */
+  add(path: string): void {
+    let hash = FIRST_HASH;
+    for (let i = 0; i <= path.length; i++) {
+      if (i === path.length || path[i] === '/') (this.bits[byteOf(hash)] as number) |= 1 << (hash & 7);
+      hash = nextHash(hash, path.charCodeAt(i));
+    }
+  }
+
+  mayHave(path: string): boolean {
+    let hash = FIRST_HASH;
+    for (let i = 0; i < path.length; i++) hash = nextHash(hash, path.charCodeAt(i));
+    return ((this.bits[byteOf(hash)] as number) & (1 << (hash & 7))) !== 0;
+  }
+}
+
+/** FNV-1a: the hash of a parent is met on the way to that of its child. */
+const FIRST_HASH = 0x811c_9dc5;
+const nextHash = (hash: number, code: number): number => Math.imul(hash ^ code, 0x0100_0193);
+const byteOf = (hash: number): number => (hash & (FILTER_BITS - 1)) >>> 3;

@@ -1,0 +1,404 @@
+/** What is recovered from damaged folders, and what is said of the rest. */
+import { Buffer } from 'node:buffer';
+import fc from 'fast-check';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { type Disk, DiskError } from '#00-introduction/world.js';
+import { DataTree } from '#01-data-model/data-tree.js';
+import { zxid } from '#06-network-protocol/ids.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+import { readEpochFile, writeEpochFile } from '#20-data-files/epoch-file.js';
+import { parseSnapshotName, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { readTxnLog } from '#20-data-files/txn-log-reader.js';
+import type { DataDirectories } from '#32-storage/truncate-log.js';
+import { RecoverableLog } from '#commands/files/repair/recoverable-log.js';
+import { planRecovery } from '#commands/files/repair/recovery-plan.js';
+import { reportLines } from '#commands/files/repair/recovery-report.js';
+import { writeRecovered } from '#commands/files/repair/recovery-writer.js';
+import { applyAll, LOGS, newTree, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { describeTree } from '#testing/fixtures/model-tree.js';
+import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
+
+const FROM: DataDirectories = { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS };
+const INTO: DataDirectories = { snapshotDirectory: '/new/version-2', logDirectory: '/new-logs/version-2' };
+
+/** Transactions from 1 on; each makes a node. */
+const ALL: readonly Transaction[] = Array.from({ length: 24 }, (_, i) =>
+  createNode(i + 1, Buffer.from(`data ${i + 1}`), null),
+);
+/** What is in the three logs. A snapshot is taken before each. */
+const PARTS = [ALL.slice(0, 8), ALL.slice(8, 16), ALL.slice(16)];
+
+const treeUpTo = (count: number): DataTree => applyAll(newTree(), ALL.slice(0, count));
+
+let stored: StoredData;
+beforeEach(async () => {
+  stored = new StoredData();
+  await writeHistory(stored);
+});
+
+async function writeHistory(data: StoredData): Promise<void> {
+  for (const part of PARTS) {
+    await data.writeSnapshot(treeUpTo(Number(part[0]?.header.zxid) - 1));
+    data.writeLog(...part);
+  }
+}
+
+const [FIRST, SECOND, THIRD] = ['log.1', 'log.9', 'log.11'].map((name) => `${LOGS}/${name}`) as [
+  string,
+  string,
+  string,
+];
+const SNAPSHOT_16 = `${SNAPSHOTS}/snapshot.10`;
+
+interface Place {
+  readonly startBytes: number;
+  readonly endBytes: number;
+}
+
+function placesIn(path: string): Place[] {
+  const file = stored.disk.open(path, 'read');
+  return [...readTxnLog(file, { isLastLog: true })].map(({ startBytes, endBytes }) => ({ startBytes, endBytes }));
+}
+
+/** Changes a bit in the n-th transaction of a log, and says where that lies. */
+function damageTransaction(path: string, index: number): Place {
+  const place = placesIn(path)[index] as Place;
+  stored.damage(path, flipped(place.startBytes + 50));
+  return place;
+}
+
+const flipped =
+  (at: number) =>
+  (bytes: Buffer): undefined =>
+    void bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+
+async function mend({ pastDamage = false, disk = stored.disk } = {}) {
+  const plan = planRecovery(disk, FROM, { pastDamage });
+  await stored.simulation.settle(writeRecovered(disk, plan, INTO));
+  return { log: plan.log, leftOut: plan.leftOut, said: [...reportLines(plan, false)], tree: stored.recover(INTO).tree };
+}
+
+const expectTree = (found: DataTree, expected: DataTree): void =>
+  expect(describeTree(found)).toEqual(describeTree(expected));
+
+describe('a folder that is mended', () => {
+  test('is the same again when nothing is wrong with it', async () => {
+    const { log, tree, said } = await mend();
+    expectTree(tree, treeUpTo(24));
+    expect(log).toMatchObject({ missing: [], beyond: null, tornEnd: null });
+    expect(said).toEqual([
+      'recovered: everything up to transaction 0x18',
+      `  from ${SNAPSHOT_16}, and 8 transactions of the logs`,
+    ]);
+  });
+
+  test('ends before the first transaction that is missing, and says what comes behind it', async () => {
+    const { startBytes, endBytes } = damageTransaction(THIRD, 3);
+    const { tree, said } = await mend();
+    expectTree(tree, treeUpTo(19));
+    expect(said).toEqual([
+      `missing: 1 transaction, 0x14; ${THIRD} is damaged from offset ${startBytes} to ${endBytes}`,
+      'left out: behind that are 4 whole transactions, 0x15 to 0x18; --past-damage takes what is there',
+      'recovered: everything up to transaction 0x13',
+      `  from ${SNAPSHOT_16}, and 3 transactions of the logs`,
+    ]);
+  });
+
+  test('has those behind it, too, when somebody wants that', async () => {
+    damageTransaction(THIRD, 3);
+    const { tree, said } = await mend({ pastDamage: true });
+    expectTree(tree, applyAll(newTree(), [...ALL.slice(0, 19), ...ALL.slice(20)]));
+    expect(said.at(-2)).toBe('recovered: everything up to transaction 0x13, and what is left of later ones up to 0x18');
+  });
+
+  test('denies access to a node whose ACL was in neither the snapshot nor the surviving log', async () => {
+    const fuzzy = treeUpTo(16);
+    fuzzy.setAcl('/node-1', null, 1);
+    await stored.writeSnapshot(fuzzy);
+    damageTransaction(THIRD, 3);
+    const { tree } = await mend({ pastDamage: true });
+    expect(tree.acl(tree.require('/node-1'))).toEqual([{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]);
+  });
+
+  test('loses nothing by damage that the newest snapshot makes good', async () => {
+    damageTransaction(FIRST, 2);
+    damageTransaction(SECOND, 7);
+    const { log, tree } = await mend();
+    expect(log.missing).toEqual([]);
+    expectTree(tree, treeUpTo(24));
+  });
+
+  test('begins with an older snapshot when the newest is damaged', async () => {
+    stored.damage(SNAPSHOT_16, flipped(300));
+    const { log, leftOut, tree } = await mend();
+    expect(leftOut).toEqual([{ path: SNAPSHOT_16, because: expect.stringContaining('the seal says') }]);
+    expect(log.missing).toEqual([]);
+    expectTree(tree, treeUpTo(24));
+  });
+
+  test('tells by a damaged snapshot that there was more', async () => {
+    stored.damage(SNAPSHOT_16, flipped(300));
+    for (const path of [THIRD, SECOND]) stored.disk.remove(path);
+    const { said, tree } = await mend();
+    expect(said[1]).toBe(`missing: 8 transactions, 0x9 to 0x10; ${SNAPSHOT_16} was made after them, and can't be used`);
+    expectTree(tree, treeUpTo(8));
+  });
+
+  test('begins with nothing when the log goes back to the first transaction', async () => {
+    for (const { name } of sortSnapshotNames(stored.disk.list(SNAPSHOTS))) stored.disk.remove(`${SNAPSHOTS}/${name}`);
+    const { said, tree } = await mend();
+    expect(said.at(-1)).toBe('  from an empty tree, and 24 transactions of the logs');
+    expectTree(tree, treeUpTo(24));
+  });
+
+  test('has the nodes that can be read of a damaged snapshot when there is no other', async () => {
+    for (const name of ['snapshot.0', 'snapshot.8']) stored.disk.remove(`${SNAPSHOTS}/${name}`);
+    for (const path of [FIRST, SECOND]) stored.disk.remove(path);
+    stored.damage(SNAPSHOT_16, (bytes) => bytes.subarray(0, bytes.length - 200));
+    expect(planRecovery(stored.disk, FROM, { pastDamage: false })).toMatchObject({
+      first: { kind: 'empty' },
+      log: { transactions: 0, missing: [{ from: 1n, to: 16n }] },
+    });
+    const { said, tree } = await mend({ pastDamage: true });
+    const nodes = Number(/the first (\d+) nodes .*some may be wrong, and 8 tr/.exec(said.at(-1) ?? '')?.[1]);
+    expect(nodes).toBeGreaterThan(10);
+    expect(tree.nodeCount).toBe(nodes + 1 + 8);
+    expect(tree.require('/node-24').data?.toString()).toBe('data 24');
+  });
+
+  test('does without what the disk can not read', async () => {
+    const { startBytes } = placesIn(THIRD)[3] as Place;
+    const { log, tree } = await mend({ disk: failingAt(stored.disk, THIRD, startBytes) });
+    // The disk fails for a whole piece: it takes what lies around, too.
+    expectTree(tree, treeUpTo(Number(log.completeZxid)));
+    clear(INTO.snapshotDirectory);
+    expectTree((await mend({ disk: failingAt(stored.disk, SNAPSHOT_16, 10) })).tree, treeUpTo(24));
+  });
+
+  test('has a replacement and nothing else, as a start does, unless that is damaged', async () => {
+    const replacement = `${SNAPSHOTS}/replacement.snapshot.5`;
+    stored.disk.rename(await stored.writeSnapshot(treeUpTo(5)), replacement);
+    expectTree((await mend()).tree, treeUpTo(5));
+    expect(stored.disk.list(INTO.snapshotDirectory)).toEqual(['snapshot.5']);
+    clear(INTO.snapshotDirectory);
+    stored.damage(replacement, flipped(300));
+    const { tree, leftOut } = await mend();
+    expectTree(tree, treeUpTo(24));
+    expect(leftOut).toMatchObject([{ path: replacement }]);
+  });
+
+  test('keeps its epochs, both or none', async () => {
+    const names = ['acceptedEpoch', 'currentEpoch'];
+    const epochs = () => names.map((name) => readEpochFile(stored.disk, `${INTO.snapshotDirectory}/${name}`));
+    names.forEach((name, i) => void writeEpochFile(stored.disk, `${SNAPSHOTS}/${name}`, 3n - BigInt(i)));
+    await mend();
+    expect(epochs()).toEqual([3n, 2n]);
+    clear(INTO.snapshotDirectory);
+    stored.damage(`${SNAPSHOTS}/currentEpoch`, () => Buffer.from('\0'));
+    expect((await mend()).leftOut).toMatchObject([{ path: `${SNAPSHOTS}/currentEpoch` }]);
+    expect(epochs()).toEqual([null, null]);
+  });
+});
+
+function clear(directory: string): void {
+  for (const name of stored.disk.list(directory)) stored.disk.remove(`${directory}/${name}`);
+}
+
+test('what is missing between two epochs is found, as far as it can be', () => {
+  const missing = (damagedAt: number | null, ...ids: readonly bigint[]) => {
+    const { bytes, boundaries } = sampleLog(ids.map(withZxid));
+    if (damagedAt !== null) bytes.writeUInt8(1, (boundaries[damagedAt] as number) + 60);
+    const log = new RecoverableLog(zxid(0x1_0000_0005n), false);
+    log.add(bufferSource('log.100000006', bytes));
+    return log.missing.map(({ from, to }) => [from, to]);
+  };
+  expect(missing(null, 0x1_0000_0006n, 0x2_0000_0001n)).toEqual([]);
+  expect(missing(null, 0x1_0000_0006n, 0x2_0000_0003n)).toEqual([[0x2_0000_0001n, 0x2_0000_0002n]]);
+  // Nobody knows whether there were more behind the damaged one.
+  expect(missing(1, 0x1_0000_0006n, 0x1_0000_0007n, 0x2_0000_0001n)).toEqual([[0x1_0000_0007n, null]]);
+});
+
+const withZxid = (id: bigint): Transaction => {
+  const transaction = createNode(1, Buffer.from('data'));
+  return { ...transaction, header: { ...transaction.header, zxid: zxid(id) } };
+};
+
+describe('where the numbers show no gap between two epochs', () => {
+  /** Two logs of one transaction for each epoch. */
+  async function writeEpochs(epochs: readonly bigint[], hasDigests = true): Promise<void> {
+    stored = new StoredData();
+    const tree = DataTree.fresh({ extendedTypes: true, digest: true });
+    await stored.writeSnapshot(tree);
+    const ids = epochs.flatMap((epoch) => [1n, 2n].map((counter) => zxid((epoch << 32n) + counter)));
+    for (const [index, id] of ids.entries()) {
+      const { header, body } = ALL[index] as Transaction;
+      const transaction = { header: { ...header, zxid: id }, body, digest: null };
+      const treeDigest = applyAll(tree, [transaction]).digest?.value ?? 0n;
+      stored.writeLog({ ...transaction, digest: hasDigests ? { version: 2, treeDigest } : null });
+    }
+  }
+  const removeLogs = (...ids: readonly string[]): void => {
+    for (const id of ids) stored.disk.remove(`${LOGS}/log.${id}`);
+  };
+
+  test('the digests tell that there is none, though nothing was written in some', async () => {
+    await writeEpochs([2n, 3n, 7n]);
+    expect((await mend()).said[0]).toBe('recovered: everything up to transaction 0x700000002');
+  });
+
+  test.each([
+    ['a whole epoch', ['200000001', '200000002'], 0x1_0000_0002n],
+    ['the end of one', ['200000002'], 0x2_0000_0001n],
+  ])('they tell that %s is gone', async (_what, gone, last) => {
+    await writeEpochs([1n, 2n, 3n]);
+    removeLogs(...gone);
+    const { log, tree } = await mend();
+    expect(log.missing).toEqual([{ from: last + 1n, to: null, because: expect.stringContaining('digest') }]);
+    expect(tree.lastProcessedZxid).toBe(last);
+    for (const directory of Object.values(INTO)) clear(directory);
+    expect((await mend({ pastDamage: true })).tree.lastProcessedZxid).toBe(0x3_0000_0002n);
+  });
+
+  test('they tell that the snapshots and the first epoch are gone', async () => {
+    await writeEpochs([1n, 2n]);
+    clear(SNAPSHOTS);
+    removeLogs('100000001', '100000002');
+    expect((await mend()).log).toMatchObject({ transactions: 0, missing: [{ from: 1n, to: null }] });
+  });
+
+  test('nobody knows without them', async () => {
+    await writeEpochs([1n, 3n], false);
+    expect((await mend()).said.slice(0, 2)).toEqual([
+      'not known: whether there were transactions between 0x100000002 and 0x300000001; no digest tells',
+      'recovered: what is left up to transaction 0x300000002',
+    ]);
+  });
+
+  test('logs without them that begin in a later epoch do not take the place of a damaged snapshot', async () => {
+    await writeEpochs([3n], false);
+    const path = await stored.writeSnapshot(stored.recover().tree);
+    stored.damage(path, (bytes) => bytes.subarray(0, bytes.length - 100));
+    stored.disk.remove(`${SNAPSHOTS}/snapshot.0`);
+    expect(planRecovery(stored.disk, FROM, { pastDamage: true }).first.kind).toBe('damaged');
+  });
+});
+
+test('whatever bytes have changed, all that is whole and in order is recovered, and nothing else', () => {
+  const logs = [FIRST, SECOND, THIRD];
+  const snapshots = ['snapshot.0', 'snapshot.8', 'snapshot.10'].map((name) => `${SNAPSHOTS}/${name}`);
+  const files = [...logs, ...snapshots];
+  const original = new Map(files.map((path) => [path, stored.disk.readFile(path)]));
+  const places = logs.flatMap((path) => placesIn(path).map((place) => ({ path, ...place })));
+  const isAsBefore = (path: string, from = 0, to = Number.POSITIVE_INFINITY): boolean =>
+    stored.disk
+      .readFile(path)
+      .subarray(from, to)
+      .equals((original.get(path) as Buffer).subarray(from, to));
+  const damage = fc.record({
+    path: fc.constantFrom(...files),
+    at: fc.nat(2 ** 20),
+    bytes: fc.oneof(
+      fc.uint8Array({ minLength: 1, maxLength: 30 }),
+      fc.nat(700).map((length) => new Uint8Array(length)),
+    ),
+  });
+  fc.assert(
+    fc.property(fc.array(damage, { maxLength: 4 }), (damages) => {
+      for (const [path, bytes] of original) stored.damage(path, () => bytes);
+      for (const { path, at, bytes } of damages) {
+        stored.damage(path, (file) => {
+          const from = at % file.length;
+          file.set(bytes.subarray(0, file.length - from), from);
+          return file;
+        });
+      }
+      const start = [16, 8, 0].find((_, i) => isAsBefore(snapshots[2 - i] as string));
+      const firstLost = places.findIndex(
+        ({ path, startBytes, endBytes }, i) => i >= (start ?? 0) && !isAsBefore(path, startBytes, endBytes),
+      );
+      const expected = firstLost === -1 ? 24 : firstLost;
+      const { log, first } = planRecovery(stored.disk, FROM, { pastDamage: false });
+      expect([first.kind, Number(log.completeZxid)]).toEqual([start === undefined ? 'empty' : 'snapshot', expected]);
+      const missing = log.missing.reduce((sum, { from, to }) => sum + Number((to ?? from) - from) + 1, 0);
+      // What is lost at the very end looks like a write that was never finished, or never begun.
+      const { path, startBytes, endBytes } = places[23] as Place & { path: string };
+      const isErased = stored.disk
+        .readFile(path)
+        .subarray(startBytes, endBytes)
+        .every((byte) => byte === 0);
+      if (log.tornEnd === null && !isErased) expect(expected + missing + (log.beyond?.transactions ?? 0)).toBe(24);
+    }),
+    { numRuns: 200 },
+  );
+});
+
+test('a power cut while it is written leaves nothing that a server takes for all there was', async () => {
+  let isDone = false;
+  for (let event = 0; !isDone; event++) {
+    const data = new StoredData(event);
+    await writeHistory(data);
+    const { simulation, machine, disk } = data;
+    const plan = planRecovery(disk, FROM, { pastDamage: false });
+    let left = event;
+    const stop = simulation.onEvent(({ kind }) => {
+      if (DISK_EVENTS.has(kind) && left-- === 0) machine.crash();
+    });
+    writeRecovered(disk, plan, INTO).then(
+      () => {
+        isDone = true;
+      },
+      () => {},
+    );
+    await simulation.runFor(1000);
+    stop();
+    if (machine.isRunning) machine.crash();
+    machine.restart();
+    const { snapshotDirectory } = INTO;
+    const names = data.disk.exists(snapshotDirectory) ? data.disk.list(snapshotDirectory) : [];
+    if (names.some((name) => parseSnapshotName(name))) expectTree(data.recover(INTO).tree, treeUpTo(24));
+    else expect(isDone).toBe(false);
+  }
+});
+
+const DISK_EVENTS: ReadonlySet<string> = new Set(['write', 'sync', 'create', 'rename', 'make-directory']);
+
+test('large files are never in memory as a whole', () => {
+  stored.writeLog(...Array.from({ length: 3000 }, (_, i) => createNode(25 + i, Buffer.alloc(2000, i), null)));
+  let largestRead = 0;
+  const disk = watched(stored.disk, (sizeBytes) => {
+    largestRead = Math.max(largestRead, sizeBytes);
+  });
+  expect(planRecovery(disk, FROM, { pastDamage: false }).log.transactions).toBe(3008);
+  expect(largestRead).toBeGreaterThan(0);
+  expect(largestRead).toBeLessThan(1_000_000);
+});
+
+/** A disk that can't read the piece of a file in which this byte lies. */
+function failingAt(disk: Disk, badPath: string, badByte: number): Disk {
+  return watched(disk, (sizeBytes, path, from) => {
+    if (path === badPath && from <= badByte && badByte < from + sizeBytes) throw new DiskError('EIO', path);
+  });
+}
+
+function watched(disk: Disk, onRead: (sizeBytes: number, path: string, from: number) => void): Disk {
+  const open: Disk['open'] = (path, mode) => {
+    const file = disk.open(path, mode);
+    if (mode !== 'read') return file;
+    const read = file.read.bind(file);
+    file.read = (into, from) => {
+      onRead(into.length, path, from);
+      return read(into, from);
+    };
+    return file;
+  };
+  const readFile: Disk['readFile'] = (path) => {
+    const bytes = disk.readFile(path);
+    onRead(bytes.length, path, 0);
+    return bytes;
+  };
+  return new Proxy(disk, {
+    get: (target, name) =>
+      name === 'open' ? open : name === 'readFile' ? readFile : Reflect.get(target, name).bind(target),
+  });
+}

@@ -1,0 +1,195 @@
+/**
+ * `zoowalk files snapshot`, `summary` and `compare`.
+ *
+ * @apache zkSnapShotToolkit.sh, zkSnapshotRecursiveSummaryToolkit.sh, zkSnapshotComparer.sh
+ */
+import { Command, InvalidArgumentError } from 'commander';
+import { dumpSnapshot } from '#20-data-files/dump/dump-snapshot.js';
+import { FilesError, type Terminal, type Toolbox } from '#commands/files/command-context.node.js';
+import { withSource } from '#commands/files/file-source.node.js';
+import { apacheSnapshotText } from '#commands/files/format/apache-snapshot-format.js';
+import { javaDate } from '#commands/files/format/java-date.node.js';
+import { snapshotAsJson } from '#commands/files/format/json-lines.js';
+import { SizeComparison } from '#commands/files/snapshot/compare-sizes.js';
+import { compareSnapshots, type Difference } from '#commands/files/snapshot/compare-snapshots.node.js';
+import { readBranchSizes } from '#commands/files/snapshot/snapshot-sizes.js';
+import { ncduLines, summaryLines, summaryOf } from '#commands/files/snapshot/snapshot-summary.js';
+import { depthFirst, levelByLevel } from '#commands/files/snapshot/sorted-nodes.node.js';
+
+// ------------------------------------------------------------------------------------------------ one snapshot
+
+/** Commander takes `-json` for `-j -s -o -n`. */
+class SnapshotCommand extends Command {
+  override parseOptions(args: string[]): ReturnType<Command['parseOptions']> {
+    return super.parseOptions(args.map((arg) => (arg === '-json' ? '--ncdu' : arg)));
+  }
+}
+
+export const snapshotCommand = ({ action, terminal }: Toolbox): Command =>
+  new SnapshotCommand('snapshot')
+    .description('a line for each session, access control list and node of a snapshot')
+    .argument('<file>', 'such as version-2/snapshot.1b or version-2/snapshot.1b.gz')
+    .option('--json', 'an object in JSON for each, with the data of the nodes')
+    .option('--apache', "the text of Apache's zkSnapShotToolkit.sh")
+    .option('-d, --data', 'the same, with the data in base64')
+    .option('--ncdu', 'sizes, for the program ncdu; -json does the same, as with zkSnapShotToolkit.sh')
+    .action(action((file: string, options: SnapshotOptions) => onSnapshot(file, options, terminal)));
+
+interface SnapshotOptions {
+  readonly json?: true;
+  readonly ncdu?: true;
+  readonly apache?: true;
+  readonly data?: true;
+}
+
+function onSnapshot(file: string, options: SnapshotOptions, { out }: Terminal): void {
+  const { json, ncdu, apache, data = false } = options;
+  if (ncdu && data) throw new FilesError('-d and -json are two kinds of output; choose one');
+  if (ncdu) {
+    for (const line of ncduLines(depthFirst(file), Date.now())) out(line);
+  } else if (apache || data) {
+    apacheSnapshotText((use) => withSource(file, use), { withData: data, formatTime: javaDate }, out);
+  } else {
+    withSource(file, (source) => (json ? snapshotAsJson : dumpSnapshot)(source, out));
+  }
+}
+
+export const summaryCommand = ({ action, terminal }: Toolbox): Command =>
+  new Command('summary')
+    .description('how many nodes and bytes of data there are below each node of a snapshot')
+    .argument('<file>', 'a snapshot')
+    .argument('[node]', 'where to begin', '/')
+    .argument('[depth]', 'down to so many steps below it; 0 for all', readCount, 0)
+    .option('--json', 'an object in JSON for each')
+    .action(
+      action((file: string, from: string, depth: number, { json = false }: { readonly json?: boolean }) =>
+        onSummary(file, from, depth, json, terminal),
+      ),
+    );
+
+/** @throws {InvalidArgumentError} */
+function readCount(text: string): number {
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It has to be a whole number.');
+  return Number(text);
+}
+
+function onSummary(file: string, from: string, depth: number, json: boolean, { out }: Terminal): void {
+  const node = readBranchSizes((use) => withSource(file, use), from, depth).get(from);
+  if (node === undefined) throw new FilesError(`there is no node ${from} in this snapshot`);
+  if (json) {
+    for (const { path, descendants, totalBytes } of summaryOf(node)) {
+      out(JSON.stringify({ path, descendants, dataBytes: totalBytes }));
+    }
+  } else {
+    for (const line of summaryLines(node)) out(line);
+  }
+}
+
+// ------------------------------------------------------------------------------------------------ two snapshots
+
+export const compareCommand = ({ action, terminal }: Toolbox): Command =>
+  new Command('compare')
+    .description('what is otherwise in one snapshot than in another; the exit code is 1 when something is')
+    .argument('[left]', 'a snapshot; or -l')
+    .argument('[right]', 'another one; or -r')
+    .option('--json', 'an object in JSON for each difference')
+    .option('-l, --left <file>', "the first one, as for Apache's zkSnapshotComparer.sh")
+    .option('-r, --right <file>', 'the other one')
+    .option('-b, --bytes <bytes>', 'compare the sizes of subtrees: print those that differ by more bytes', readCount)
+    .option('-n, --nodes <count>', 'compare the sizes of subtrees: print those that differ by more nodes', readCount)
+    .option('-d, --debug', 'with sizes: each step of the comparison')
+    .option('-i, --interactive', 'with sizes: ask before each level of the tree what to show')
+    .action(
+      action((left: string | undefined, right: string | undefined, options: CompareOptions) =>
+        onCompare([left, right], options, terminal),
+      ),
+    );
+
+interface CompareOptions {
+  readonly json?: true;
+  readonly left?: string;
+  readonly right?: string;
+  readonly bytes?: number;
+  readonly nodes?: number;
+  readonly debug?: true;
+  readonly interactive?: true;
+}
+
+/** @returns whether the snapshots are equal; true when only sizes were asked for */
+async function onCompare(
+  files: readonly (string | undefined)[],
+  options: CompareOptions,
+  terminal: Terminal,
+): Promise<boolean> {
+  const given = [options.left, ...files, options.right].filter((file) => file !== undefined);
+  if (given.length !== 2) throw new FilesError('name two snapshots');
+  const [left, right] = given as [string, string];
+  const { bytes, nodes, debug, interactive } = options;
+  if (bytes === undefined && nodes === undefined && !debug && !interactive) {
+    return compareContents(left, right, options.json ?? false, terminal);
+  }
+  const thresholds = {
+    bytes: bytes ?? 0,
+    nodes: nodes ?? 0,
+    isVerbose: debug ?? false,
+    showsFiltered: interactive ?? false,
+  };
+  using lefts = levelByLevel(left);
+  using rights = levelByLevel(right);
+  const comparison = new SizeComparison(lefts, rights, thresholds, terminal.out);
+  comparison.printTotals();
+  if (interactive) await compareByRequest(comparison, terminal);
+  else {
+    comparison.printThresholds();
+    for (let depth = 0; depth < comparison.depth; depth++) comparison.printLevel(depth);
+  }
+  terminal.out('All layers compared.');
+  return true;
+}
+
+function compareContents(left: string, right: string, json: boolean, { out }: Terminal): boolean {
+  const counts = { left: 0, right: 0, both: 0 };
+  withSource(left, (lefts) =>
+    withSource(right, (rights) =>
+      compareSnapshots(lefts, rights, (difference) => {
+        counts[difference.isIn]++;
+        out(json ? JSON.stringify(difference) : differenceText(difference));
+      }),
+    ),
+  );
+  const areEqual = counts.left + counts.right + counts.both === 0;
+  if (!json) {
+    const sums = `${counts.left} only on the left, ${counts.right} only on the right, ${counts.both} changed`;
+    out(areEqual ? 'The snapshots have the same nodes and sessions.' : sums);
+  }
+  return areEqual;
+}
+
+function differenceText({ what, isIn, changes }: Difference): string {
+  if (isIn !== 'both') return `only on the ${isIn}  ${what}`;
+  const texts = Object.entries(changes).map(([name, [left, right]]) => `${name} ${left} -> ${right}`);
+  return `changed  ${what}  ${texts.join(', ')}`;
+}
+
+const HOW_TO_GO_ON = [
+  '- Press enter to move to print current depth layer;',
+  '- Type a number to jump to and print all nodes at a given depth;',
+  "- Enter an ABSOLUTE path to print the immediate subtree of a node. Path must start with '/'.",
+];
+
+/** Level by level, or wherever somebody wants to look, until the last level was seen or nobody types any more. */
+async function compareByRequest(comparison: SizeComparison, { out, ask }: Terminal): Promise<void> {
+  for (let depth = 0; depth < comparison.depth; ) {
+    for (const line of [`Current depth is ${depth}`, ...HOW_TO_GO_ON]) out(line);
+    const answer = await ask('');
+    if (answer === null) return;
+    comparison.printThresholds();
+    if (answer === '') comparison.printLevel(depth++);
+    else if (answer.startsWith('/')) comparison.printBelow(answer);
+    else if (/^\d{1,9}$/.test(answer) && Number(answer) < comparison.depth) {
+      depth = Number(answer);
+      comparison.printLevel(depth);
+    } else out(`Type a depth from 0 to ${comparison.depth - 1}, or a path that begins with a slash.`);
+    out('');
+  }
+}

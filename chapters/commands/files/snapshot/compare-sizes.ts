@@ -1,0 +1,163 @@
+/**
+ * Compares two snapshots by the sizes of their subtrees, as Apache's own tool does: what grows, and where?
+ *
+ * @apache server.SnapshotComparer
+ */
+
+import { parentPath } from '#01-data-model/node-path.js';
+import { printable } from '#runtime/printable.js';
+
+export interface SizeThresholds {
+  /** Nodes are printed that differ by more than this, with all below them. */
+  readonly bytes: number;
+  readonly nodes: number;
+  /** Each step of the comparison, too. */
+  readonly isVerbose?: boolean;
+  /** What lies below the thresholds, too. */
+  readonly showsFiltered?: boolean;
+}
+
+export interface Subtree {
+  readonly path: string;
+  /** All nodes below it. */
+  descendants: number;
+  /** The data of this node and of those. */
+  totalBytes: number;
+}
+
+export interface SizedTree {
+  /** How many nodes each level has. */
+  readonly counts: readonly number[];
+  readonly totalBytes: number;
+  /** That of each node: level by level, and by their paths within one. */
+  subtrees(): Iterator<Subtree>;
+}
+
+export class SizeComparison {
+  private readonly left: ComparedTree;
+  private readonly right: ComparedTree;
+  private readonly thresholds: SizeThresholds;
+  private readonly print: (line: string) => void;
+
+  constructor(left: SizedTree, right: SizedTree, thresholds: SizeThresholds, print: (line: string) => void) {
+    this.left = new ComparedTree(left);
+    this.right = new ComparedTree(right);
+    this.thresholds = thresholds;
+    this.print = print;
+  }
+
+  /** How many levels there are to be compared. */
+  get depth(): number {
+    return Math.max(this.left.tree.counts.length, this.right.tree.counts.length);
+  }
+
+  printTotals(): void {
+    for (const { counts, totalBytes } of [this.left.tree, this.right.tree]) {
+      this.print(`Node count: ${counts.reduce((sum, count) => sum + count, 0)}`);
+      this.print(`Total size: ${totalBytes}`);
+      this.print(`Max depth: ${counts.length}`);
+      counts.forEach((count, depth) => void this.print(`Count of nodes at depth ${depth}: ${count}`));
+      this.print('');
+    }
+  }
+
+  printThresholds(): void {
+    const { bytes, nodes } = this.thresholds;
+    this.print(
+      `Printing analysis for nodes difference larger than ${bytes} bytes or node count difference larger than ${nodes}.`,
+    );
+  }
+
+  printLevel(depth: number): void {
+    this.print(`Analysis for depth ${depth}`);
+    this.compare(this.left.level(depth), this.right.level(depth));
+  }
+
+  /** The children of a node. */
+  printBelow(path: string): void {
+    this.print(`Analysis for node ${printable(path)}`);
+    if (this.left.has(path) || this.right.has(path)) this.compare(this.left.below(path), this.right.below(path));
+    else this.print(`Path ${printable(path)} is neither found in left tree nor right tree.`);
+  }
+
+  private compare(lefts: Iterator<Subtree>, rights: Iterator<Subtree>): void {
+    for (let a = lefts.next(), b = rights.next(); !a.done || !b.done; ) {
+      const order = a.done ? 1 : b.done ? -1 : this.orderOf(a.value, b.value);
+      if (order === 0) this.printBoth(a.value, b.value);
+      else if (order < 0) this.printOne('left', a.value);
+      else this.printOne('right', b.value);
+      if (order <= 0) a = lefts.next();
+      if (order >= 0) b = rights.next();
+    }
+  }
+
+  private orderOf(a: Subtree, b: Subtree): number {
+    const order = a.path < b.path ? -1 : a.path > b.path ? 1 : 0;
+    if (this.thresholds.isVerbose) {
+      this.print(`Comparing ${label(a)} to ${label(b)}`);
+      this.print(order === 0 ? 'same' : `${order < 0 ? 'left' : 'right'} is less`);
+    }
+    return order;
+  }
+
+  private printOne(side: 'left' | 'right', node: Subtree): void {
+    const { bytes, nodes } = this.thresholds;
+    const { totalBytes, descendants } = node;
+    if (totalBytes > bytes || descendants > nodes) {
+      const sizes = `Descendant size: ${totalBytes}. Descendant count: ${descendants}`;
+      this.print(`Node ${label(node)} found only in ${side} tree. ${sizes}`);
+    } else this.printFiltered(`Filtered ${side} node ${label(node)} of size ${totalBytes}`);
+  }
+
+  private printBoth(left: Subtree, right: Subtree): void {
+    const bytes = right.totalBytes - left.totalBytes;
+    const nodes = right.descendants - left.descendants;
+    if (Math.abs(bytes) > this.thresholds.bytes || Math.abs(nodes) > this.thresholds.nodes) {
+      this.print(`Node ${label(left)} found in both trees. Delta: ${bytes} bytes, ${nodes} descendants`);
+    } else {
+      const sizes = `left size ${left.totalBytes}, right size ${right.totalBytes}`;
+      this.printFiltered(`Filtered node ${label(left)} of ${sizes}`);
+    }
+  }
+
+  private printFiltered(line: string): void {
+    if (this.thresholds.isVerbose || this.thresholds.showsFiltered) this.print(line);
+  }
+}
+
+/** Reads on from where it is, and from the beginning only for whoever goes back. */
+class ComparedTree {
+  readonly tree: SizedTree;
+  private subtrees: Iterator<Subtree>;
+  /** How many of them were read. */
+  private position = 0;
+
+  constructor(tree: SizedTree) {
+    this.tree = tree;
+    this.subtrees = tree.subtrees();
+  }
+
+  *level(depth: number): Generator<Subtree, void> {
+    const { counts } = this.tree;
+    const start = counts.slice(0, depth).reduce((sum, count) => sum + count, 0);
+    if (this.position > start) [this.subtrees, this.position] = [this.tree.subtrees(), 0];
+    while (this.position < start + (counts[depth] ?? 0)) {
+      const { value } = this.subtrees.next();
+      if (this.position++ >= start) yield value;
+    }
+  }
+
+  has(path: string): boolean {
+    for (const subtree of this.level(depthOf(path))) if (subtree.path === path) return true;
+    return false;
+  }
+
+  *below(path: string): Generator<Subtree, void> {
+    for (const subtree of this.level(depthOf(path) + 1)) if (parentPath(subtree.path) === path) yield subtree;
+  }
+}
+
+const depthOf = (path: string): number => (path === '/' ? 0 : path.split('/').length - 1);
+
+/** Apache's tool calls the root nothing. */
+const label = ({ path }: Subtree): string => (path === '/' ? '' : printable(path));

@@ -1,0 +1,112 @@
+/**
+ * Sorts more than fits into memory. What has come together is sorted and put aside in a file, run after run; whoever reads
+ * gets the runs merged, and needs a small piece of each at a time. Few items never reach the disk.
+ */
+import { Buffer } from 'node:buffer';
+import { randomUUID } from 'node:crypto';
+import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { FilesError } from '#commands/files/command-context.node.js';
+
+const RUN_CHARACTERS = 0x40_0000;
+const PIECE_BYTES = 0x4000;
+
+/** A text to sort by, and anything that JSON can keep. */
+type Entry<T> = readonly [key: string, value: T];
+
+/** Gives out the entries by their keys, as often as it is asked; those with equal keys in the order in which they came. */
+export class ExternalSort<T> implements Iterable<Entry<T>>, Disposable {
+  private readonly runCharacters: number;
+  /** Entries as the file will have them. */
+  private pending: Entry<string>[] = [];
+  private pendingCharacters = 0;
+  private file: number | null = null;
+  /** Where each run ends in the file. */
+  private readonly endsBytes: number[] = [];
+
+  constructor(runCharacters = RUN_CHARACTERS) {
+    this.runCharacters = runCharacters;
+  }
+
+  /** @throws {FilesError} there is no room for the file */
+  add(key: string, value: T): void {
+    const line = `${JSON.stringify([key, value])}\n`;
+    this.pending.push([key, line]);
+    this.pendingCharacters += line.length;
+    if (this.pendingCharacters >= this.runCharacters) this.putAside();
+  }
+
+  [Symbol.iterator](): Iterator<Entry<T>> {
+    const runs = this.endsBytes.map((end, i) => linesOf(this.file as number, this.endsBytes[i - 1] ?? 0, end));
+    return mergeAll([...runs, this.sortedPending()].map((lines) => entriesOf<T>(lines)));
+  }
+
+  [Symbol.dispose](): void {
+    if (this.file !== null) closeSync(this.file);
+    this.file = null;
+  }
+
+  private sortedPending(): string[] {
+    return this.pending.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, line]) => line);
+  }
+
+  private putAside(): void {
+    const run = Buffer.from(this.sortedPending().join(''));
+    try {
+      this.file ??= openNamelessFile();
+      writeFileSync(this.file, run);
+    } catch (error) {
+      const why = (error as Error).message;
+      throw new FilesError(`This needs room in ${tmpdir()} to sort the nodes (${why}). Name another folder in TMPDIR.`);
+    }
+    this.endsBytes.push((this.endsBytes.at(-1) ?? 0) + run.length);
+    this.pending = [];
+    this.pendingCharacters = 0;
+  }
+}
+
+/** It goes with the process, however that ends. */
+function openNamelessFile(): number {
+  const path = join(tmpdir(), `zoowalk-sort-${randomUUID()}`);
+  const file = openSync(path, 'wx+', 0o600);
+  unlinkSync(path);
+  return file;
+}
+
+function* linesOf(file: number, startBytes: number, endBytes: number): Generator<string, void> {
+  const piece = Buffer.alloc(PIECE_BYTES);
+  const decoder = new StringDecoder();
+  let begun = '';
+  for (let at = startBytes; at < endBytes; ) {
+    const read = readSync(file, piece, 0, Math.min(piece.length, endBytes - at), at);
+    at += read;
+    const lines = (begun + decoder.write(piece.subarray(0, read))).split('\n');
+    begun = lines.pop() as string;
+    yield* lines;
+  }
+}
+
+function* entriesOf<T>(lines: Iterable<string>): Generator<Entry<T>, void> {
+  for (const line of lines) yield JSON.parse(line) as Entry<T>;
+}
+
+/** By halves, so that an entry is compared with few others, however many runs there are. */
+function mergeAll<T>(runs: readonly Iterator<Entry<T>>[]): Iterator<Entry<T>> {
+  if (runs.length === 1) return runs[0] as Iterator<Entry<T>>;
+  const half = runs.length >> 1;
+  return merge(mergeAll(runs.slice(0, half)), mergeAll(runs.slice(half)));
+}
+
+function* merge<T>(earlier: Iterator<Entry<T>>, later: Iterator<Entry<T>>): Generator<Entry<T>, void> {
+  for (let a = earlier.next(), b = later.next(); !a.done || !b.done; ) {
+    if (b.done || (!a.done && a.value[0] <= b.value[0])) {
+      yield a.value;
+      a = earlier.next();
+    } else {
+      yield b.value;
+      b = later.next();
+    }
+  }
+}

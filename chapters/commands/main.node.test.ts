@@ -1,0 +1,193 @@
+/** The command. How it is packed is in packaging.test.ts. */
+
+import type { ChildProcess } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { diskPath, endingAfter, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
+import { GUARD_MS, type RunResult, runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { programArguments } from '#testing/processes/zoowalk-process.node.js';
+
+const args = programArguments();
+
+let folder: string;
+beforeEach(() => {
+  folder = temporaryDirectory('zoowalk Jürgen 测试 ');
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const zoowalk = (...own: string[]): Promise<RunResult> =>
+  runProgram(process.execPath, [...args, ...own], { cwd: folder });
+
+interface Started {
+  readonly child: ChildProcess;
+  readonly port: number;
+  /** What it has printed before it served clients. */
+  readonly greeting: string;
+  readonly exitCode: Promise<number | null>;
+}
+
+/** Starts `zoowalk server`, and waits until it says that it serves clients. */
+function startZoowalk(...own: string[]): Promise<Started> {
+  const child = spawnTied(process.execPath, [...args, 'server', ...own], {
+    cwd: folder,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const exitCode = new Promise<number | null>((resolve) => child.once('exit', resolve));
+  let printed = '';
+  return new Promise((resolve, reject) => {
+    for (const output of [child.stdout, child.stderr]) {
+      output?.on('data', (text) => {
+        printed += text;
+        const [, port] = /Serving ZooKeeper clients on (?:localhost|127\.0\.0\.1):(\d+)/.exec(printed) ?? [];
+        if (port !== undefined) resolve({ child, port: Number(port), greeting: printed, exitCode });
+      });
+    }
+    void exitCode.then((code) => reject(new Error(`it ended with ${code}:\n${printed}`)));
+  });
+}
+
+describe('zoowalk server', { timeout: GUARD_MS }, () => {
+  test('without anything: keeps its data in ./zoowalk-data, says so, and stops when told to', async () => {
+    const { child, port, greeting, exitCode } = await startZoowalk(
+      '-DclientPort=0',
+      '-D',
+      '4lw.commands.whitelist=ruok',
+    );
+    expect(greeting).toContain(`Data: ${diskPath(folder, 'zoowalk-data')}\n`);
+    expect(greeting).toContain(`Try:  npx zoowalk cli -server localhost:${port}\n`);
+    expect(greeting.split('\n').filter((line) => line.length > 80 && !line.startsWith('Data:'))).toEqual([]);
+    expect(await fourLetterWord(port, 'ruok')).toBe('imok');
+    expect(readFileSync(join(folder, 'zoowalk-data/.gitignore'), 'utf8')).toBe('*\n');
+    child.kill('SIGTERM');
+    expect(await exitCode).toBe(endingAfter('SIGTERM').exitCode);
+  });
+
+  test('with a zoo.cfg, which is read as ISO 8859-1', async () => {
+    const file = join(folder, 'zoo.cfg');
+    writeFileSync(file, `dataDir=d\\u00e4t\xe4\nclientPort=0\nclientPortAddress=127.0.0.1\n`, 'latin1');
+    const { child, greeting, exitCode } = await startZoowalk(file);
+    expect(greeting).toContain('Serving ZooKeeper clients on 127.0.0.1:');
+    expect(existsSync(join(folder, 'dätä'))).toBe(true);
+    expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);
+    child.kill('SIGINT');
+    expect(await exitCode).toBe(endingAfter('SIGINT').exitCode);
+  });
+
+  test.skipIf(isWindows)('takes two signals at once for one, as npm sends them', async () => {
+    const { child, exitCode } = await startZoowalk('-DclientPort=0');
+    // Two of the same kind might reach the process as one.
+    child.kill('SIGINT');
+    child.kill('SIGTERM');
+    expect(await exitCode).toBe(0);
+  });
+
+  test('stays away from a folder that another server uses, and from no other', async () => {
+    const first = await startZoowalk('-DclientPort=0');
+    const second = await zoowalk('server', '-DclientPort=0');
+    expect(second).toEqual({
+      exitCode: 3,
+      stdout: '',
+      stderr: `${diskPath(folder, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that one, or choose another dataDir\n`,
+    });
+    first.child.kill('SIGKILL');
+    await first.exitCode;
+    const third = await startZoowalk('-DclientPort=0');
+    third.child.kill('SIGTERM');
+    expect(await third.exitCode).toBe(endingAfter('SIGTERM').exitCode);
+    expect(readdirSync(join(folder, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'version-2']);
+  });
+
+  test.skipIf(isWindows)('outlives the terminal that it was not started from', async () => {
+    const { child, exitCode } = await startZoowalk('-DclientPort=0');
+    child.kill('SIGHUP');
+    child.kill('SIGTERM');
+    expect(await exitCode).toBe(0);
+  });
+
+  test('says what it ignores', async () => {
+    writeFileSync(join(folder, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\n');
+    const { child, greeting, exitCode } = await startZoowalk('zoo.cfg');
+    expect(greeting).toMatch(
+      /WARN {2}zoo\.cfg, line 3: ticktime has no effect: this server has nothing that it sets\n/,
+    );
+    child.kill('SIGTERM');
+    await exitCode;
+  });
+
+  test('--log-format json: all that it says is for programs', async () => {
+    const { child, greeting, exitCode } = await startZoowalk('--log-format', 'json', '-DclientPort=0', '-Dticktime=5');
+    const entries = greeting.trimEnd().split('\n');
+    expect(entries.map((line) => JSON.parse(line))).toMatchObject([
+      { level: 'warn', message: expect.stringContaining('-Dticktime has no effect') },
+      { level: 'info', message: expect.stringMatching(/^Serving ZooKeeper clients on /) },
+    ]);
+    child.kill('SIGTERM');
+    expect(await exitCode).toBe(endingAfter('SIGTERM').exitCode);
+    const refused = await zoowalk('server', '--log-format=json', '-DtickTime=x');
+    expect(refused).toMatchObject({ exitCode: 2, stdout: '' });
+    expect(JSON.parse(refused.stderr)).toMatchObject({ level: 'error', message: expect.stringContaining('tickTime') });
+  });
+
+  test('--list-keys prints what can be set', async () => {
+    const { exitCode, stdout } = await zoowalk('server', '--list-keys');
+    expect(exitCode).toBe(0);
+    expect(stdout).toContain('\ntickTime=3000\n');
+  });
+});
+
+describe('what goes wrong is one line, and an exit code', { timeout: GUARD_MS }, () => {
+  test.each<[args: string[], exitCode: number, message: RegExp]>([
+    [['server', 'nowhere.cfg'], 2, /^cannot read .+nowhere\.cfg: no such file or directory \(ENOENT\)\n$/],
+    [['server', '-DtickTime=x'], 2, /^-DtickTime is "x", but must be a whole number from 1 to 107374182\n$/],
+    [
+      ['server', '-D', '=x'],
+      2,
+      /^error: option '-D <key=value>' argument '=x' is invalid\. It has to be -Dkey=value\.\n$/,
+    ],
+    [['server', 'a.cfg', 'b.cfg'], 2, /^error: too many arguments for 'server'/],
+    [['server', '--port=1'], 2, /^error: unknown option '--port=1'\n$/],
+    [['serve'], 2, /^error: unknown command 'serve'\n\(Did you mean server\?\)\n$/],
+    [
+      ['server', '-DclientPort=0', '-Dzookeeper.datadir.autocreate=false'],
+      3,
+      /^.+\/zoowalk-data\S* does not exist, and zookeeper\.datadir\.autocreate=false forbids to make it; make it, or allow it\n$/,
+    ],
+    [['server', '-DclientPort=0', '-DdataDir=file/data'], 3, /^cannot list .+\/file: not a directory \(ENOTDIR\)\n$/],
+  ])('%j', async (own, exitCode, message) => {
+    writeFileSync(join(folder, 'file'), '');
+    const result = await zoowalk(...own);
+    expect(result).toMatchObject({ exitCode, stdout: '', stderr: expect.stringMatching(message) });
+  });
+
+  test('a port that is taken', async () => {
+    const other = createServer();
+    const port = await new Promise<number>((resolve) => {
+      other.listen(0, '127.0.0.1', () => resolve((other.address() as { port: number }).port));
+    });
+    try {
+      mkdirSync(join(folder, 'data'));
+      const result = await zoowalk('server', `-DclientPort=${port}`, '-DclientPortAddress=127.0.0.1', '-DdataDir=data');
+      expect(result).toEqual({
+        exitCode: 1,
+        stdout: '',
+        stderr: `cannot listen on 127.0.0.1:${port}: the port is in use by another program (EADDRINUSE); choose another one with clientPort\n`,
+      });
+      await zoowalk('server', `-DclientPort=${port}`, '-DclientPortAddress=127.0.0.1');
+      expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);
+    } finally {
+      other.close();
+    }
+  });
+});
+
+test('zoowalk --help and --version', { timeout: GUARD_MS }, async () => {
+  const help = await zoowalk('--help');
+  expect(help).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(help.stdout).toMatch(/^Usage: zoowalk .*\n {2}server .*run a server\n/s);
+  const version = await zoowalk('--version');
+  expect(version).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
+});

@@ -1,0 +1,43 @@
+/** The program `zoowalk`. Each of its subcommands belongs to a chapter. */
+import { Command, CommanderError } from 'commander';
+import { FULL_VERSION } from '#07-standalone-startup/version.js';
+import { ExitCode } from '#commands/exit-code.js';
+import { filesCommand } from '#commands/files/files-command.node.js';
+import { ensembleCommand } from '#commands/server/ensemble/ensemble-command.node.js';
+import { memberCommand } from '#commands/server/ensemble/member-command.node.js';
+import { purgeCommand } from '#commands/server/purge-command.node.js';
+import { serverCommand } from '#commands/server/server-command.node.js';
+import { cliCommand } from '#commands/shell/cli-command.node.js';
+import { isolateLookups } from '#runtime/dns/system-resolver.node.js';
+
+/**
+ * @param args what follows `zoowalk`
+ * @param version what `--version` prints
+ */
+export async function main(args: readonly string[], version: string): Promise<void> {
+  isolateLookups();
+  const program = new Command('zoowalk')
+    .description('A ZooKeeper server, its client and its tools.')
+    .version(version)
+    .enablePositionalOptions()
+    .exitOverride();
+  const commands = [
+    serverCommand(process.exit),
+    ensembleCommand(process.exit),
+    cliCommand(process.exit, FULL_VERSION),
+    filesCommand(process.exit),
+    purgeCommand(process.exit),
+  ];
+  const hidden = memberCommand(process.exit);
+  for (const command of [...commands, hidden]) {
+    program.addCommand(command.copyInheritedSettings(program), { hidden: command === hidden });
+    for (const part of command.commands) part.copyInheritedSettings(program);
+  }
+  try {
+    await program.parseAsync(args, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    // It has said what is wrong, or printed the help that was asked for.
+    process.exitCode = error.exitCode === 0 ? ExitCode.finished : ExitCode.invalidInvocation;
+  }
+}

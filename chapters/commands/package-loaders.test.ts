@@ -1,0 +1,243 @@
+/**
+ * The packed library, loaded in each way in which programs and tests load a package, from a folder that knows nothing of
+ * this project: as CommonJS and as an ES module, by Node, test runners and bundlers, and with its types.
+ */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import * as sources from '#index.node.js';
+import { describeServers } from '#testing/harness/describe-servers.js';
+import { installPacked, type PackedPackage, project, run } from '#testing/harness/packed-package.node.js';
+import { peersAreRequired } from '#testing/peers/peers.node.js';
+import { GUARD_MS, runProgram } from '#testing/processes/child-process.node.js';
+
+const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-loaders-'));
+let packed: PackedPackage;
+beforeAll(async () => {
+  packed = await installPacked(scratch);
+  // The tools of this project, for programs that import them.
+  mkdirSync(join(packed.consumer, 'node_modules/@types'));
+  for (const name of ['vitest', '@types/node']) {
+    symlinkSync(join(project, 'node_modules', name), join(packed.consumer, 'node_modules', name));
+  }
+});
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+const tool = (name: string): string => join(project, 'node_modules/.bin', name);
+
+/** Makes a folder in the project that has installed the package. @returns its path */
+function folderWith(files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(packed.consumer, 'case-'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  return folder;
+}
+
+const IMPORT = "import { connect, DiskError, KeeperException, startServer } from 'zoowalk';\n";
+const REQUIRE = "const { connect, DiskError, KeeperException, startServer } = require('zoowalk');\n";
+/** What each program does: both halves of the package, and errors, which have to be of its classes. */
+const USE = `
+async function use() {
+  const server = await startServer();
+  const client = await connect(server.connectString);
+  await client.create('/a', 'b');
+  const exists = await client.create('/a').catch((error) => error);
+  if (!(exists instanceof KeeperException)) throw new Error('of another class: ' + exists);
+  const noFolder = await startServer({ dataDir: process.execPath + '/data' }).catch((error) => error);
+  if (!(noFolder instanceof DiskError)) throw new Error('of another class: ' + noFolder);
+  await client.close();
+  await server.close();
+}
+`;
+
+/** A test as the page "Use it in your tests" shows it. */
+function shownTest(file: string): string {
+  const page = readFileSync(join(project, 'site/use-it-in-your-tests.md'), 'utf8');
+  const [, text] = page.split(` title="${file}"\n`)[1]?.match(/^([\s\S]*?)```/) ?? [];
+  if (text === undefined) throw new Error(`the page has no ${file}`);
+  return text;
+}
+
+describe('the package loads in', () => {
+  test.each([
+    ['Node, by require', 'a.cjs', `${REQUIRE}${USE}use();`, process.execPath, 'a.cjs'],
+    ['Node, by import', 'a.mjs', `${IMPORT}${USE}await use();`, process.execPath, 'a.mjs'],
+    ['tsx, as CommonJS', 'a.cts', `${IMPORT}${USE}use();`, tool('tsx'), 'a.cts'],
+    ['tsx, as an ES module', 'a.mts', `${IMPORT}${USE}await use();`, tool('tsx'), 'a.mts'],
+    [
+      'node:test',
+      'a.test.mjs',
+      `import { test } from 'node:test';\n${IMPORT}${USE}test('a', use);`,
+      process.execPath,
+      '--test',
+      'a.test.mjs',
+    ],
+    ['vitest', 'a.test.ts', `import { test } from 'vitest';\n${IMPORT}${USE}test('a', use);`, tool('vitest'), 'run'],
+    ['vitest, as the site shows it', 'a.test.ts', shownTest('leader.test.ts'), tool('vitest'), 'run'],
+    ['node:test, as the site shows it', 'a.mjs', shownTest('leader.test.mjs'), process.execPath, '--test', 'a.mjs'],
+  ])('%s', async (_, file, program, command, ...args) => {
+    const { stdout, stderr } = await run(command, args, folderWith({ [file]: program }));
+    expect(`${stdout}${stderr}`).not.toMatch(/warning/i);
+  });
+
+  test('an ES module that esbuild has made of a whole program', async () => {
+    const folder = folderWith({ 'a.ts': `${IMPORT}${USE}await use();` });
+    const options = ['--bundle', '--platform=node', '--format=esm', '--outfile=whole.mjs'];
+    await run(tool('esbuild'), ['a.ts', ...options], folder);
+    await run(process.execPath, ['whole.mjs'], folder);
+  });
+
+  test('Jest, as it comes', async (context) => {
+    const jest = await installJest();
+    if (jest.missing !== null && !peersAreRequired()) context.skip(`npm can't install Jest here: ${jest.missing}`);
+    expect(jest.missing).toBeNull();
+    const folder = folderWith({
+      'a.test.js': `${REQUIRE}${USE}test('a', use);`,
+      'shown-by-the-site.test.js': shownTest('leader.test.js'),
+      'package.json': '{ "private": true }',
+    });
+    const { stderr } = await run(process.execPath, [jest.program], folder);
+    expect(stderr).toContain('2 passed, 2 total');
+    expect(stderr).not.toContain('did not exit');
+  });
+});
+
+/**
+ * Jest is larger than all else that the project needs, so it is no dependency of it: it is installed when it is first
+ * asked for, beside what other tools keep.
+ */
+async function installJest(): Promise<{ program: string; missing: string | null }> {
+  const folder = join(project, 'node_modules/.cache/zoowalk-jest');
+  const program = join(folder, 'node_modules/jest/bin/jest.js');
+  // What npm writes last.
+  if (existsSync(join(folder, 'node_modules/.package-lock.json'))) return { program, missing: null };
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "private": true }');
+  // The date fixes the versions of Jest and of all its dependencies.
+  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', 'jest@30'];
+  const { exitCode, stderr } = await runProgram('npm', install, { cwd: folder, guardMs: 2 * GUARD_MS });
+  return { program, missing: exitCode === 0 ? null : stderr };
+}
+
+describe('the program that README.md shows', () => {
+  const [program = ''] =
+    readFileSync(join(project, 'README.md'), 'utf8').match(/(?<=```js\n)import[\s\S]*?(?=```)/) ?? [];
+
+  describeServers('runs on several machines, with the server of', (server) => {
+    test('each worker pays with ids and settings of its own time', async () => {
+      await using running = await server.start();
+      const address = `127.0.0.1:${running.port}`;
+      const folder = folderWith({ 'payout.mjs': program });
+      const pay = async (): Promise<string[]> => {
+        const { stdout, stderr } = await run(process.execPath, ['payout.mjs', address], folder);
+        expect(stderr).toBe('');
+        return stdout.trimEnd().split('\n');
+      };
+      const paid = (await Promise.all([pay(), pay()])).flat();
+      const client = await sources.connect(address);
+      await client.ensurePath('/payout/settings');
+      await client.create('/payout/settings/currency', 'CHF');
+      await client.close();
+      paid.push(...(await pay()));
+      const payments = paid.map((line) => /^payment (\d{18}): (100 ... for .+)$/.exec(line)?.slice(1) ?? line);
+      expect(new Set(payments.map(([id]) => id)).size).toBe(6);
+      const both = (currency: string) => ['alice', 'bob'].map((payee) => `100 ${currency} for ${payee}`);
+      expect(payments.map(([, what]) => what)).toEqual([...both('EUR'), ...both('EUR'), ...both('CHF')]);
+    });
+  });
+});
+
+test('an ensemble runs in processes that are made of the package', async () => {
+  const program = `
+    import { connect, startEnsemble } from 'zoowalk';
+    const zoo = await startEnsemble(3);
+    const client = await connect(zoo.connectString);
+    console.log(await client.create('/a'));
+    await client.close();
+    await zoo.close();`;
+  const { stdout } = await run(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
+  expect(stdout).toBe('/a\n');
+});
+
+test('import and require give the same classes, and every name', async () => {
+  const program = `
+    import { createRequire } from 'node:module';
+    import * as imported from 'zoowalk';
+    const required = createRequire(import.meta.url)('zoowalk');
+    console.log(Object.keys(required).filter((name) => required[name] === imported[name]).join());`;
+  const { stdout } = await run(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
+  expect(stdout.trim().split(',').sort()).toEqual(Object.keys(sources).sort());
+});
+
+/** As a program of somebody else would have it. */
+const PROGRAM = `
+import { type ConnectOptions, connect, CreateMode, ErrorCode, KeeperException, type RunningServer, startServer, type ZooKeeper } from 'zoowalk';
+
+async function main() {
+  await using server: RunningServer = await startServer({ config: { tickTime: '200' }, quiet: true });
+  const options: ConnectOptions = { sessionTimeoutMs: 2000 };
+  const client: ZooKeeper = await connect(server.connectString, options);
+  const path = await client.create('/job-', 'x', { mode: CreateMode.ephemeralSequential });
+  const { data, stat } = await client.getData(path);
+  const [created, check] = await client.multi([
+    { op: 'create', path: '/a' },
+    { op: 'check', path: '/a', version: 0 },
+  ]);
+  const code: ErrorCode = await client.create('/a').then(
+    () => ErrorCode.OK,
+    (error: unknown) => (error instanceof KeeperException ? error.code : ErrorCode.SystemError),
+  );
+  console.log(path, data?.toString(), stat.version + 0, created.path, check.op, code === ErrorCode.NodeExists);
+  await client.close();
+}
+void main();
+`;
+
+describe('its types satisfy a strict program, which runs, in TypeScript with', () => {
+  const STRICT = {
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noUncheckedIndexedAccess: true,
+    target: 'es2022',
+    lib: ['es2022', 'esnext.disposable'],
+    types: ['node'],
+  };
+  const cases = [
+    { module: 'nodenext', moduleResolution: 'nodenext', extension: 'mts' },
+    { module: 'nodenext', moduleResolution: 'nodenext', extension: 'cts' },
+    { module: 'node16', moduleResolution: 'node16', extension: 'mts' },
+    { module: 'node16', moduleResolution: 'node16', extension: 'cts' },
+    { module: 'esnext', moduleResolution: 'bundler', extension: 'mts' },
+    { module: 'commonjs', moduleResolution: 'bundler', extension: 'cts' },
+    // What `module: commonjs` meant before TypeScript 6.
+    { module: 'commonjs', moduleResolution: 'node10', extension: 'ts', ignoreDeprecations: '6.0' },
+  ];
+  const folderOf = ({ moduleResolution, extension }: (typeof cases)[number]) =>
+    join(packed.consumer, `${moduleResolution}-${extension}`);
+
+  // All of them at once: most of the time goes into reading the declarations of Node and of the language.
+  beforeAll(async () => {
+    for (const options of cases) {
+      const { extension, ...own } = options;
+      // The declarations of the package are checked too, once, since those of Node are checked with them.
+      const skipLibCheck = options !== cases[1];
+      const config = { compilerOptions: { ...STRICT, ...own, skipLibCheck }, files: [`a.${extension}`] };
+      mkdirSync(folderOf(options));
+      writeFileSync(join(folderOf(options), `a.${extension}`), PROGRAM);
+      writeFileSync(join(folderOf(options), 'tsconfig.json'), JSON.stringify(config));
+    }
+    await run(tool('tsc'), ['--build', ...cases.map(folderOf)], packed.consumer);
+  });
+
+  test.each(cases)('module $module, moduleResolution $moduleResolution: a .$extension file', async (options) => {
+    const compiled = `a.${options.extension.replace('ts', 'js')}`;
+    const { stdout } = await run(process.execPath, [compiled], folderOf(options));
+    expect(stdout).toBe('/job-0000000000 x 0 /a check true\n');
+  });
+});
+
+test('its types hide what is private to the project', () => {
+  for (const path of packed.files.filter((name) => name.endsWith('.d.cts'))) {
+    expect(readFileSync(join(packed.installed, path), 'utf8'), path).not.toMatch(/['"]#/);
+  }
+});

@@ -1,0 +1,138 @@
+/**
+ * What `npm publish` would ship, as somebody gets it who installs it, and the command in it. How programs load the
+ * library is in package-loaders.test.ts.
+ */
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { installPacked, type PackedPackage, project, run } from '#testing/harness/packed-package.node.js';
+import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+
+const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-packaging-'));
+let packed: PackedPackage;
+
+beforeAll(async () => {
+  packed = await installPacked(scratch);
+});
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+/** Of the package.json that is packed. */
+const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')) as {
+  version: string;
+  scripts: Record<string, string>;
+};
+
+test('ships the two bundles, their types, and the papers', () => {
+  const others = packed.files.filter((path) => !path.startsWith('dist/types/'));
+  expect(others.sort()).toEqual([
+    'LICENSE',
+    'NOTICE',
+    'README.md',
+    'dist/index.cjs',
+    'dist/index.cjs.map',
+    'dist/zoowalk.js',
+    'dist/zoowalk.js.map',
+    'package.json',
+  ]);
+  const types = packed.files.filter((path) => path.startsWith('dist/types/'));
+  expect(types).toContain('dist/types/index.node.d.cts');
+  expect(types.filter((path) => !path.endsWith('.d.cts'))).toEqual([]);
+});
+
+test('brings no other package with it', () => {
+  expect(readdirSync(join(packed.consumer, 'node_modules')).sort()).toEqual(['.bin', '.package-lock.json', 'zoowalk']);
+});
+
+test('installs without a script to run, and without a warning', () => {
+  expect(packed.warnings).toBe('');
+  // Not every npm warns of them.
+  for (const script of ['preinstall', 'install', 'postinstall', 'prepare']) {
+    expect(Object.keys(manifest.scripts)).not.toContain(script);
+  }
+});
+
+test('npm ci builds dist/ in a checkout', async () => {
+  const checkout = join(scratch, 'fresh-checkout');
+  mkdirSync(checkout);
+  const scripts = { ...manifest.scripts, build: `node --eval "fs.mkdirSync('dist')"` };
+  const name = 'fresh-checkout';
+  writeFileSync(join(checkout, 'package.json'), JSON.stringify({ name, version: '1.0.0', scripts }));
+  const lock = { name, version: '1.0.0', lockfileVersion: 3, packages: { '': { name, version: '1.0.0' } } };
+  writeFileSync(join(checkout, 'package-lock.json'), JSON.stringify(lock));
+  await run('npm', ['ci', '--offline'], checkout);
+  expect(existsSync(join(checkout, 'dist'))).toBe(true);
+});
+
+test('the command can be executed by its path, from any folder', async () => {
+  const bundle = join(packed.installed, 'dist/zoowalk.js');
+  expect(statSync(bundle).mode & 0o111).toBe(0o111);
+  expect((await run(bundle, ['--version'], tmpdir())).stdout).toBe(`${manifest.version}\n`);
+});
+
+test('npx zoowalk server serves, and stops when npx is ended', async () => {
+  const child = spawnTied('npx', ['zoowalk', 'server', '-DclientPort=0'], {
+    cwd: packed.consumer,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const exited = new Promise<void>((resolve) => child.once('exit', resolve));
+  const port = await new Promise<number>((resolve, reject) => {
+    let printed = '';
+    child.stdout?.on('data', (text) => {
+      printed += text;
+      const found = /localhost:(\d+)/.exec(printed);
+      if (found) resolve(Number(found[1]));
+    });
+    void exited.then(() => reject(new Error(`it ended:\n${printed}`)));
+  });
+  const socket = connect(port, '127.0.0.1');
+  // A server that stops before it has accepted the connection resets it.
+  socket.on('error', () => {});
+  const closed = new Promise((resolve) => socket.once('close', resolve));
+  await new Promise((resolve) => socket.once('connect', resolve));
+  expect(readdirSync(join(packed.consumer, 'zoowalk-data'))).toContain('version-2');
+  // The server is a grandchild of npx, which passes the signal on to a shell only.
+  child.kill('SIGTERM');
+  await Promise.all([exited, closed]);
+});
+
+test('in a checkout, the command runs the sources when they are newer, or for a lab', async () => {
+  const checkout = join(scratch, 'checkout');
+  const bundle = join(checkout, 'dist/zoowalk.js');
+  const source = join(checkout, 'chapters/commands/main.node.ts');
+  mkdirSync(dirname(source), { recursive: true });
+  cpSync(join(packed.stage, 'package.json'), join(checkout, 'package.json'));
+  cpSync(join(packed.stage, 'dist/zoowalk.js'), bundle);
+  symlinkSync(join(project, 'node_modules'), join(checkout, 'node_modules'));
+  writeFileSync(source, "export const main = async (args: string[]) => console.log('sources', ...args);\n");
+  const firstWord = async (args: readonly string[], env = {}) => {
+    const { stdout, stderr } = await runProgram(process.execPath, [...args, bundle, '--version'], {
+      cwd: tmpdir(),
+      env,
+    });
+    return stdout.startsWith('sources --version') ? 'sources' : /^\d/.test(stdout) ? 'bundle' : stderr;
+  };
+
+  utimesSync(source, 2000, 2000);
+  utimesSync(bundle, 1000, 1000);
+  expect(await firstWord([])).toBe('sources');
+  utimesSync(bundle, 3000, 3000);
+  expect(await firstWord([])).toBe('bundle');
+  expect(await firstWord(['--conditions', 'lab-15'])).toBe('sources');
+  expect(await firstWord(['--conditions=lab-15'])).toBe('sources');
+  expect(await firstWord([], { NODE_OPTIONS: '-C lab-15' })).toBe('sources');
+  expect(await firstWord(['--conditions=production'])).toBe('bundle');
+});

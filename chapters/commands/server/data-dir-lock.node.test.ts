@@ -1,0 +1,115 @@
+/** Who may start on a data folder, and what the folder is for others meanwhile. */
+
+import { cpSync, existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+import { diskPath, temporaryDirectory } from '#testing/harness/platform.node.js';
+import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+
+let folder: string;
+beforeEach(() => {
+  folder = temporaryDirectory('zoowalk-lock-');
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const start = (options: StartServerOptions) => startServer({ quiet: true, ...options });
+const inUse = (path: string, pid: number): string =>
+  `${path} is in use by another server, process ${pid} on ${hostname()}; stop that one, or choose another dataDir`;
+
+describe('a second server', () => {
+  test('does not start, however long the path is', async () => {
+    const dataDir = diskPath(folder, 'x'.repeat(200));
+    {
+      await using _ = await start({ dataDir });
+      await expect(start({ dataDir })).rejects.toThrow(inUse(dataDir, process.pid));
+    }
+    await using again = await start({ dataDir });
+    expect(again.dataDir).toBe(dataDir);
+  });
+
+  test('does not start on the logs of another one, nor on its folder under another name', async () => {
+    const dataLogDir = diskPath(folder, 'logs');
+    await using _ = await start({ dataDir: diskPath(folder, 'one'), config: { dataLogDir } });
+    const sameLogs = start({ dataDir: diskPath(folder, 'two'), config: { dataLogDir } });
+    await expect(sameLogs).rejects.toThrow(inUse(dataLogDir, process.pid));
+    expect(existsSync(diskPath(folder, 'two'))).toBe(false);
+    symlinkSync(diskPath(folder, 'one'), diskPath(folder, 'link'), 'junction');
+    await expect(start({ dataDir: diskPath(folder, 'link') })).rejects.toThrow(
+      inUse(diskPath(folder, 'link'), process.pid),
+    );
+  });
+
+  test('one server may have two names for its folder', async () => {
+    symlinkSync(folder, diskPath(folder, 'link'), 'junction');
+    await using server = await start({ dataDir: folder, config: { dataLogDir: diskPath(folder, 'link') } });
+    expect(server.dataDir).toBe(folder);
+  });
+
+  test.each(['a new folder', "a killed server's folder"])(
+    'of five that start at once on %s, one runs',
+    async (kind) => {
+      const dataDir = diskPath(folder, 'data');
+      if (kind !== 'a new folder') await (await startZoowalkProcess({ dataDir })).kill('SIGKILL');
+      const starts = await Promise.allSettled(Array.from({ length: 5 }, () => startZoowalkProcess({ dataDir })));
+      const running = starts.filter((one) => one.status === 'fulfilled').map(({ value }) => value);
+      try {
+        expect(running).toHaveLength(1);
+        const { pid } = running[0] as ZoowalkProcess;
+        const refused = `the server did not start: it ended with 3\n${inUse(dataDir, pid)}\n`;
+        const messages = starts.flatMap((one) => (one.status === 'rejected' ? [(one.reason as Error).message] : []));
+        expect(messages).toEqual([refused, refused, refused, refused]);
+      } finally {
+        for (const server of running) await server[Symbol.asyncDispose]();
+      }
+    },
+  );
+});
+
+test('where a folder has no lock, a server starts all the same, and says so', async () => {
+  vi.doMock('#commands/server/directory-lock.node.js', () => ({
+    lockFolder: () => Promise.reject(new Error('no such program')),
+  }));
+  vi.resetModules();
+  const { startOnDataDir } = await import('#commands/server/data-dir-lock.node.js');
+  vi.doUnmock('#commands/server/directory-lock.node.js');
+  const warn = vi.fn();
+  const address = { host: '127.0.0.1', port: 1 };
+  const server = { start: () => Promise.resolve(address), stop: () => Promise.resolve() };
+  const folders = { dataDir: folder, dataLogDir: folder, autocreateDataDir: true };
+  const started = await startOnDataDir(server, realWorld({ log: { info() {}, warn, error() {} } }), folders);
+  expect(started.address).toBe(address);
+  expect(warn.mock.calls).toEqual([
+    [`${folder} can't be locked (no such program): see to it that no other server is started on it`],
+  ]);
+  started.unlock();
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+describe('a data folder', () => {
+  test('has plain files only, and can be copied, while a server runs and when it was killed', async () => {
+    const dataDir = diskPath(folder, 'data');
+    await using server = await startZoowalkProcess({ dataDir });
+    const client = await connect(`127.0.0.1:${server.port}`);
+    await client.create('/copied');
+    await client.close();
+    for (const name of ['running', 'killed']) {
+      const entries = readdirSync(dataDir, { withFileTypes: true, recursive: true });
+      expect(entries.filter((entry) => !entry.isFile() && !entry.isDirectory())).toEqual([]);
+      cpSync(dataDir, diskPath(folder, name), { recursive: true });
+      await using copy = await start({ dataDir: diskPath(folder, name) });
+      const reader = await connect(copy.connectString);
+      expect(await reader.exists('/copied')).not.toBeNull();
+      await reader.close();
+      if (name === 'running') await server.kill('SIGKILL');
+    }
+  });
+
+  test('loses the socket that an earlier version left', async () => {
+    writeFileSync(diskPath(folder, 'zoowalk.sock'), '');
+    await using _ = await start({ dataDir: folder });
+    expect(readdirSync(folder)).toEqual(['version-2']);
+  });
+});

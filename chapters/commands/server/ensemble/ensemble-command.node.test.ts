@@ -1,0 +1,102 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { expect, onTestFinished, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { endingAfter, isWindows } from '#testing/harness/platform.node.js';
+import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
+
+const program = fileURLToPath(new URL('../../../../dist/zoowalk.js', import.meta.url));
+
+/** The client, quorum, election and admin ports of three servers, relative to `--port`. */
+const PORT_OFFSETS = [0, 707, 1707, 2707].flatMap((offset) => [offset, offset + 1, offset + 2]);
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** The command without a terminal, with what it has printed. */
+async function startCommand() {
+  const port = await freePort(PORT_OFFSETS);
+  const child = spawnTied(process.execPath, [program, 'ensemble', '--port', String(port)], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    cwd: newFolder(),
+  });
+  const lines: string[] = [];
+  if (child.stdout) createInterface({ input: child.stdout }).on('line', (line) => lines.push(line));
+  const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
+  onTestFinished(async () => {
+    child.kill('SIGINT');
+    await ended;
+  });
+  const says = (line: RegExp): Promise<string> => {
+    const from = lines.length;
+    const found = () => lines.slice(from).find((one) => line.test(one));
+    return eventually(
+      `it says ${line}`,
+      () => found() !== undefined,
+      () => lines.join('\n'),
+    ).then(() => found() ?? '');
+  };
+  return { port, child, lines, ended, says };
+}
+
+test('without a terminal it prints changes, obeys lines, and leaves nothing behind', async ({ skip }) => {
+  const { port, child, lines, ended, says } = await startCommand();
+  const page = says(/^Look: /);
+  const leader = /^server (\d): leader, epoch 1$/.exec(await says(/leader, epoch 1/))?.[1];
+  const shown = async (): Promise<string> => (await fetch((await page).replace('Look: ', ''))).text();
+  await eventually('the page shows them', async () =>
+    (await shown()).includes(`Server ${leader} leads, and all are in step`),
+  );
+  const down = says(new RegExp(`^server ${leader}: down$`));
+  const next = says(/leader, epoch 2/);
+  child.stdin?.write(`kill ${leader}\n`);
+  await down;
+  await next;
+  const follows = says(new RegExp(`^server ${leader}: follower, epoch 2$`));
+  child.stdin?.write(`start ${leader}\nfeed 1\n`);
+  await follows;
+  expect(lines).toContain('a command is one of kill, start, cut, heal, and a number from 1 to 3');
+  const client = await connect(`127.0.0.1:${port}`);
+  await client.create('/a');
+  await client.close();
+  child.kill('SIGINT');
+  expect(await ended).toBe(endingAfter('SIGINT').exitCode);
+  skip(isWindows, 'SIGINT kills the process at once, as in the next test');
+  for (const offset of [0, 1, 2]) expect(await isRefused(port + offset)).toBe(true);
+});
+
+test('its servers end with it, however it ends', async () => {
+  const { port, child, ended, says } = await startCommand();
+  await says(/leader, epoch 1/);
+  child.kill('SIGKILL');
+  await ended;
+  for (const offset of [0, 1, 2])
+    await eventually(`server ${offset + 1} has ended`, async () => isRefused(port + offset));
+});
+
+const isRefused = (port: number): Promise<boolean> =>
+  fourLetterWord(port, 'ruok').then(
+    () => false,
+    (error: Error) => error.message.includes('ECONNREFUSED'),
+  );
+
+test('a port that is taken, and a number that is none, are named', async () => {
+  const { port, says } = await startCommand();
+  await says(/leader, epoch 1/);
+  const second = await runProgram(process.execPath, [program, 'ensemble', '--port', String(port)], {
+    cwd: newFolder(),
+  });
+  expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: the port is in use/) });
+  expect(second.stderr).toContain('Are its ports taken? Choose others with --port.');
+  const wrong = await runProgram(process.execPath, [program, 'ensemble', 'three']);
+  expect(wrong).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('It has to be a number from 2 to 9.') });
+});

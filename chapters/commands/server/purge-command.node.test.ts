@@ -1,0 +1,89 @@
+/** `zoowalk purge`, on a folder that a server has written; beside Apache's tool, on a copy of it. */
+
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
+import { runJava } from '#testing/peers/java.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import { programArguments } from '#testing/processes/zoowalk-process.node.js';
+
+let folder: string;
+let written: string;
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'zoowalk-purge-'));
+  written = join(folder, 'written');
+  await using server = await startServer({ dataDir: written, config: { snapCount: 20 }, quiet: true });
+  const client = await connect(server.connectString);
+  for (let i = 0; i < 200; i++) await client.create(`/node-${i}`);
+  await client.close();
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const purge = (...args: string[]): Promise<RunResult> =>
+  runProgram(process.execPath, [...programArguments(), 'purge', ...args], { cwd: folder });
+
+const filesIn = (name: string): string[] =>
+  readdirSync(join(folder, name, 'version-2'))
+    .filter(isData)
+    .sort();
+const isData = (name: string): boolean => /^(log|snapshot)\./.test(name);
+
+function copyTo(name: string): string {
+  cpSync(written, join(folder, name), { recursive: true });
+  return name;
+}
+
+describe('zoowalk purge', () => {
+  test('says what would go, removes it, and leaves what a start needs', async () => {
+    const data = copyTo('data');
+    writeFileSync(join(folder, 'zoo.cfg'), `dataDir=${escapeProperty(join(folder, data))}\nsecureClientPort=2182\n`);
+    const planned = await purge('zoo.cfg', '--dry-run');
+    expect(filesIn(data)).toEqual(filesIn('written'));
+    const { stdout, exitCode } = await purge('zoo.cfg');
+    const removed = [...stdout.matchAll(/^removed (.+)$/gm)].map(([, name]) => name);
+    expect(removed.length).toBeGreaterThan(5);
+    expect([...planned.stdout.matchAll(/^(\S+) {2}goes/gm)].map(([, name]) => name)).toEqual(removed);
+    expect([...filesIn(data), ...removed].sort()).toEqual(filesIn('written'));
+    expect(exitCode).toBe(0);
+    expect((await purge(data)).stdout).toBe('Nothing can go; --dry-run says why.\n');
+    await using server = await startServer({ dataDir: join(folder, data), quiet: true });
+    const client = await connect(server.connectString);
+    expect((await client.getChildren('/')).children).toHaveLength(201);
+    await client.close();
+  });
+
+  test('says what is wrong with what it is given', async () => {
+    expect(await purge('nowhere')).toMatchObject({
+      exitCode: 3,
+      stderr: expect.stringContaining('nowhere is no data folder'),
+    });
+    writeFileSync(join(folder, 'notes.txt'), 'data=here\n');
+    expect(await purge('notes.txt')).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('dataDir is not set'),
+    });
+    expect(await purge('written', '-n', '2')).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('from 3 on'),
+    });
+    expect((await purge('written', '-n', '1000', '--dry-run')).stdout).toContain('fewer than 1000 snapshots are whole');
+  });
+});
+
+describeWithPeers([peers.apacheServer], "beside Apache's PurgeTxnLog", () => {
+  test.each(['3', '5'])('the same files stay (%s snapshots)', async (count) => {
+    const [ours, theirs] = [copyTo(`ours-${count}`), copyTo(`theirs-${count}`)];
+    await purge(ours, '-n', count);
+    const main = 'org.apache.zookeeper.server.PurgeTxnLog';
+    await runJava([main, join(folder, theirs), '-n', count]);
+    expect(filesIn(theirs).length).toBeLessThan(filesIn('written').length);
+    expect(filesIn(ours)).toEqual(filesIn(theirs));
+  });
+});

@@ -1,0 +1,242 @@
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { NetworkError } from '#00-introduction/world.js';
+import { ANYONE_ID_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
+import { diskPath, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
+import { spawnTied } from '#testing/processes/child-process.node.js';
+
+/** Where temporary files go, so that only those of this test are there. */
+let folder: string;
+beforeEach(() => {
+  folder = temporaryDirectory('start-server-');
+  for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, folder);
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test('a server on a free port, with data that goes with it', async () => {
+  let dataDir: string;
+  {
+    await using server = await startServer({ quiet: true });
+    dataDir = server.dataDir;
+    expect(server).toMatchObject({ host: '127.0.0.1', connectString: `127.0.0.1:${server.port}` });
+    expect(existsSync(dataDir)).toBe(true);
+    const client = await connect(server.connectString);
+    await client.create('/here', 'data');
+    expect((await client.getData('/here')).data?.toString()).toBe('data');
+    await client.close();
+  }
+  expect(existsSync(dataDir)).toBe(false);
+});
+
+test('works in a test that has replaced its timers', async () => {
+  vi.useFakeTimers();
+  try {
+    await using server = await startServer({ quiet: true });
+    const client = await connect(server.connectString);
+    expect(await client.create('/here')).toBe('/here');
+    await client.close();
+  } finally {
+    vi.useRealTimers();
+  }
+});
+
+test('two servers do not meet', async () => {
+  await using one = await startServer({ quiet: true });
+  await using other = await startServer({ quiet: true });
+  expect(one.port).not.toBe(other.port);
+  expect(one.dataDir).not.toBe(other.dataDir);
+});
+
+test('a data folder that the caller names is kept, and read again', async () => {
+  const dataDir = diskPath(folder, 'data');
+  {
+    await using server = await startServer({ dataDir, quiet: true });
+    expect(server.dataDir).toBe(dataDir);
+    const client = await connect(server.connectString);
+    await client.create('/kept');
+    await client.close();
+  }
+  await using server = await startServer({ dataDir, quiet: true });
+  const client = await connect(server.connectString);
+  expect(await client.exists('/kept')).not.toBeNull();
+  await client.close();
+});
+
+describe('what a test does to it', () => {
+  test('it restarts with its data at its port, and the session goes on', async () => {
+    await using server = await startServer({ quiet: true });
+    await using client = await connect(server.connectString, { retryDelayMs: 20 });
+    await client.create('/mine', '', { mode: CreateMode.ephemeral });
+    await server.stop();
+    await client.until('suspended');
+    await expect(connect(server.connectString, { connectTimeoutMs: 100 })).rejects.toThrow('connection refused');
+    await Promise.all([server.restart(), server.restart()]);
+    await client.until('connected');
+    expect((await client.exists('/mine'))?.ephemeralOwner).toBe(client.sessionId);
+  });
+
+  test('after the end it does not', async () => {
+    const server = await startServer({ quiet: true });
+    const restarting = server.restart();
+    await server.close();
+    await restarting;
+    await expect(server.restart()).rejects.toThrow('the server is closed');
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  test('it drops its clients: they come back', async () => {
+    await using server = await startServer({ quiet: true });
+    await using client = await connect(server.connectString, { retryDelayMs: 20 });
+    const statuses: string[] = [];
+    client.onStatus((status) => statuses.push(status));
+    server.dropClients();
+    await client.until('suspended');
+    await client.until('connected');
+    expect(statuses).toEqual(['suspended', 'connected']);
+  });
+
+  test('it lets a session expire', async () => {
+    await using server = await startServer({ quiet: true });
+    await using client = await connect(server.connectString, { retryDelayMs: 20 });
+    await using other = await connect(server.connectString);
+    await client.create('/mine', '', { mode: CreateMode.ephemeral });
+    await server.expireSession(client);
+    expect(await other.exists('/mine')).toBeNull();
+    await client.until('lost');
+    expect(client.state).toBe('Expired');
+    await server.expireSession(client);
+    await expect(server.expireSession({ id: 5 } as never)).rejects.toThrow('session: id must be the sessionId');
+  });
+});
+
+test("a packed snapshot of Apache's server is read", async () => {
+  const golden = new URL('../../20-data-files/golden/', import.meta.url);
+  const dataDir = diskPath(folder, 'data');
+  mkdirSync(join(dataDir, 'version-2'), { recursive: true });
+  for (const name of ['log.1', 'snapshot.1b.gz']) copyFileSync(new URL(name, golden), join(dataDir, 'version-2', name));
+  const config = { extendedTypesEnabled: 'true' };
+  await using server = await startServer({ dataDir, config, quiet: true });
+  const client = await connect(server.connectString);
+  expect(await client.exists('/ttl')).not.toBeNull();
+  await client.close();
+});
+
+test('two servers in one folder are one too many', async () => {
+  const dataDir = diskPath(folder, 'data');
+  {
+    await using _ = await startServer({ dataDir, quiet: true });
+    await expect(startServer({ dataDir, quiet: true })).rejects.toThrow(`${dataDir} is in use by another server`);
+  }
+  await using again = await startServer({ dataDir, quiet: true });
+  expect(again.dataDir).toBe(dataDir);
+});
+
+test('closing it twice is closing it once', async () => {
+  const server = await startServer({ quiet: true });
+  await Promise.all([server.close(), server.close()]);
+  await server.close();
+  await using again = await startServer({ port: server.port, quiet: true });
+  expect(again.port).toBe(server.port);
+});
+
+test('a wrong key is named, and leaves nothing behind', async () => {
+  const starting = startServer({ config: { tickTime: 'soon' }, quiet: true });
+  await expect(starting).rejects.toThrow(ConfigError);
+  await expect(starting).rejects.toThrow('config.tickTime is "soon", but must be a whole number from 1 to 107374182');
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('keys of zoo.cfg may be numbers and booleans', async () => {
+  // One of these keys says yes and no in zoo.cfg, the other true and false.
+  const config = { tickTime: 20_000, skipACL: true, extendedTypesEnabled: true, snapCount: undefined as never };
+  await using server = await startServer({ config, quiet: true });
+  const client = await connect(server.connectString);
+  expect(client.sessionTimeoutMs).toBe(40_000);
+  await client.create('/locked', '', { acl: [{ perms: Perms.read, id: ANYONE_ID_UNSAFE }] });
+  await client.setData('/locked', 'all the same');
+  await client.create('/ttl', '', { mode: CreateMode.persistentWithTtl, ttlMs: 1000 });
+  await client.close();
+});
+
+test.each([
+  [null, 'startServer: an object is needed, not null'],
+  [{ prot: 2181 }, 'startServer: "prot" is unknown; known are port, host, dataDir, config, authSchemes, quiet, log'],
+  [{ dataDir: '' }, 'dataDir must be the path of a folder'],
+  [{ port: {} }, 'port must be a text, a number, true or false, not an object'],
+  [{ config: 'zoo.cfg' }, 'config: an object is needed, not a string'],
+  [{ config: { tickTime: null } }, 'config: tickTime must be a text, a number, true or false, not null'],
+  [{ config: { tickTime: true } }, 'config.tickTime is "true", but must be a whole number'],
+])('%j is refused, and leaves nothing behind', async (options, message) => {
+  const starting = startServer(options as StartServerOptions);
+  await expect(starting).rejects.toThrow(ConfigError);
+  await expect(starting).rejects.toThrow(message);
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('a port that is taken is said so, and leaves nothing behind', async () => {
+  await using server = await startServer({ quiet: true });
+  const before = readdirSync(folder);
+  const starting = startServer({ port: server.port, quiet: true });
+  await expect(starting).rejects.toThrow(NetworkError);
+  await expect(starting).rejects.toThrow(`127.0.0.1:${server.port}: the port is in use`);
+  expect(readdirSync(folder)).toEqual(before);
+});
+
+test('its options go before its keys of zoo.cfg', async () => {
+  const config = { clientPort: '1', dataDir: '/nowhere', clientPortAddress: '192.0.2.1' };
+  await using server = await startServer({ port: 0, host: 'localhost', dataDir: folder, config, quiet: true });
+  expect(server.dataDir).toBe(folder);
+});
+
+describe.skipIf(isWindows)('a program that is told to stop', () => {
+  const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
+  const source = new URL('./start-server.node.ts', import.meta.url).href;
+
+  /** Runs a program that starts a server and then `more`, and sends it the signal. */
+  function endBy(
+    signal: NodeJS.Signals,
+    more: string,
+  ): Promise<{ code: number | null; signal: string | null; text: string }> {
+    const program = `import { existsSync } from 'node:fs';
+      const { startServer } = await import('${source}');
+      const server = await startServer({ quiet: true });
+      ${more}
+      console.log(server.dataDir);`;
+    const args = ['--import', tsx, '--input-type=module', '-e', program];
+    const child = spawnTied(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    let text = '';
+    return new Promise((resolve) => {
+      child.stdout?.setEncoding('utf8').on('data', (more: string) => {
+        if (text === '') child.kill(signal);
+        text += more;
+      });
+      child.once('close', (code, endedBy) => resolve({ code, signal: endedBy, text }));
+    });
+  }
+
+  /** Without those of tsx. */
+  const ownFolders = (): string[] => readdirSync(folder).filter((name) => name.startsWith('zoowalk-'));
+
+  test.each(['SIGINT', 'SIGTERM'] as const)('by %s ends by it, and leaves no folder behind', async (signal) => {
+    expect(await endBy(signal, '')).toEqual({ code: null, signal, text: expect.stringContaining(folder) });
+    expect(ownFolders()).toEqual([]);
+  });
+
+  test('has the folder for as long as it takes, and ends as it likes', async () => {
+    const own = `process.on('SIGTERM', () => setTimeout(() => {
+      console.log(existsSync(server.dataDir));
+      process.exit(7);
+    }, 1));`;
+    expect(await endBy('SIGTERM', own)).toEqual({ code: 7, signal: null, text: expect.stringMatching(/\ntrue\n$/) });
+    expect(ownFolders()).toEqual([]);
+  });
+});

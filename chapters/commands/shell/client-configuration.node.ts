@@ -1,0 +1,98 @@
+/**
+ * How the shell connects, as `zkCli.sh` is told it: by `-Dkey=value`, and by the Java properties file that it takes with
+ * `-client-configuration`. They say whether and how the client uses TLS, and who logs in by SASL.
+ *
+ * @apache client.ZKClientConfig
+ */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { ConnectionOptions } from 'node:tls';
+import { Properties } from 'properties-file/parser';
+import type { NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
+import { CommandLineError } from '#commands/shell/command-line.js';
+import type { Credentials } from '#security/sasl/digest-md5.js';
+import { credentialsOf, JaasError, parseJaasFile } from '#security/sasl/jaas-file.js';
+import { KeyStoreError } from '#security/tls/key-store-contents.js';
+import { type StoreFile, TLS_PROTOCOLS } from '#security/tls/tls-config.js';
+import { TlsKeys } from '#security/tls/tls-keys.node.js';
+
+const SILENT = { info() {}, warn() {}, error() {} };
+
+type Values = ReadonlyMap<string, string>;
+
+/**
+ * @param path null: there is no such file
+ * @param options go before what stands in it
+ * @returns what `connect` takes
+ * @throws {CommandLineError} the file, or one that it names, can't be read
+ */
+export function readClientConfiguration(
+  path: string | null,
+  options: Values,
+): Required<Pick<NodeConnectOptions, 'tls'>> & Pick<NodeConnectOptions, 'sasl'> {
+  const values = new Map([...(path === null ? [] : readProperties(path)), ...options]);
+  const sasl = readCredentials(values);
+  return { tls: readTls(values), ...(sasl && { sasl }) };
+}
+
+/** @returns null when nobody is to log in */
+function readCredentials(values: Values): Credentials | null {
+  const path = values.get('java.security.auth.login.config') ?? '';
+  if (path === '' || values.get('zookeeper.sasl.client')?.toLowerCase() === 'false') return null;
+  const section = values.get('zookeeper.sasl.clientconfig') ?? 'Client';
+  try {
+    const contexts = parseJaasFile(readFileSync(path, 'utf8'), path, (name) => values.get(name));
+    const modules = contexts.get(section);
+    if (modules === undefined) throw new JaasError(`${path} has no section ${section} that says who logs in`);
+    return credentialsOf(modules);
+  } catch (error) {
+    if (error instanceof JaasError) throw new CommandLineError(error.message);
+    throw unreadable(path, error);
+  }
+}
+
+function readTls(values: Values): ConnectionOptions | false {
+  const textOf = (key: string): string => values.get(`zookeeper.${key}`) ?? '';
+  if (textOf('client.secure').toLowerCase() !== 'true') return false;
+  const fileOf = (key: string): string => (textOf(key) === '' ? '' : resolve(textOf(key)));
+  const store = (name: string): StoreFile => ({
+    path: fileOf(`ssl.${name}.location`),
+    password: textOf(`ssl.${name}.password`),
+    passwordPath: fileOf(`ssl.${name}.passwordPath`),
+  });
+  const listOf = (key: string): string[] =>
+    textOf(key)
+      .split(/[\s,]+/)
+      .filter((word) => word !== '');
+  const wanted = [...listOf('ssl.protocol'), ...listOf('ssl.enabledProtocols')];
+  const protocols = TLS_PROTOCOLS.filter((protocol) => wanted.length === 0 || wanted.includes(protocol));
+  try {
+    const { current } = new TlsKeys(
+      {
+        ...{ keyStore: store('keyStore'), trustStore: store('trustStore') },
+        ...{ protocols, cipherSuites: listOf('ssl.ciphersuites') },
+        isReloaded: false,
+      },
+      SILENT,
+    );
+    const verifiesHost = (textOf('ssl.hostnameVerification') || 'true').toLowerCase() === 'true';
+    return { ...current, ...(!verifiesHost && { checkServerIdentity: () => undefined }) };
+  } catch (error) {
+    if (error instanceof KeyStoreError) throw new CommandLineError(error.message);
+    throw error;
+  }
+}
+
+function readProperties(path: string): Values {
+  try {
+    const lines = new Properties(readFileSync(path, 'latin1')).getProperties();
+    return new Map(lines.map(({ key, value }) => [key.trim(), value.trim()]));
+  } catch (error) {
+    throw unreadable(`-client-configuration ${path}`, error);
+  }
+}
+
+function unreadable(what: string, error: unknown): CommandLineError {
+  const { code } = error as NodeJS.ErrnoException;
+  return new CommandLineError(`${what} can't be read${code ? ` (${code})` : ''}.`);
+}

@@ -1,0 +1,249 @@
+/** What the shell has beyond Apache's: it is typed to here. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
+import { Shell } from '#commands/shell/shell.js';
+import { proves } from '#testing/harness/proves.js';
+import { GUARD_MS } from '#testing/processes/child-process.node.js';
+
+let server: RunningServer;
+let folder: string;
+const [answers, notes]: [string[], string[]] = [[], []];
+
+beforeAll(async () => {
+  server = await startServer({ port: 0 });
+  folder = mkdtempSync(join(tmpdir(), 'zoowalk-shell-'));
+});
+afterAll(async () => {
+  await server.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+beforeEach(() => {
+  for (const lines of [answers, notes]) lines.length = 0;
+});
+
+async function open({ json = false, showsEvents = false } = {}): Promise<Shell> {
+  const shell = new Shell({
+    ...{ json, showsEvents, version: 'of the test' },
+    connect: (host, watcher) => connect(host, { watcher }),
+    print: (line) => answers.push(...line.split('\n')),
+    note: (line) => notes.push(line),
+    files: {
+      read: (path) => readFile(path, 'utf8'),
+      write: (path, lines) => writeFile(path, lines),
+    },
+  });
+  await shell.connect(`${server.host}:${server.port}`);
+  onTestFinished(() => shell.close());
+  return shell;
+}
+
+/** @returns what was answered */
+async function type(shell: Shell, ...lines: string[]): Promise<string[]> {
+  answers.length = 0;
+  for (const line of lines) await shell.take(line);
+  return [...answers];
+}
+
+test('a subtree is shown as a tree, with what may not be read', async () => {
+  const shell = await open();
+  await type(
+    shell,
+    'create /t root',
+    'create /t/a',
+    'create /t/a/x "two\nlines"',
+    'create /t/b',
+    'create /t/c "" world:anyone:c',
+  );
+  expect(await type(shell, 'tree /t')).toEqual([
+    '/t  root',
+    '├─ a',
+    '│  └─ x  two lines',
+    '├─ b',
+    '└─ c  (you may not read it)',
+  ]);
+  await type(shell, 'tree /nothing');
+  expect(notes.at(-1)).toBe('Node does not exist: /nothing');
+  expect(shell.exitCode).toBe(1);
+});
+
+test('a subtree goes into a file, and comes back from it elsewhere', async () => {
+  const shell = await open();
+  const file = join(folder, 'payout.jsonl');
+  await type(shell, 'create /payout batch=7', 'create /payout/config', 'create -e /payout/leader w1');
+  await type(shell, 'set -b /payout/config /w==', 'create /payout/closed x world:anyone:cdr', `export /payout ${file}`);
+  expect(notes.at(-1)).toBe(`Exported 3 nodes to ${file}`);
+  expect(readFileSync(file, 'utf8').split('\n')).toEqual([
+    '{"path":"/payout","data":"batch=7"}',
+    '{"path":"/payout/closed","data":"x","acl":["world:anyone:cdr"]}',
+    '{"path":"/payout/config","data":{"base64":"/w=="}}',
+    '',
+  ]);
+  await type(shell, `import ${file} /old/payout`);
+  expect(await type(shell, 'get /old/payout', 'get -b /old/payout/config', 'getAcl /old/payout/closed')).toEqual([
+    'batch=7',
+    '/w==',
+    "'world,'anyone",
+    ': cdr',
+  ]);
+  await type(shell, `import ${file} /old/payout`);
+  expect(notes.at(-1)).toContain('There is a /old/payout already');
+  await type(shell, 'set /payout batch=8', `import -f ${file}`);
+  expect(await type(shell, 'get /payout')).toEqual(['batch=7']);
+  writeFileSync(file, '{"path":"/a","data":"x"}\nnonsense\n');
+  await type(shell, `import ${file}`);
+  expect(notes.at(-1)).toContain(`${file}, line 2 is no node`);
+  expect(await type(shell, 'stat /a')).toEqual([]);
+});
+
+test('neither an export that fails nor an import without -f destroys anything', async () => {
+  const shell = await open();
+  const file = join(folder, 'all.jsonl');
+  await type(shell, 'create /all', `connect ${server.connectString}/all`, 'create /a old', `export / ${file}`);
+  await type(shell, `export /typo ${file}`, 'set /a new', `import ${file}`);
+  expect(notes.at(-1)).toContain('There is a /a already');
+  expect(await type(shell, 'get /a', `import -f ${file}`, 'get /a')).toEqual(['new', 'old']);
+});
+
+test.each([
+  ['nobody', ''],
+  ['ann', 'addauth digest ann:secret'],
+])('%s imports nodes below one in which nobody may create', async (name, logIn) => {
+  const shell = await open();
+  const [file, again] = [join(folder, `${name}.jsonl`), join(folder, `${name}-again.jsonl`)];
+  const text = `{"path":"/${name}","data":"","acl":["world:anyone:r"]}\n{"path":"/${name}/a","data":"x"}\n`;
+  writeFileSync(file, text);
+  await type(shell, logIn, `import ${file}`, `export /${name} ${again}`);
+  expect(readFileSync(again, 'utf8')).toBe(text);
+});
+
+test('what a file can’t bring back is said: hidden passwords, and the next sequential number', async () => {
+  const shell = await open();
+  const file = join(folder, 'lacking.jsonl');
+  await type(shell, 'create /hidden x world:anyone:r,digest:ann:hash=:cdrwa', `export /hidden ${file}`);
+  expect(notes.at(-2)).toContain('/hidden: the hash of a password is hidden');
+  await type(shell, `import ${file} /locked`);
+  expect(notes.at(-1)).toContain('line 1: the hash of a password is hidden');
+  await type(shell, 'create /jobs', 'create -s /jobs/j-', 'create -s /jobs/j-', 'delete /jobs/j-0000000000');
+  await type(shell, `export /jobs ${file}`, `import ${file} /jobs2`);
+  expect(notes.at(-2)).toContain('/jobs2 gives sequential numbers anew');
+});
+
+test.each(['{"path":"/else/a","data":""}', '{"path":"/w2/a","data":"","acl":7}', '{"path":"/w2//a","data":""}'])(
+  'nothing is imported from a file with %s',
+  async (line) => {
+    const shell = await open();
+    const file = join(folder, 'wrong.jsonl');
+    writeFileSync(file, `{"path":"/w2","data":""}\n${line}\n`);
+    expect(await type(shell, `import ${file}`, 'ls /w2')).toEqual([]);
+    expect(notes[0]).toContain(`${file}, line 2`);
+  },
+);
+
+test('ls -R -w watches each node that it shows', async () => {
+  const shell = await open({ showsEvents: true });
+  const shown = await type(shell, 'create /r', 'create /r/a', 'ls -R -w /r', 'create /r/a/x');
+  expect(shown).toContain('WatchedEvent state:SyncConnected type:NodeChildrenChanged path:/r/a');
+});
+
+test('a subtree is watched until the user has seen enough', async () => {
+  const [shell, other] = [await open(), await open()];
+  await type(other, 'create /w 1');
+  const watching = shell.take('watch /w');
+  await vi.waitFor(() => expect(answers.join()).toContain('from now on'), { timeout: GUARD_MS });
+  await other.take('create /w/x 2');
+  await other.take('set /w/x 3');
+  await other.take('delete /w/x');
+  await vi.waitFor(() => expect(answers).toContain('NodeDeleted /w/x'), { timeout: GUARD_MS });
+  expect(answers.some((line) => line.startsWith('NodeCreated /w/x'))).toBe(true);
+  shell.interrupt();
+  await watching;
+  expect(shell.exitCode).toBe(0);
+});
+
+test('events of watches are shown as long as one wants them', async () => {
+  const shell = await open({ showsEvents: true });
+  await type(shell, 'create /e x', 'get -w /e', 'addWatch /e');
+  const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/e';
+  await shell.take('set /e y');
+  await vi.waitFor(() => expect(answers.filter((line) => line === event)).toHaveLength(2), { timeout: GUARD_MS });
+  expect(await type(shell, 'printwatches off', 'printwatches', 'set /e z', 'sync /e')).toEqual([
+    'printwatches is off',
+    'Sync is OK',
+  ]);
+  expect(await type(shell, 'removewatches -r /e', 'removewatches -r /e')).toEqual([]);
+  expect(notes.at(-1)).toBe('KeeperErrorCode = No such watcher for /e');
+  proves('CI-02', 'CI-20');
+});
+
+test('answers are values in JSON, errors too', async () => {
+  const shell = await open({ json: true });
+  const values = async (line: string): Promise<unknown[]> => (await type(shell, line)).map((text) => JSON.parse(text));
+  expect(await values('create -s /json- x')).toEqual([expect.stringMatching(/^\/json-\d{10}$/)]);
+  expect(await values('create /json {"a":1}')).toEqual(['/json']);
+  expect(await values('get /json')).toEqual([expect.objectContaining({ path: '/json', data: '{"a":1}' })]);
+  expect(await values('ls /json')).toEqual([[]]);
+  expect(await values('get /nothing')).toEqual([]);
+  expect(JSON.parse(notes.at(-1) ?? '')).toEqual({ error: 'Node does not exist: /nothing', code: 'NoNode' });
+  expect(await values('delete /json')).toEqual([null]);
+  expect(await values('version')).toEqual([['ZooKeeper CLI version: of the test']]);
+  expect(await values('nonsense')).toEqual([]);
+  expect(JSON.parse(notes.at(-1) ?? '')).toEqual({ error: expect.stringContaining('Command not found') });
+});
+
+test('commands and paths are completed', async () => {
+  const shell = await open();
+  await type(shell, 'create /complete', 'create /complete/one', 'create /complete/other', 'create /complete/two');
+  expect(await shell.completions('get')).toEqual([
+    ['get ', 'getAcl ', 'getAllChildrenNumber ', 'getEphemerals '],
+    'get',
+  ]);
+  expect(await shell.completions('get -s /compl')).toEqual([['/complete'], '/compl']);
+  expect(await shell.completions('get /complete/o')).toEqual([['/complete/one', '/complete/other'], '/complete/o']);
+  expect(await shell.completions('get /nothing/o')).toEqual([[], '/nothing/o']);
+});
+
+test('the history can be done again; what fails says so, and goes on', async () => {
+  const shell = await open();
+  expect(await type(shell, 'create /again x', 'get /again', 'redo 1', 'history')).toEqual([
+    'x',
+    'x',
+    '0 - create /again x',
+    '1 - get /again',
+    '2 - get /again',
+    '3 - history',
+  ]);
+  await type(shell, 'redo 0');
+  expect([notes.at(-1), shell.exitCode]).toEqual(['Node already exists: /again', 1]);
+  await type(shell, 'redo 99');
+  expect(notes.at(-1)).toBe('Command index out of range');
+  expect(shell.prompt).toBe(`[zk: ${server.host}:${server.port}(CONNECTED) 6] `);
+  await type(shell, 'close', 'ls /');
+  expect(notes.at(-1)).toBe('Not connected');
+  await type(shell, 'quit');
+  expect([shell.isOver, shell.exitCode]).toEqual([true, 1]);
+  proves('CI-03');
+});
+
+test('quotas are set, shown and lifted, and one below another is refused', async () => {
+  const shell = await open();
+  await type(shell, 'create /q', 'create /q/a', 'create /q/a/b', 'setquota -n 9 -B 100 /q/a');
+  expect(await type(shell, 'listquota /q/a')).toEqual([
+    'Output quota for /q/a count=9,bytes=-1=;byteHardLimit=100;countHardLimit=-1',
+    'Output stat for /q/a count=2,bytes=0',
+  ]);
+  await type(shell, 'setquota -n 9 /q/none');
+  expect(notes.at(-1)).toBe('/q/none does not exist.');
+  await type(shell, 'setquota -n 9 /q');
+  expect(notes.at(-1)).toBe('/q/a has a quota, and is below /q: there can be one only.');
+  await type(shell, 'setquota -n 9 /q/a/b');
+  expect(notes.at(-1)).toBe('/q/a has a quota, and is above /q/a/b: there can be one only.');
+  await type(shell, 'delquota -n /q/a');
+  expect((await type(shell, 'listquota /q/a'))[0]).toContain('count=-1,bytes=-1=;byteHardLimit=100');
+  await type(shell, 'delquota /q/a');
+  expect(await type(shell, 'ls /zookeeper/quota')).toEqual(['[]']);
+});

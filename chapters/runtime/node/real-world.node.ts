@@ -1,0 +1,24 @@
+/** The world as it is: Node's clock, sockets, files and random numbers. */
+
+import type { Log, World } from '#00-introduction/world.js';
+import { RealClock } from '#runtime/node/real-clock.node.js';
+import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { RealNetwork } from '#runtime/node/real-network.node.js';
+import { RealRandom } from '#runtime/node/real-random.node.js';
+
+export interface RealWorldOptions {
+  /** Default: lines to standard error. */
+  readonly log?: Log;
+}
+
+export function realWorld(options: RealWorldOptions = {}): World {
+  const log = options.log ?? new RealLog();
+  return {
+    clock: new RealClock(),
+    network: new RealNetwork(log),
+    disk: new RealDisk(),
+    random: new RealRandom(),
+    log,
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * JKS, Java's own format of key stores, in which most of them are that were made before 2017:
+ *
+ *     feedfeed  version  count  entries  SHA-1 of the password and all before it
+ *
+ * An entry is a certificate that is trusted, or a key with its certificates. Keys are encrypted in a way of their own: with
+ * SHA-1 of the password and a salt, then of the password and that, and so on.
+ */
+import { Buffer } from 'node:buffer';
+import { createHash, createPrivateKey } from 'node:crypto';
+import { partAt, readDer } from '#security/tls/der.js';
+import { KeyStoreError, type StoredKey, type StoredKeys } from '#security/tls/key-store-contents.js';
+
+const MAGIC = 0xfeedfeed;
+const KEY_ENTRY = 1;
+const HASH_BYTES = 20;
+/** Goes into the last hash, after the password. */
+const WHITENER = 'Mighty Aphrodite';
+
+export const isJks = (bytes: Buffer): boolean => bytes.length > 4 && bytes.readUInt32BE(0) === MAGIC;
+
+/** @throws {KeyStoreError | RangeError} the password is wrong, or the file is damaged */
+export function readJks(bytes: Buffer, password: string): StoredKeys {
+  const secret = Buffer.from(password, 'utf16le').swap16();
+  const end = bytes.length - HASH_BYTES;
+  const seal = sha1(secret, Buffer.from(WHITENER), bytes.subarray(0, end));
+  // Certificates are no secret: who gives no password can read them.
+  if (password !== '' && !seal.equals(bytes.subarray(end))) throw new KeyStoreError('the password is wrong');
+  const reader = new Reader(bytes.subarray(0, end));
+  reader.int();
+  const version = reader.int();
+  const certificate = (): Buffer => {
+    if (version === 2) reader.text();
+    return reader.block(reader.int());
+  };
+  const keys: StoredKey[] = [];
+  const trusted: Buffer[] = [];
+  for (let left = reader.int(); left > 0; left--) {
+    const kind = reader.int();
+    reader.text(); // its name
+    reader.block(8); // when it was made
+    if (kind !== KEY_ENTRY) {
+      trusted.push(certificate());
+      continue;
+    }
+    const encrypted = reader.block(reader.int());
+    const chain: Buffer[] = [];
+    for (let links = reader.int(); links > 0; links--) chain.push(certificate());
+    keys.push({ open: () => decrypted(encrypted, secret), chain });
+  }
+  return { keys, trusted };
+}
+
+/** salt, key, SHA-1 of the password and the key */
+function decrypted(encrypted: Buffer, secret: Buffer): string {
+  const { content } = partAt(readDer(encrypted), 1);
+  const key = Buffer.from(content.subarray(HASH_BYTES, -HASH_BYTES));
+  let pad = content.subarray(0, HASH_BYTES);
+  for (let i = 0; i < key.length; i++) {
+    if (i % HASH_BYTES === 0) pad = sha1(secret, pad);
+    key[i] = (key[i] as number) ^ (pad[i % HASH_BYTES] as number);
+  }
+  if (!sha1(secret, key).equals(content.subarray(-HASH_BYTES))) {
+    throw new KeyStoreError('its key has another password than the store');
+  }
+  return createPrivateKey({ key, format: 'der', type: 'pkcs8' }).export({ format: 'pem', type: 'pkcs8' }) as string;
+}
+
+function sha1(...parts: readonly Buffer[]): Buffer {
+  const hash = createHash('sha1');
+  for (const part of parts) hash.update(part);
+  return hash.digest();
+}
+
+class Reader {
+  private readonly bytes: Buffer;
+  private position = 0;
+
+  constructor(bytes: Buffer) {
+    this.bytes = bytes;
+  }
+
+  int(): number {
+    return this.block(4).readUInt32BE();
+  }
+
+  text(): string {
+    return this.block(this.block(2).readUInt16BE()).toString('utf8');
+  }
+
+  block(length: number): Buffer {
+    const end = this.position + length;
+    if (end > this.bytes.length) throw new KeyStoreError('it is cut off');
+    const block = this.bytes.subarray(this.position, end);
+    this.position = end;
+    return block;
+  }
+}

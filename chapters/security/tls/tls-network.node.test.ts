@@ -1,0 +1,241 @@
+import { Buffer } from 'node:buffer';
+import net from 'node:net';
+import tls from 'node:tls';
+import { afterEach, describe, expect, test } from 'vitest';
+import type { Connection, Listener } from '#00-introduction/world.js';
+import type { TlsRules } from '#security/tls/tls-acceptor.node.js';
+import { TlsNetwork } from '#security/tls/tls-network.node.js';
+import { subjectOf } from '#security/tls/x500-name.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+
+const authority = new CertificateAuthority();
+const ofServer = authority.issue('CN=zoo1');
+const ofClient = authority.issue('CN=w1,OU=payout,O=Example');
+const ofStranger = new CertificateAuthority('CN=somebody else').issue('CN=w1,OU=payout,O=Example');
+
+const logged: string[] = [];
+const note = (message: string): void => void logged.push(message);
+const log = { info: note, warn: note, error: note };
+const listeners: Listener[] = [];
+
+afterEach(async () => {
+  logged.length = 0;
+  for (const listener of listeners.splice(0)) await listener.close();
+});
+
+/** Answers all that comes with the name of who sent it, and with the same bytes. */
+async function listen(rules: Partial<TlsRules> = {}, keys = { current: { ...ofServer, ca: authority.cert } }) {
+  const all: TlsRules = {
+    clientAuth: 'need',
+    verifiesClientHost: false,
+    handshakeTimeoutMs: 60_000,
+    takesPlain: false,
+  };
+  const network = new TlsNetwork(log, { keys, rules: { ...all, ...rules } });
+  const accepted: Connection[] = [];
+  const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
+    accepted.push(connection);
+    const { peerCertificate } = connection;
+    connection.setHandler({
+      data: (chunk) =>
+        void connection.write(Buffer.from(`${peerCertificate ? subjectOf(peerCertificate) : 'nobody'}: ${chunk}`)),
+      closed: () => {},
+    });
+  });
+  listeners.push(listener);
+  return { ...listener.address, accepted };
+}
+
+/** What comes back until there is enough, or why the connection was closed. */
+function ask(
+  port: number,
+  options: tls.ConnectionOptions | null,
+  question = 'hello',
+  host = '127.0.0.1',
+): Promise<string> {
+  return new Promise((resolve) => {
+    let answer = '';
+    const handler = {
+      data: (chunk: Buffer) => {
+        answer += chunk;
+        if (!answer.endsWith(question.slice(-5))) return;
+        connection.destroy();
+        resolve(answer);
+      },
+      closed: (error: Error | null) => resolve(error ? error.message : 'closed'),
+    };
+    const connection: Connection = new TlsNetwork(log, { keys: { current: {} }, options: options ?? {} }).connect(
+      { host, port },
+      handler,
+    );
+    connection.write(Buffer.from(question));
+  });
+}
+
+const known = { ...ofClient, ca: authority.cert };
+
+/** What a socket without TLS gets to hear. */
+function askPlainly(port: number, question: string | Buffer): Promise<string> {
+  return new Promise((resolve) => {
+    const socket = net.connect(port, '127.0.0.1');
+    socket.on('error', () => {});
+    socket.once('data', (chunk) => {
+      resolve(String(chunk));
+      socket.destroy();
+    });
+    socket.once('close', () => resolve('closed'));
+    socket.end(question);
+  });
+}
+
+describe('who connects with TLS', () => {
+  test('is known by the name in the certificate', async () => {
+    const { port } = await listen();
+    expect(await ask(port, known)).toBe('CN=w1,OU=payout,O=Example: hello');
+  });
+
+  test('gets no second handshake, in which nobody would look at its certificate', async () => {
+    const { port } = await listen();
+    const outcome = await new Promise((resolve) => {
+      const socket = tls.connect({ port, host: '127.0.0.1', ...known, maxVersion: 'TLSv1.2' }, () => {
+        socket.renegotiate({}, (error) => socket.destroy(error ?? new Error('it was granted')));
+      });
+      socket.once('error', resolve).resume();
+    });
+    expect(String(outcome)).toContain('no renegotiation');
+  });
+
+  test('can send and get more than fits at once', async () => {
+    const { port } = await listen({ clientAuth: 'none' });
+    const much = `${'x'.repeat(300_000)}, and no more`;
+    expect((await ask(port, known, much)).replaceAll('nobody: ', '')).toBe(much);
+  });
+
+  test.each([
+    ['need', 'nobody', {}, false],
+    ['need', 'a stranger', ofStranger, false],
+    ['want', 'nobody', {}, true],
+    ['want', 'a stranger', ofStranger, false],
+    ['none', 'nobody', {}, true],
+    ['none', 'a stranger', ofStranger, true],
+  ] as const)('where clientAuth is %s, as %s', async (clientAuth, _who, own, isLetIn) => {
+    const { port, accepted } = await listen({ clientAuth });
+    const answer = await ask(port, { ...own, ca: authority.cert });
+    expect([answer === 'nobody: hello', accepted.length]).toEqual([isLetIn, isLetIn ? 1 : 0]);
+    if (!isLetIn) expect(logged.join()).toContain('which does not get through with TLS');
+  });
+
+  test('is refused with a certificate that is over, or that does not name where it comes from', async () => {
+    const { port } = await listen({ verifiesClientHost: true });
+    expect(await ask(port, known)).toContain('hello');
+    for (const own of [
+      authority.issue('CN=w1', { isExpired: true }),
+      authority.issue('CN=w1', { hosts: ['10.0.0.1'] }),
+    ]) {
+      expect(await ask(port, { ...own, ca: authority.cert })).not.toContain('hello');
+    }
+  });
+
+  test('trusts no server that others have signed for, or that has the name of another one', async () => {
+    const { port } = await listen({ clientAuth: 'none' });
+    expect(await ask(port, {})).toMatch(
+      /^cannot connect to 127\.0\.0\.1:\d+: its certificate is signed by nobody who is known here/,
+    );
+    const other = { current: { ...authority.issue('CN=zoo2', { hosts: ['zoo2'] }), ca: authority.cert } };
+    const { port: otherPort } = await listen({ clientAuth: 'none' }, other);
+    expect(await ask(otherPort, known, 'hello', 'localhost')).toContain('its certificate is for another host');
+  });
+
+  test('is told when nobody has TLS there', async () => {
+    const plain = net.createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(0, '127.0.0.1');
+    await new Promise((resolve) => plain.once('listening', resolve));
+    expect(await ask((plain.address() as net.AddressInfo).port, known)).toContain(
+      'no TLS came about; does the server have it at this port?',
+    );
+    plain.close();
+  });
+
+  test('gets a new certificate as soon as there is one', async () => {
+    const keys = { current: { ...ofServer, ca: authority.cert } };
+    const { port } = await listen({ clientAuth: 'none' }, keys);
+    const nameThere = (): Promise<string> =>
+      new Promise((resolve) => {
+        const socket = tls.connect({ port, host: '127.0.0.1', ca: authority.cert }, () => {
+          resolve(String(socket.getPeerCertificate().subject.CN));
+          socket.destroy();
+        });
+      });
+    expect(await nameThere()).toBe('zoo1');
+    keys.current = { ...authority.issue('CN=zoo1 next year'), ca: authority.cert };
+    expect(await nameThere()).toBe('zoo1 next year');
+  });
+});
+
+describe('one port for those with TLS and those without', () => {
+  test('takes both', async () => {
+    const { port } = await listen({ takesPlain: true });
+    expect(await askPlainly(port, 'hello')).toBe('nobody: hello');
+    expect(await ask(port, known)).toBe('CN=w1,OU=payout,O=Example: hello');
+  });
+
+  test('takes none without TLS where it is not asked to', async () => {
+    const { port, accepted } = await listen();
+    expect(await askPlainly(port, 'hello')).toBe('closed');
+    expect(accepted).toEqual([]);
+  });
+});
+
+describe('a stranger', () => {
+  test.each([false, true])('who says nothing is not kept for ever (takesPlain: %s)', async (takesPlain) => {
+    const { port } = await listen({ handshakeTimeoutMs: 1, takesPlain });
+    const socket = net.connect(port, '127.0.0.1').resume();
+    await new Promise((resolve) => socket.once('close', resolve));
+  });
+
+  test('who opens too many connections loses the one that has waited longest, and keeps nobody else out', async () => {
+    const { port } = await listen();
+    const first = net.connect(port, '127.0.0.1').resume();
+    await new Promise((resolve) => first.once('connect', resolve));
+    const gone = new Promise((resolve) => first.once('close', resolve));
+    const others = Array.from({ length: 256 }, () => net.connect(port, '127.0.0.1').on('error', () => {}));
+    await gone;
+    expect(await ask(port, known)).toContain('hello');
+    for (const socket of others) socket.destroy();
+  });
+
+  test('who comes when there are as many as the configuration allows has to come again', async () => {
+    const { port } = await listen({ maxHandshakes: 2 });
+    const first = [net.connect(port, '127.0.0.1'), net.connect(port, '127.0.0.1')];
+    await Promise.all(first.map((socket) => new Promise((resolve) => socket.once('connect', resolve))));
+    await expect(ask(port, known)).resolves.not.toContain('hello');
+    expect(logged).toEqual([expect.stringContaining('2 others have only begun')]);
+    expect(first.map(({ closed }) => closed)).toEqual([false, false]);
+    const gone = new Promise((resolve) => first[0]?.once('close', resolve));
+    first[0]?.end();
+    await gone;
+    expect(await ask(port, known)).toContain('hello');
+    first[1]?.destroy();
+  });
+
+  test('gets no certificate to see as long as nobody is there', async () => {
+    let isOpen = false;
+    const { port } = await listen({ isOpen: () => isOpen });
+    expect(await ask(port, known)).not.toContain('hello');
+    expect(logged).toEqual([]);
+    isOpen = true;
+    expect(await ask(port, known)).toContain('hello');
+  });
+
+  test('who sends anything does no harm', async () => {
+    const { port } = await listen({ takesPlain: true });
+    const random = new SeededRandom(7);
+    for (let i = 0; i < 50; i++) {
+      const bytes = Buffer.from(Array.from({ length: 1 + random.integer(300) }, () => random.integer(256)));
+      // A handshake as it begins, and then anything.
+      Buffer.from([0x16, 3, 1, 0, bytes.length & 0x7f, 1]).copy(bytes);
+      expect(await askPlainly(port, bytes)).not.toContain('nobody');
+    }
+    expect(await ask(port, known)).toContain('hello');
+  });
+});

@@ -1,0 +1,70 @@
+/**
+ * The X.500 name of whom a certificate belongs to, as a text: `CN=w1,OU=payout,O=Example`. Access lists hold such texts and
+ * compare them letter by letter, so it has to be the one that Java makes (RFC 2253, the last part of the name first).
+ */
+import { Buffer } from 'node:buffer';
+import { type DerValue, objectIdOf, partAt, partsOf, readDer } from '#security/tls/der.js';
+
+/** Those that have a short name in RFC 2253. Others go by their number. */
+const KEYWORDS: ReadonlyMap<string, string> = new Map([
+  ['2.5.4.3', 'CN'],
+  ['2.5.4.6', 'C'],
+  ['2.5.4.7', 'L'],
+  ['2.5.4.8', 'ST'],
+  ['2.5.4.9', 'STREET'],
+  ['2.5.4.10', 'O'],
+  ['2.5.4.11', 'OU'],
+  ['0.9.2342.19200300.100.1.1', 'UID'],
+  ['0.9.2342.19200300.100.1.25', 'DC'],
+]);
+
+/** [0], in which a certificate says its version. */
+const VERSION_TAG = 0xa0;
+
+/**
+ * @param certificate in DER
+ * @throws {DerError} it is none
+ */
+export function subjectOf(certificate: Buffer): string {
+  const signed = partAt(readDer(certificate), 0);
+  const subject = partAt(signed, partAt(signed, 0).tag === VERSION_TAG ? 5 : 4);
+  return partsOf(subject)
+    .reverse()
+    .map((part) => partsOf(part).map(attributeText).join('+'))
+    .join(',');
+}
+
+function attributeText(attribute: DerValue): string {
+  const type = objectIdOf(partAt(attribute, 0));
+  const value = partAt(attribute, 1);
+  const keyword = KEYWORDS.get(type);
+  const text = textOf(value);
+  return keyword === undefined || text === null
+    ? `${keyword ?? type}=#${value.whole.toString('hex')}`
+    : `${keyword}=${escaped(text)}`;
+}
+
+/** Null: it is no text. */
+function textOf({ tag, content }: DerValue): string | null {
+  if (tag === 0x0c) return content.toString('utf8');
+  // PrintableString, TeletexString, IA5String, GeneralString
+  if ([0x13, 0x14, 0x16, 0x1b].includes(tag)) return content.toString('latin1');
+  // BMPString: UTF-16, the high byte first
+  if (tag !== 0x1e || content.length % 2 !== 0) return null;
+  return Buffer.from(content).swap16().toString('utf16le');
+}
+
+function escaped(text: string): string {
+  return text
+    .replace(/[,=+<>#;"\\]/g, '\\$&')
+    .replaceAll('\0', '\\00')
+    .replace(/^ +| +$/g, (spaces) => spaces.replaceAll(' ', '\\ '));
+}
+
+const TYPE =
+  '\\s*(?:CN|C|L|ST?|OU?|T|IP|STREET|DC|DNQ(?:UALIFIER)?|SURNAME|GIVENNAME|INITIALS|GENERATION|EMAIL(?:ADDRESS)?|UID|SERIALNUMBER|(?:OID\\.)?\\d+(?:\\.\\d+)+)\\s*=';
+const VALUE = '(?:\\\\[^]|"(?:\\\\[^]|[^"\\\\])*"|[^"\\\\,;+<>])*';
+const NAME = new RegExp(`^(?:${TYPE}${VALUE}(?:[,;+]${TYPE}${VALUE})*)?$`, 'i');
+
+/** Whether a text is such a name, in any of the ways in which Java reads them. */
+export const isX500Name = (text: string): boolean => NAME.test(text);

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+
+/** Some only: coverage-marks.test.ts looks at many. */
+test('ensembles keep their promises, whatever goes wrong', async () => {
+  for (let seed = 101; seed <= 106; seed++)
+    expect((await runEnsemblePlan(makeEnsemblePlan(seed, { observed: 'either' }))).breach).toBeNull();
+});
+
+test('the same seed gives the same run', async () => {
+  const textOf = async (seed: number): Promise<string> =>
+    (await runEnsemblePlan(makeEnsemblePlan(seed, { observed: 'either' }))).conversations.text();
+  const first = await textOf(9);
+  expect(await textOf(9)).toBe(first);
+  expect(await textOf(10)).not.toBe(first);
+});

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
+import { Leader } from '#17-leader/leader.js';
+import { epochZxid } from '#29-zab/quorum-packets.js';
+import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { untilAnswered } from '#simulator/cluster/server/durability-workload.js';
+import { proves } from '#testing/harness/proves.js';
+
+/** What a leader counts with, which is nobody's business but this test's: four billion writes would take too long. */
+interface Counting {
+  readonly leading: { readonly server: { readonly chain: { readonly prep: { lastZxid: Zxid } } } };
+}
+
+test('a leader that runs out of numbers gives up its role, and the ensemble goes on in the next epoch', async () => {
+  const leaders: Leader[] = [];
+  const zoo = new SimulatedEnsemble({
+    seed: 1,
+    roles: (peer) => ({
+      ...rolesOfServer(peer),
+      leading: () => {
+        leaders.push(new Leader(peer.member));
+        return leaders.at(-1) as Leader;
+      },
+    }),
+  });
+  await zoo.settle(zoo.startAll());
+  await zoo.untilAgreed();
+  await zoo.settle((leaders[0] as Leader).serving);
+  const { prep } = (leaders[0] as unknown as Counting).leading.server.chain;
+  prep.lastZxid = zxid(epochZxid(1n) + 0xffff_fff0n);
+
+  const client = await zoo.settle(zoo.connect('alice'));
+  const numbers: bigint[] = [];
+  while (numbers.length < 30) {
+    const path = `/node-${numbers.length}`;
+    // Nobody has heard of what got no number: it can be asked for again.
+    const written = await zoo.settle(untilAnswered(() => client.createWithStat(path, '')));
+    numbers.push(written.stat.czxid);
+  }
+  const lastOfFirst = numbers.findLastIndex((number) => number >> 32n === 1n);
+  expect(numbers[lastOfFirst]).toBe(0x1_ffff_fffen);
+  expect(numbers.slice(lastOfFirst + 1).every((number) => number >> 32n === 2n)).toBe(true);
+  expect((await zoo.settle(client.getChildren('/'))).children).toHaveLength(31);
+  expect(zoo.failure).toBeNull();
+  proves('ZB-32');
+});

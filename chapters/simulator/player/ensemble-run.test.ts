@@ -1,0 +1,131 @@
+/** What pages show of ensembles, and what a reader can do to them. */
+import { describe, expect, test } from 'vitest';
+import { threeServers } from '#08-cluster-startup/scenarios/three-servers.js';
+import { historiesMeet } from '#16-leader-follower-sync/scenarios/divergent-history.js';
+import { readFromAFollower } from '#18-follower/scenarios/follower-read.js';
+import { withoutAVote } from '#19-observer/scenarios/observer-read.js';
+import { whoHasToAgree } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
+import { type EnsembleAction, EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { ensembleScenarios } from '#simulator/player/ensemble-scenarios.js';
+import type { RunOptions } from '#simulator/player/stepped-run.js';
+
+/** Does something each time when all has come to rest. */
+async function runThree(...actions: readonly EnsembleAction[]): Promise<EnsembleRun> {
+  let options: RunOptions<EnsembleAction> = { seed: 7 };
+  let run = await EnsembleRun.of(threeServers, options);
+  for (const action of actions) {
+    options = { ...options, doings: [...(options.doings ?? []), { afterFrame: run.frames.length - 1, action }] };
+    run = await EnsembleRun.of(threeServers, options);
+  }
+  return run;
+}
+
+const doing = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.doing) ?? [];
+const nodes = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.nodes.join(', ')) ?? [];
+const saidBy = (run: EnsembleRun, name: string): string[] =>
+  run.entries.flatMap((entry) => (entry.kind === 'program' && entry.machine === name ? [entry.text] : []));
+
+describe.each(Object.entries(ensembleScenarios))('%s', (_, scenario) => {
+  test('comes to its end, and is the same again', async () => {
+    const first = await EnsembleRun.of(scenario, { seed: 7 });
+    expect(first.outcome).not.toBeNull();
+    const second = await EnsembleRun.of(scenario, { seed: 7 });
+    expect(second.text()).toBe(first.text());
+    expect(second.frames).toEqual(first.frames);
+  });
+
+  test('is told from its beginning, in the order of time', async () => {
+    const { frames, entries } = await EnsembleRun.of(scenario, { seed: 7 });
+    expect(frames[0]?.atMs).toBe(0);
+    expect(frames.at(-1)?.entryCount).toBe(entries.length);
+    const times = entries.map(({ atMs }) => atMs);
+    expect(times).toEqual([...times].sort((one, other) => one - other));
+    for (const entry of entries) {
+      expect(entry.atMs).toBeLessThanOrEqual(frames.at(-1)?.atMs ?? 0);
+      if ('arrivedMs' in entry && entry.arrivedMs !== null) expect(entry.arrivedMs).toBeGreaterThan(entry.atMs);
+    }
+  });
+});
+
+describe('three servers', () => {
+  test('do what a reader types', async () => {
+    const run = await runThree({ kind: 'operation', client: 'w1', line: 'create -e /payout/leader w1' });
+    expect(nodes(run)).toEqual(Array(3).fill('/payout batch=7, /payout/leader w1'));
+    expect(saidBy(run, 'w1')).toEqual(['created /payout/leader']);
+    const again = await runThree({ kind: 'operation', client: 'w2', line: 'create /payout' });
+    expect(saidBy(again, 'w2')).toEqual(['NodeExists for /payout']);
+  });
+
+  test('go on without their leader, and take it back', async () => {
+    const crashed = await runThree({ kind: 'kill', server: 3 });
+    expect(doing(crashed)).toEqual(['follows 2', 'leads', 'down']);
+    expect(nodes(crashed)).toEqual(['/payout batch=7', '/payout batch=7', '']);
+    const back = await runThree({ kind: 'kill', server: 3 }, { kind: 'start', server: 3 });
+    expect(doing(back)).toEqual(['follows 2', 'leads', 'follows 2']);
+  });
+
+  test('serve nobody without a quorum', async () => {
+    const run = await runThree({ kind: 'kill', server: 1 }, { kind: 'kill', server: 2 });
+    expect(run.frames.at(-1)?.servers[2]).toMatchObject({ state: 'looking', isServing: false, nodes: [] });
+  });
+
+  test('lose one that is cut off, and have it again when the network is healed', async () => {
+    const cut = await runThree({ kind: 'cut off', server: 1 }, { kind: 'wait', durationMs: 10_000 });
+    expect(cut.frames.at(-1)?.servers[0]).toMatchObject({ isCutOff: true, isServing: false });
+    for (const heal of [{ kind: 'heal', server: 1 }, { kind: 'heal all' }] as const) {
+      const healed = await runThree({ kind: 'cut off', server: 1 }, { kind: 'wait', durationMs: 10_000 }, heal);
+      expect(healed.frames.at(-1)?.servers[0]).toMatchObject({ isCutOff: false, isServing: true });
+    }
+  });
+
+  test('a server that stands still has a write later', async () => {
+    const run = await runThree(
+      { kind: 'freeze', server: 1, forMs: 1000 },
+      { kind: 'operation', client: 'w2', line: 'set /payout batch=8' },
+      { kind: 'wait', durationMs: 1000 },
+    );
+    const batches = run.frames.map(({ servers }) => servers.map((server) => server.nodes[0]?.slice(-1)).join(''));
+    expect(batches).toContain('788');
+    expect(batches.at(-1)).toBe('888');
+  });
+});
+
+test('what a server that comes back is sent depends on both histories', async () => {
+  const sent = async (before: string, meanwhile: string): Promise<string | undefined> => {
+    const choices = { 'before, zoo3': before, 'meanwhile, the others': meanwhile };
+    const { entries, frames } = await EnsembleRun.of(historiesMeet, { seed: 7, choices });
+    expect(new Set(frames.at(-1)?.servers.map((server) => server.nodes[0])).size).toBe(1);
+    const packets = entries.flatMap((entry) => (entry.kind === 'quorum' && entry.to === 'zoo3' ? [entry.text] : []));
+    return packets.findLast((text) => /^(DIFF|TRUNC|SNAP)/.test(text))?.split(' ')[0];
+  };
+  const [alone = '', nothing = ''] = historiesMeet.choices?.['before, zoo3'] ?? [];
+  const [quiet = '', busy = ''] = historiesMeet.choices?.['meanwhile, the others'] ?? [];
+  expect(await sent(alone, quiet)).toBe('TRUNC');
+  expect(await sent(alone, busy)).toBe('SNAP');
+  expect(await sent(nothing, quiet)).toBe('DIFF');
+  expect(await sent(nothing, busy)).toBe('DIFF');
+});
+
+test('a follower that hears nothing of its leader tells the past, and sync does not let it', async () => {
+  const outcome = async (w2: string): Promise<string | null> =>
+    (await EnsembleRun.of(readFromAFollower, { seed: 7, choices: { w2, zoo1: 'hears nothing of it' } })).outcome;
+  expect(await outcome('reads 1 ms later')).toBe('w2 reads batch=7');
+  expect(await outcome('calls sync, and reads')).not.toContain('batch=7');
+});
+
+test('one dead server stops a write only when all have to agree', async () => {
+  const outcome = async (agree: string): Promise<string | null> =>
+    (await EnsembleRun.of(whoHasToAgree, { seed: 7, choices: { agree, zoo2: 'is dead' } })).outcome;
+  expect(await outcome('a quorum has to')).toBe('done within a second');
+  expect(await outcome('all three have to')).toBe('not done after 20 s');
+});
+
+test.each([
+  ['nobody', 'w1 has written, w2 reads batch=8'],
+  ['zoo2', 'w1 has written, w2 reads batch=8'],
+  ['zoo1 and zoo2', 'w1 has no answer, w2 has no server'],
+  ['zoo4', 'w1 has written, w2 has no server'],
+])('an observer beside three servers, when the power fails at %s: %s', async (lost, outcome) => {
+  const choices = { 'the power fails at': lost };
+  expect((await EnsembleRun.of(withoutAVote, { seed: 7, choices })).outcome).toBe(outcome);
+});

@@ -1,0 +1,40 @@
+/** Which servers can reach none of the others: what a reader is told of, in place of every single link. */
+import type { MachineEntry } from '#simulator/cluster/server/transcript.js';
+
+export class CutOffs {
+  private readonly servers: readonly string[];
+  /** Directions in which nothing passes: `zk1 zk2`. */
+  private readonly blocked = new Set<string>();
+  private readonly cutOff = new Set<string>();
+
+  /** @param servers the names of their machines */
+  constructor(servers: readonly string[]) {
+    this.servers = servers;
+  }
+
+  has(server: string): boolean {
+    return this.cutOff.has(server);
+  }
+
+  /**
+   * Takes note of one direction that is cut or healed.
+   * @returns what there is to tell: of each server that can reach none of the others from now on, or one again
+   */
+  note(event: Pick<MachineEntry, 'kind' | 'atMs' | 'machine' | 'to'>): MachineEntry[] {
+    if (event.kind !== 'partition' && event.kind !== 'heal') return [];
+    const link = `${event.machine} ${event.to}`;
+    if (event.kind === 'partition') this.blocked.add(link);
+    else this.blocked.delete(link);
+    const news: MachineEntry[] = [];
+    // One alone has no others.
+    for (const machine of this.servers.length > 1 ? this.servers : []) {
+      const isCutOff = this.servers.every((other) => other === machine || this.blocked.has(`${machine} ${other}`));
+      if (isCutOff === this.cutOff.has(machine)) continue;
+      if (isCutOff) this.cutOff.add(machine);
+      else this.cutOff.delete(machine);
+      const text = isCutOff ? 'cut off from all others' : 'can be reached again';
+      news.push({ kind: event.kind, atMs: event.atMs, machine, to: null, text });
+    }
+    return news;
+  }
+}

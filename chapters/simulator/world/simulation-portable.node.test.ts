@@ -1,0 +1,37 @@
+/**
+ * The same seed gives the same run, byte by byte, also in another process and where there is no Node: the simulation is
+ * bundled as for a browser, and runs among nothing but what the language and a browser have.
+ */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import vm from 'node:vm';
+import { expect, test } from 'vitest';
+import { busyRun } from '#testing/fixtures/sample-simulation.js';
+import { bundleScript } from '#testing/harness/bundle-script.node.js';
+
+const SEED = 7;
+const ENTRY = `import { busyRun } from '#testing/fixtures/sample-simulation.js';
+busyRun(${SEED}).then((lines) => report(lines.join('\\n')));`;
+
+test('in another process', async () => {
+  const program = `const report = (text) => process.stdout.write(text);\n${await bundleScript(ENTRY, 'node')}`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['-e', program], { maxBuffer: 1 << 26 });
+  expect(stdout.split('\n')).toEqual(await busyRun(SEED));
+});
+
+test('without Node', async () => {
+  const program = await bundleScript(ENTRY, 'browser');
+  const channels: InstanceType<typeof MessageChannel>[] = [];
+  class NotedChannel extends MessageChannel {
+    constructor() {
+      super();
+      channels.push(this);
+    }
+  }
+  const text = await new Promise<string>((report) => {
+    vm.runInNewContext(program, { report, MessageChannel: NotedChannel });
+  });
+  for (const { port1 } of channels) port1.close();
+  expect(channels).toHaveLength(1);
+  expect(text.split('\n')).toEqual(await busyRun(SEED));
+});

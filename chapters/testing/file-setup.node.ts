@@ -1,5 +1,0 @@
-/** Runs before each test file. */
-import fc from 'fast-check';
-import { testSeed } from '#testing/test-seed.node.js';
-
-fc.configureGlobal({ seed: testSeed });

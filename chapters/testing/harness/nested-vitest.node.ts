@@ -1,0 +1,65 @@
+/** Runs vitest on the text of one test file, to see how a test or a reporter of ours behaves when tests fail. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { FactsReport } from '#testing/harness/coverage-reporter.node.js';
+import type { VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
+import { runProgram } from '#testing/processes/child-process.node.js';
+
+const project = fileURLToPath(new URL('../../..', import.meta.url));
+
+export interface NestedResult {
+  /** The full name and state of each test, as vitest's JSON report has them. */
+  readonly tests: readonly { readonly fullName: string; readonly status: string }[];
+  readonly stdout: string;
+  /** What our coverage reporter wrote. */
+  readonly facts: FactsReport;
+  /** What our outcome reporter wrote. */
+  readonly outcome: VitestOutcome;
+}
+
+export async function runVitestOn(testFile: string, env: Readonly<Record<string, string>>): Promise<NestedResult> {
+  // Inside the project, since `#testing` means this project's folder only there.
+  mkdirSync(join(project, '.scratch'), { recursive: true });
+  const folder = mkdtempSync(join(project, '.scratch', 'vitest-'));
+  try {
+    const config = join(folder, 'vitest.config.ts');
+    writeFileSync(
+      config,
+      `export default ${JSON.stringify({ root: project, test: { include: [`.scratch/${basename(folder)}/*.test.ts`] } })};`,
+    );
+    writeFileSync(join(folder, 'sample.test.ts'), testFile);
+    const factsFile = join(folder, 'facts.json');
+    const outcomeFile = join(folder, 'outcome.json');
+    const reportFile = join(folder, 'report.json');
+    const { stdout } = await runProgram(
+      process.execPath,
+      [
+        join(project, 'node_modules', 'vitest', 'vitest.mjs'),
+        'run',
+        `--config=${config}`,
+        `--reporter=${join(project, 'chapters', 'testing', 'harness', 'coverage-reporter.node.ts')}`,
+        `--reporter=${join(project, 'chapters', 'testing', 'harness', 'outcome-reporter.node.ts')}`,
+        '--reporter=json',
+        `--outputFile.json=${reportFile}`,
+      ],
+      {
+        cwd: project,
+        env: { ZOOWALK_SKIP_PEERS: '', ZOOWALK_FACTS_FILE: factsFile, ZOOWALK_OUTCOME_FILE: outcomeFile, ...env },
+      },
+    );
+    const report = JSON.parse(readFileSync(reportFile, 'utf8')) as VitestJson;
+    return {
+      tests: report.testResults.flatMap((file) => file.assertionResults),
+      stdout,
+      facts: JSON.parse(readFileSync(factsFile, 'utf8')) as FactsReport,
+      outcome: JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome,
+    };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+interface VitestJson {
+  readonly testResults: readonly { readonly assertionResults: NestedResult['tests'] }[];
+}

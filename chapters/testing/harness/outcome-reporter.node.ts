@@ -1,0 +1,52 @@
+/**
+ * A reporter for vitest: writes how a run ended, so that `npm test` can say at its very end what failed and why, below
+ * all that the later parts print.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from 'vitest/node';
+
+export const outcomeFile =
+  process.env.ZOOWALK_OUTCOME_FILE ?? fileURLToPath(new URL('../../../coverage/outcome.json', import.meta.url));
+
+export interface VitestOutcome {
+  readonly passed: number;
+  readonly skipped: number;
+  /** For each test, hook or file that failed: where it stands, then its errors. */
+  readonly failures: readonly string[];
+}
+
+export default class OutcomeReporter implements Reporter {
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
+    const tests = modules.flatMap((module) => [...module.children.allTests()]);
+    const inState = (state: string) => tests.filter((test) => test.result().state === state);
+    const failures = [
+      ...inState('failed').map((test) => failure(`${fileOf(test)} > ${test.fullName}`, test.result().errors)),
+      // A hook that failed, or a file that can't be loaded: no test stands for these, and theirs are skipped.
+      ...modules.flatMap((module) =>
+        [module, ...module.children.allSuites()]
+          .filter((suite) => suite.errors().length > 0)
+          .map((suite) => failure(`${fileOf(suite)} > ${nameOf(suite)}`, suite.errors())),
+      ),
+      ...unhandledErrors.map((error) => failure('outside of all tests', [error])),
+    ];
+    const outcome: VitestOutcome = {
+      passed: inState('passed').length,
+      skipped: inState('skipped').length + inState('pending').length,
+      failures,
+    };
+    mkdirSync(dirname(outcomeFile), { recursive: true });
+    writeFileSync(outcomeFile, `${JSON.stringify(outcome, null, 1)}\n`);
+  }
+}
+
+const fileOf = (task: TestCase | TestSuite | TestModule): string =>
+  task.type === 'module' ? task.relativeModuleId : task.module.relativeModuleId;
+
+const nameOf = (suite: TestSuite | TestModule): string => (suite.type === 'module' ? 'the file' : suite.fullName);
+
+function failure(where: string, errors: readonly SerializedError[] = []): string {
+  // The stack of a timeout does not contain its message.
+  return [where, ...errors.map(({ stack, message }) => (stack?.includes(message) ? stack : message))].join('\n');
+}

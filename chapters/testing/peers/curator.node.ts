@@ -1,0 +1,60 @@
+/** Curator, the fluent Java client, run against any server: the body of a Java program, to talk with while it runs. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { jvmOptions } from '#testing/peers/java.node.js';
+import {
+  assertInstalled,
+  curatorDiscoveryJar,
+  curatorRecipesJar,
+  javaBinary,
+  peers,
+} from '#testing/peers/peers.node.js';
+import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+
+/**
+ * Starts a program that finds `client`, a started CuratorFramework, and `in`, a reader of what is typed; it answers with
+ * `System.out.println`. All that recipes need is imported.
+ * @param servers a port of this machine, or a connect string
+ * @throws {Error} when Curator is not installed
+ */
+export function converseWithCurator(servers: number | string, body: string): Conversation {
+  assertInstalled(peers.curator);
+  const folder = makeThrowawayFolder();
+  const file = join(folder, 'Program.java');
+  writeFileSync(file, source(typeof servers === 'number' ? `127.0.0.1:${servers}` : servers, body));
+  // The jar's manifest names the others, all but a logger.
+  const jars = [curatorRecipesJar, curatorDiscoveryJar, '/usr/share/java/slf4j-nop.jar'];
+  const conversation = converse(javaBinary, [...jvmOptions(jars), file]);
+  return {
+    ...conversation,
+    [Symbol.asyncDispose]: async () => {
+      await conversation[Symbol.asyncDispose]();
+      removeThrowawayFolder(folder);
+    },
+  };
+}
+
+const source = (servers: string, body: string): string => `
+import java.io.*;
+import java.util.concurrent.*;
+import org.apache.curator.framework.*;
+import org.apache.curator.framework.recipes.atomic.*;
+import org.apache.curator.framework.recipes.barriers.*;
+import org.apache.curator.framework.recipes.leader.*;
+import org.apache.curator.framework.recipes.locks.*;
+import org.apache.curator.framework.recipes.queue.*;
+import org.apache.curator.framework.recipes.shared.*;
+import org.apache.curator.retry.*;
+import org.apache.zookeeper.*;
+
+public class Program {
+  public static void main(String[] args) throws Exception {
+    var client = CuratorFrameworkFactory.newClient("${servers}", new ExponentialBackoffRetry(100, 10));
+    client.start();
+    var in = new BufferedReader(new InputStreamReader(System.in));
+    ${body}
+    client.close();
+  }
+}
+`;

@@ -1,0 +1,143 @@
+/**
+ * etcd, as Debian installs it, as children of the test or benchmark: one server, or several that are one store. Ports and data folders of
+ * their own, everything else at its default.
+ */
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { assertInstalled, etcdBinary, etcdctlBinary, peers } from '#testing/peers/peers.node.js';
+import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+
+export interface EtcdMember {
+  readonly name: string;
+  readonly clientPort: number;
+  readonly pid: number;
+  /** Sends a signal; settles when the process has ended, or at once when it only stops or goes on. */
+  kill(signal?: NodeJS.Signals): Promise<void>;
+}
+
+export class EtcdUnderTest implements AsyncDisposable {
+  readonly members: readonly EtcdMember[];
+  private readonly folder: string;
+
+  private constructor(folder: string, members: readonly EtcdMember[]) {
+    this.folder = folder;
+    this.members = members;
+  }
+
+  /**
+   * Starts them, and waits until each answers for all of them.
+   * @throws {Error} (as a rejection) when it is not installed, or they don't: with their logs
+   */
+  static async start(count = 1): Promise<EtcdUnderTest> {
+    assertInstalled(peers.etcd);
+    const folder = mkdtempSync(join(tmpdir(), 'zoowalk-etcd-'));
+    const planned: { name: string; clientPort: number; peerUrl: string }[] = [];
+    for (let id = 1; id <= count; id++) {
+      planned.push({ name: `zoo${id}`, clientPort: await freePort(), peerUrl: `http://127.0.0.1:${await freePort()}` });
+    }
+    const cluster = planned.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
+    const members = planned.map(({ name, clientPort, peerUrl }) => {
+      const clientUrl = `http://127.0.0.1:${clientPort}`;
+      const options = {
+        name,
+        'data-dir': join(folder, name),
+        'listen-client-urls': clientUrl,
+        'advertise-client-urls': clientUrl,
+        'listen-peer-urls': peerUrl,
+        'initial-advertise-peer-urls': peerUrl,
+        'initial-cluster': cluster,
+      };
+      const args = Object.entries(options).map(([key, value]) => `--${key}=${value}`);
+      return { name, clientPort, ...startProcess(args, join(folder, `${name}.log`)) };
+    });
+    const etcd = new EtcdUnderTest(folder, members);
+    try {
+      const serve = async (): Promise<boolean> =>
+        (await Promise.all(members.map(({ clientPort }) => isHealthy(clientPort)))).every((healthy) => healthy);
+      await eventually('etcd serves', serve, () => etcd.logText());
+    } catch (error) {
+      await etcd.stop();
+      throw error;
+    }
+    return etcd;
+  }
+
+  /** The one that leads now. */
+  async leader(): Promise<EtcdMember> {
+    const [asked] = this.members as [EtcdMember, ...EtcdMember[]];
+    const { leader } = await statusOf(asked.clientPort);
+    for (const member of this.members) {
+      const { header } = await statusOf(member.clientPort);
+      if (header.member_id === leader) return member;
+    }
+    throw new Error(`no member has the id ${leader}`);
+  }
+
+  /** Runs a command of `etcdctl`, its own shell. @returns what it has printed */
+  async ctl(...command: readonly string[]): Promise<string> {
+    const { exitCode, stdout, stderr } = await runProgram(etcdctlBinary, [this.endpoints, ...command]);
+    if (exitCode !== 0) throw new Error(`etcdctl ${command.join(' ')}: ${stderr}`);
+    return stdout;
+  }
+
+  /** Runs one that does not end by itself. */
+  converse(...command: readonly string[]): Conversation {
+    return converse(etcdctlBinary, [this.endpoints, ...command]);
+  }
+
+  private get endpoints(): string {
+    return `--endpoints=${this.members.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join()}`;
+  }
+
+  /** What they have logged so far. */
+  logText(): string {
+    const paths = this.members.map(({ name }) => join(this.folder, `${name}.log`));
+    return paths.map((path) => (existsSync(path) ? readFileSync(path, 'utf8') : '')).join('\n');
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.members.map((member) => member.kill()));
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
+  }
+}
+
+function startProcess(args: readonly string[], logFile: string): Pick<EtcdMember, 'pid' | 'kill'> {
+  const log = openSync(logFile, 'a');
+  const child = spawnTied(etcdBinary, args, { stdio: ['ignore', log, log] });
+  closeSync(log);
+  const exited = new Promise<void>((resolve) => {
+    child.once('exit', () => resolve());
+    child.once('error', () => resolve());
+  });
+  return {
+    pid: child.pid as number,
+    kill: async (signal = 'SIGKILL') => {
+      child.kill(signal);
+      if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') await exited;
+    },
+  };
+}
+
+interface Status {
+  readonly header: { readonly member_id: string };
+  readonly leader: string;
+}
+
+async function statusOf(port: number): Promise<Status> {
+  const response = await fetch(`http://127.0.0.1:${port}/v3/maintenance/status`, { method: 'POST', body: '{}' });
+  return (await response.json()) as Status;
+}
+
+const isHealthy = (port: number): Promise<boolean> =>
+  fetch(`http://127.0.0.1:${port}/health`).then(
+    async (response) => response.ok && ((await response.json()) as { health: string }).health === 'true',
+    () => false,
+  );

@@ -1,0 +1,63 @@
+/**
+ * Starts the tests' JVMs cheaply. They live for seconds, so most of their CPU time goes into loading and verifying classes. A
+ * class data sharing (CDS) archive does that work once. It is only a cache: without it, everything runs the same, but slower.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { javaBinary, zookeeperClassPath, zookeeperJar } from '#testing/peers/peers.node.js';
+import { type RunOptions, type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+
+const QUICK_START = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'] as const;
+const TRAINING_RUN = fileURLToPath(new URL('./TrainingRun.java', import.meta.url));
+const CACHE = fileURLToPath(new URL('../../../node_modules/.cache/zoowalk', import.meta.url));
+
+/** @param extraJars appended to ZooKeeper's class path, which must come first for the archive to apply */
+export function jvmOptions(extraJars: readonly string[] = []): string[] {
+  const archive = archiveFile();
+  // If a jar has changed since, the JVM ignores the archive. Its warning must not end up in the program's output.
+  const sharing = existsSync(archive) ? [`-XX:SharedArchiveFile=${archive}`, '-Xlog:disable'] : [];
+  return [...QUICK_START, ...sharing, '-cp', [zookeeperClassPath, ...extraJars].join(':')];
+}
+
+/** Runs a main class of Apache ZooKeeper. @param args JVM options, the class, and its arguments */
+export function runJava(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
+  return runProgram(javaBinary, [...jvmOptions(), ...args], options);
+}
+
+/** @throws {Error} (as a rejection) if keytool fails */
+export async function keytool(...args: readonly string[]): Promise<void> {
+  const result = await runProgram('/usr/bin/keytool', [...QUICK_START.map((option) => `-J${option}`), ...args]);
+  if (result.exitCode !== 0) throw new Error(`keytool ${args[0]}: ${result.stdout}${result.stderr}`);
+}
+
+/**
+ * Creates the archive unless it exists.
+ * @throws {Error} (as a rejection) if Java fails, for example because it has no compiler
+ */
+export async function createClassArchive(): Promise<void> {
+  const archive = archiveFile();
+  if (existsSync(archive)) return;
+  mkdirSync(CACHE, { recursive: true });
+  const folder = mkdtempSync(join(CACHE, 'training-'));
+  const java = async (...args: readonly string[]): Promise<void> => {
+    const result = await runProgram(javaBinary, [...QUICK_START, '-cp', zookeeperClassPath, ...args], { cwd: folder });
+    if (result.exitCode !== 0) throw new Error(`java ${args.join(' ')}:\n${result.stdout}${result.stderr}`);
+  };
+  try {
+    await java('-XX:DumpLoadedClassList=classes.txt', TRAINING_RUN, zookeeperJar);
+    await java('-Xshare:dump', '-XX:SharedClassListFile=classes.txt', '-XX:SharedArchiveFile=classes.jsa');
+    // The rename is atomic, so a concurrent test run never sees a partial archive.
+    renameSync(join(folder, 'classes.jsa'), archive);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** The name changes with the JVM, with ZooKeeper and with the training run. */
+function archiveFile(): string {
+  const hash = createHash('sha256').update(readFileSync(TRAINING_RUN)).update(zookeeperClassPath);
+  for (const file of [javaBinary, zookeeperJar]) hash.update(`${realpathSync(file)} ${statSync(file).mtimeMs}`);
+  return join(CACHE, `classes-${hash.digest('hex').slice(0, 16)}.jsa`);
+}

@@ -1,0 +1,61 @@
+/** Apache's shell, zkCli.sh, run against any server: a script on its standard input, or one command. */
+
+import { jvmOptions } from '#testing/peers/java.node.js';
+import { assertInstalled, peers, zkCliScript } from '#testing/peers/peers.node.js';
+import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+
+export interface ZkCliOptions {
+  readonly host?: string;
+  readonly port: number;
+  /** Options before the command, such as `-r`. */
+  readonly options?: readonly string[];
+  /** System properties of the client, without `-D`. */
+  readonly properties?: Readonly<Record<string, string>>;
+}
+
+export const zkCliIsInstalled = (): boolean => peers.zkCli.isInstalled();
+
+/**
+ * Types the commands, one a line, then `quit`, and waits for the end. The exit code is that of the last command that
+ * was not `quit`.
+ * @throws {Error} (as a rejection) when it is not installed or does not end
+ */
+export function runZkCli(options: ZkCliOptions, commands: readonly string[]): Promise<RunResult> {
+  return run(options, [], [...commands, 'quit', ''].join('\n'));
+}
+
+/** Runs one command, given as its words; its exit code says whether it succeeded. */
+export function runZkCliCommand(options: ZkCliOptions, ...command: string[]): Promise<RunResult> {
+  return run(options, command, '');
+}
+
+/**
+ * The shell, to talk with while it runs.
+ * @param servers a connect string
+ */
+export function converseWithZkCli(servers: string): Conversation {
+  assertInstalled(peers.zkCli);
+  return converse(zkCliScript, ['-server', servers, '-waitforconnection'], zkCliEnvironment());
+}
+
+async function run(options: ZkCliOptions, command: readonly string[], stdin: string): Promise<RunResult> {
+  assertInstalled(peers.zkCli);
+  const { host = '127.0.0.1', port, properties } = options;
+  const args = ['-server', `${host}:${port}`, '-waitforconnection', ...(options.options ?? []), ...command];
+  const result = await runProgram(zkCliScript, args, { stdin, env: zkCliEnvironment(properties) });
+  // The package comes without a logger, and the library complains about that.
+  return { ...result, stderr: result.stderr.replaceAll(/^SLF4J: .*\n/gm, '') };
+}
+
+/** The environment for zkCli.sh. @param properties system properties, without `-D` */
+export function zkCliEnvironment(properties: Readonly<Record<string, string>> = {}): {
+  readonly CLIENT_JVMFLAGS: string;
+} {
+  const flags = [
+    // The script splits its flags at spaces, so it cannot use a class archive whose path contains one.
+    ...jvmOptions(['/etc/zookeeper/conf']).filter((option) => !/\s/.test(option)),
+    ...Object.entries(properties).map(([key, value]) => `-D${key}=${value}`),
+  ];
+  return { CLIENT_JVMFLAGS: flags.join(' ') };
+}

@@ -1,0 +1,58 @@
+/** The pictures of labs 0, 10, 13 and 15, with the reference in the learner's place. */
+import { expect, test } from 'vitest';
+import { peers } from '#testing/peers/peers.node.js';
+import { runProgram } from '#testing/processes/child-process.node.js';
+import { project } from '../project.node.js';
+
+async function pictureOf(lab: string): Promise<string> {
+  const args = ['--import', 'tsx', `labs/${lab}/grade-picture.node.ts`, '--ascii'];
+  const { exitCode, stdout, stderr } = await runProgram(process.execPath, args, {
+    cwd: project,
+    env: { COLUMNS: '80' },
+  });
+  expect(`${exitCode} ${stderr}`).toBe('0 ');
+  return stdout;
+}
+
+test('a worker that pays is killed, and another one goes on with the next order', async () => {
+  const told = [...(await pictureOf('00-introduction')).matchAll(/^ {2}(w\d) {2}(?:pays order (\d+)|is killed)/gm)];
+  const payments = told.filter(([, , order]) => order !== undefined);
+  expect(payments.map(([, , order]) => Number(order))).toEqual(payments.map((_, index) => index + 1));
+  const [first = '', next = ''] = new Set(told.map(([, who = '']) => who));
+  const paidBy = (who: string): number => payments.filter(([, payer]) => payer === who).length;
+  expect(Math.min(paidBy(first), paidBy(next))).toBeGreaterThanOrEqual(3);
+  const killed = told.findIndex(([, , order]) => order === undefined);
+  expect(told.map(([, who]) => who)).toEqual(told.map((_, index) => (index <= killed ? first : next)));
+});
+
+test('a client of ours loses its connection, says what it knows, and misses no change', async () => {
+  const told = [...(await pictureOf('10-client-cnxn')).matchAll(/\* (?:tells its program|has ).*?(?= {2}|\n)/g)];
+  expect(told.map(([text]) => text)).toEqual([
+    '* tells its program: unknown',
+    '* has looked: it is not there',
+    '* tells its program: unknown',
+    '* has looked: it is there',
+    '* has been told, and reads 4',
+  ]);
+});
+
+test('a cache of ours finds out what happened while it had no connection', async () => {
+  const told = [...(await pictureOf('13-curator')).matchAll(/\* tells: (.*?)(?= {2}|\n)/g)].map(([, text]) => text);
+  expect(told).toEqual([
+    ...['added /payout', 'added /payout/w1', 'added /payout/w2', 'initialized', 'changed /payout/w1'],
+    ...['removed /payout/w2', 'added /payout/w2', 'added /payout/w1/order-18'],
+  ]);
+});
+
+test('a server of ours leads, is killed, comes back and follows, in an ensemble of processes', async () => {
+  const stdout = await pictureOf('15-fast-leader-election');
+  const lines = stdout.split('\n');
+  const [heading] = lines.filter((line) => line.includes('your server 2'));
+  expect(heading).toContain(peers.apacheServer.isInstalled() ? "Apache's server 1" : 'our server 1');
+  expect(lines.every((line) => line.length <= 80 || line.includes(' says: '))).toBe(true);
+  for (const text of ['* leads', 'comes to follow you', 'round 1, leads: 2', 'Your server is killed', 'leads *']) {
+    expect(stdout).toContain(text);
+  }
+  expect(stdout).toMatch(/\* follows server [13]/);
+  expect(stdout).toMatch(/server [13] says: (LEADING - LEADER ELECTION TOOK|leading: round \d+ was won)/i);
+});

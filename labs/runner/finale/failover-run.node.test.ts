@@ -1,0 +1,47 @@
+/** Real servers on files of learners, in a copy of the project. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, expect, test } from 'vitest';
+import { peers } from '#testing/peers/peers.node.js';
+import { allLabs, copyWorkspace, type Lab, labNamed } from '../project.node.js';
+import { playWith } from './build-and-run.node.js';
+import { buildServer } from './build-server.node.js';
+import { isInZooKeeper } from './server-diagram.js';
+
+/** Whatever the machine is busy with. */
+const stepLimitMs = 60_000;
+
+const all = await allLabs();
+const labs = all.filter(({ number }) => isInZooKeeper(number));
+const workspace = copyWorkspace(all);
+afterAll(() => workspace[Symbol.dispose]());
+for (const lab of labs) cpSync(workspace.referenceFile(lab), workspace.learnerFile(lab));
+
+function change({ lab, from, to }: { readonly lab: Lab; readonly from: string; readonly to: string }): void {
+  const text = readFileSync(workspace.referenceFile(lab), 'utf8');
+  expect(text).toContain(from);
+  writeFileSync(workspace.learnerFile(lab), text.replace(from, to));
+}
+
+test('servers on all files of a learner keep everything, for all clients that are here', async () => {
+  const told: string[] = [];
+  const proof = await playWith(workspace, labs, { stepLimitMs, hasGuests: true }, (line) => told.push(line));
+  const guests = [
+    ...(peers.kazoo.isInstalled() ? ['kazoo'] : []),
+    ...(peers.zkCli.isInstalled() ? ['zkCli'] : []),
+    ...(peers.curator.isInstalled() ? ['Curator'] : []),
+  ];
+  expect([...proof.writes.keys()]).toEqual(['our client', 'your client', ...guests]);
+  const written = [...proof.writes.values()].reduce((sum, count) => sum + count, 0);
+  expect(proof.nodes).toBeGreaterThan(written);
+  expect(told.join('\n')).toMatch(/Server (\d) leads[\s\S]*Server \1 is killed[\s\S]*Server \1 comes back/);
+});
+
+test('an error in a file is told at once, with its place, and what does not compile with its lab', async () => {
+  const leader = labNamed(all, '17');
+  const from = 'export class Proposals<P extends LoggedTxn> {\n';
+  change({ lab: leader, from, to: `${from}  readonly mine = nothing();\n` });
+  const failure = playWith(workspace, [leader], { stepLimitMs, hasGuests: false });
+  await expect(failure).rejects.toThrow(/ReferenceError: nothing is not defined, at labs.17-leader.proposals\.ts:50$/);
+  change({ lab: leader, from, to: 'export class Proposal<P extends LoggedTxn> {\n' });
+  await expect(buildServer(workspace, [leader])).rejects.toThrow('Your proposals.ts of lab 17 does not fit');
+});

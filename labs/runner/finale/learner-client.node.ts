@@ -1,0 +1,88 @@
+/**
+ * A program with the learner's client in it, and with all that is built on that: a clerk finds two workers, asks one of them
+ * for each payment, and they pay in turns. It is told by a line when to begin, and by another one when to end.
+ */
+import { createInterface } from 'node:readline';
+import { KeeperException } from '#06-network-protocol/error-codes.js';
+import { connect } from '#10-client-cnxn/connect.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { openCache } from '#13-curator/tree-cache.js';
+import { Mutex } from '#21-distributed-lock/mutex.js';
+import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
+import { openDiscovery } from '#23-load-balancing/service-discovery.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
+
+const [servers = ''] = process.argv.slice(2);
+/** Connections break here, and nobody needs to be warned of it. */
+const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
+const open = (): Promise<ZooKeeper> => connect(QUIET_WORLD, servers, { retryDelayMs: 100 });
+
+const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+await lines.next();
+let isOver = false;
+void lines.next().then(() => {
+  isOver = true;
+});
+
+/** Who is paying at this moment: one at a time. */
+let paying: string | null = null;
+
+class Worker {
+  private readonly name: string;
+  private readonly client: ZooKeeper;
+  private readonly turns: Mutex;
+  private readonly ids: SnowflakeIds;
+
+  constructor(name: string, client: ZooKeeper) {
+    this.name = name;
+    this.client = client;
+    this.turns = new Mutex(client, '/payout/turns', name);
+    this.ids = new SnowflakeIds(client, '/payout/ids', name);
+  }
+
+  async pay(currency: string): Promise<void> {
+    const turn = await this.turns.acquire();
+    try {
+      if (paying !== null) throw new Error(`${this.name} and ${paying} have the lock at the same time`);
+      paying = this.name;
+      const path = `/payout/yours-${await this.ids.next()}`;
+      await this.client.create(path, currency);
+      console.log(`Created ${path}`);
+    } finally {
+      if (paying === this.name) paying = null;
+      await turn.release();
+    }
+  }
+}
+
+const clerk = await open();
+await clerk.create('/payout/currency', 'EUR');
+const settings = await openCache(clerk, '/payout/currency');
+const discovery = await openDiscovery(open, '/payout/services');
+const workers = new Map<number, Worker>();
+for (const port of [1, 2]) {
+  workers.set(port, new Worker(`w${port}`, await open()));
+  await discovery.register({ name: 'payout', address: '127.0.0.1', port });
+}
+const payout = await discovery.find('payout');
+
+async function payOn(): Promise<void> {
+  while (!isOver) {
+    const currency = settings.get('/payout/currency')?.data?.toString() ?? '';
+    await payout
+      .call(async ({ port }) => workers.get(port ?? 0)?.pay(currency))
+      .catch((error: unknown) => {
+        // When a server dies, an answer may be lost, or nobody is left to ask for a moment.
+        if (!(error instanceof KeeperException) && (error as Error).name !== 'NoInstanceError') throw error;
+      });
+  }
+}
+await Promise.all([payOn(), payOn()]);
+
+await clerk.setData('/payout/currency', 'CHF');
+for await (const _ of settings.changes()) {
+  if (settings.get('/payout/currency')?.data?.toString() === 'CHF') break;
+}
+console.log('The end');
+process.exit(0);

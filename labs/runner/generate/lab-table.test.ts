@@ -1,0 +1,55 @@
+/** What the page for teachers says of the labs. */
+import { readdirSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { allLabs, ownWorkspace, readText } from '../project.node.js';
+import { linesToWrite, withLabTable } from './lab-table.js';
+
+const REFERENCE = `
+/** @lab 11.1 */
+export function add(first: number): number {
+  // Why it is so.
+  const sum = first + 1;
+
+  return sum;
+}
+
+/** @lab 11.1 helper */
+const half = (sum: number): number => sum / 2;
+
+export const given = 1;
+`;
+
+test('lines to write are those of the gaps, and of what only they use', () => {
+  expect(linesToWrite('add.ts', REFERENCE)).toBe(3);
+});
+
+test('the table is exchanged, and nothing else', async () => {
+  const [lab] = await allLabs();
+  if (lab === undefined) throw new Error('there are no labs');
+  const manifest = { ...lab.manifest, title: 'Adding', effortMinutes: [5, 9] as const, after: ['04', '09'], points: 7 };
+  const page = 'Before.\n\n| lab | gaps | lines | points | minutes | after |\n|---|\n| old |\n\nBehind.\n';
+  const planned = withLabTable(page, [{ number: '11', folder: '11-adding', manifest, reference: REFERENCE }]);
+  expect(planned.split('\n')).toEqual([
+    'Before.',
+    '',
+    '| lab | gaps | lines | points | minutes | after |',
+    '|---|---|---|---|---|---|',
+    `| [11 Adding](../labs/11-adding/README.md) | ${manifest.gaps.length} | 3 | 7 | 5 to 9 | 04, 09 |`,
+    '',
+    'Behind.',
+    '',
+  ]);
+});
+
+test('there is each wrong answer that a teacher is to show', async () => {
+  const labs = await allLabs();
+  const page = readText(ownWorkspace.path('site', 'for-teachers.md'));
+  const named = [...page.matchAll(/npm run lab (\d\d) wrong ([\w-]+)/g)].map(([, number, name]) => ({ number, name }));
+  const missing = named.filter(({ number, name }) => {
+    const folder = labs.find((lab) => lab.number === number)?.folder ?? '';
+    const wrong = readdirSync(ownWorkspace.path('solutions', folder, 'wrong'));
+    return !wrong.some((file) => file.replace(/\.\w+$/, '') === name);
+  });
+  expect(named.length).toBeGreaterThan(0);
+  expect(missing).toEqual([]);
+});

@@ -1,0 +1,46 @@
+/** The labs as teachers plan with them: a table in `site/for-teachers.md`, which `npm run labs:generate` keeps up to date. */
+
+import type { LabManifest } from '../manifest.js';
+import { findGaps } from './gaps.js';
+
+export interface PlannedLab {
+  readonly number: string;
+  readonly folder: string;
+  readonly manifest: LabManifest;
+  /** The chapter's file, with our answer in its gaps. */
+  readonly reference: string;
+}
+
+const HEAD = '| lab | gaps | lines | points | minutes | after |';
+
+/** @returns the page with a new table in the place of its old one */
+export function withLabTable(page: string, labs: readonly PlannedLab[]): string {
+  const start = page.indexOf(HEAD);
+  if (start < 0) throw new Error(`the page has no table that begins with ${HEAD}`);
+  const end = page.indexOf('\n\n', start);
+  return page.slice(0, start) + [HEAD, '|---|---|---|---|---|---|', ...labs.map(rowOf)].join('\n') + page.slice(end);
+}
+
+function rowOf({ number, folder, manifest, reference }: PlannedLab): string {
+  const { title, file, gaps, points, effortMinutes, after } = manifest;
+  const cells = [
+    `[${number} ${title}](../labs/${folder}/README.md)`,
+    gaps.length,
+    linesToWrite(file, reference),
+    points,
+    effortMinutes.join(' to '),
+    after.join(', '),
+  ];
+  return `| ${cells.join(' | ')} |`.replace(/ {2}\|$/, ' |');
+}
+
+/** As our answer has them, without comments and empty ones. */
+export function linesToWrite(path: string, text: string): number {
+  const lines = text.split('\n');
+  return findGaps(path, text)
+    .flatMap(({ role, firstLine, lastLine }) =>
+      // The first and the last line of a body have its braces, and are in the starter.
+      role === 'helper' ? lines.slice(firstLine - 1, lastLine) : lines.slice(firstLine, lastLine - 1),
+    )
+    .filter((line) => !/^\s*(?:$|\/\/|\/?\*)/.test(line)).length;
+}

@@ -1,0 +1,54 @@
+/** What is told of a run while it goes on, and how it is given up. In a copy of the project. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { allLabs, copyWorkspace, type Lab, labNamed, type Workspace } from '../project.node.js';
+import { CheckRunner } from '../sandbox/check-runner.node.js';
+import { grade } from './grade.node.js';
+import type { CheckResult, GradeResult } from './result.js';
+
+let lab: Lab;
+let workspace: Workspace & Disposable;
+let runner: CheckRunner;
+let answer: string;
+
+beforeAll(async () => {
+  const labs = await allLabs();
+  lab = labNamed(labs, '11');
+  workspace = copyWorkspace(labs);
+  runner = new CheckRunner(workspace, lab, []);
+  answer = readFileSync(workspace.referenceFile(lab), 'utf8');
+});
+afterAll(() => {
+  runner.close();
+  workspace[Symbol.dispose]();
+});
+
+const HANG = '    while (this.intervalMs > 0) {}\n    if (nowMs < this.nextBucketMs) return [];\n';
+const hanging = (): string => answer.replace('    if (nowMs < this.nextBucketMs) return [];\n', HANG);
+
+test('the unit checks are told before the simulation begins', async () => {
+  writeFileSync(workspace.learnerFile(lab), answer);
+  const words: GradeResult[] = [];
+  const result = await grade(workspace, lab, { runner, withBenchmark: false, onFirstWord: (word) => words.push(word) });
+  expect(result.state).toBe('passed');
+  expect(words.map(({ layers }) => [layers.unit, layers.simulation])).toEqual([['passed', 'not run']]);
+});
+
+test('a run that is given up ends, though the code in it does not; the next one knows nothing of it', async () => {
+  writeFileSync(workspace.learnerFile(lab), hanging());
+  const saved = new AbortController();
+  const onCheck = ({ id }: CheckResult): void => {
+    if (id === 'u8') saved.abort(new Error('saved again'));
+  };
+  const run = grade(workspace, lab, { runner, withBenchmark: false, onCheck, signal: saved.signal });
+  await expect(run).rejects.toThrow('saved again');
+  writeFileSync(workspace.learnerFile(lab), answer);
+  expect((await grade(workspace, lab, { runner, withBenchmark: false })).state).toBe('passed');
+});
+
+test('a lab without a benchmark does not promise one', async () => {
+  const only = ['u1'];
+  expect((await grade(workspace, lab, { runner, only })).layers.benchmark).toBe('not run');
+  rmSync(workspace.labFile(lab, 'grade.bench.ts'));
+  expect((await grade(workspace, lab, { runner, only })).layers.benchmark).toBe('none');
+});

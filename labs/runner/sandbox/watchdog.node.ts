@@ -1,0 +1,144 @@
+/**
+ * Watches the process in which the learner's code runs, by the events that it writes. One that is silent for too long, or
+ * takes too much memory, is ended. It can't be asked to end by itself: code that loops does not listen. But before its
+ * end it is asked where it is: hang-locator.node.ts.
+ */
+import { closeSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
+import type { RunEvent, RunRequest } from './protocol.js';
+
+export type Reason = 'hang' | 'memory' | 'crash';
+
+export const MEMORY_LIMIT_MB = 512;
+/** With what Node and the tools take outside of the heap. */
+const RESIDENT_LIMIT_MB = 1500;
+
+/** How long something may go on without an event: processor time, and time on the clock for what only waits. */
+interface Limit {
+  readonly cpuMs: number;
+  readonly wallMs: number;
+}
+
+/**
+ * Far more than a unit check takes, or one sequence of a comparison. A machine that is busy with others uses up its clock,
+ * but not our processor time.
+ */
+const CHECK_LIMIT: Limit = { cpuMs: 5000, wallMs: 60_000 };
+const RUN_LIMIT: Limit = { cpuMs: 20_000, wallMs: 120_000 };
+const LOAD_LIMIT: Limit = { cpuMs: 8000, wallMs: 120_000 };
+
+/** How long the answer to where it is may take: the code is stopped a dozen times for it, which a busy machine draws out. */
+const STUCK_LIMIT_MS = 60_000;
+
+const LOOK_EVERY_MS = 100;
+
+export class Watchdog {
+  /** Why the process was ended; null when it was not. */
+  reason: Reason | null = null;
+  /** The most memory that it was seen to have. */
+  peakMb = 0;
+  private readonly pid: number;
+  private readonly request: Pick<RunRequest, 'eventsFile' | 'stuckFile'>;
+  private readonly onEvent: (event: RunEvent) => void;
+  private timer: NodeJS.Timeout | null = null;
+  private offset = 0;
+  private limit = LOAD_LIMIT;
+  private lastEventMs = 0;
+  private lastEventCpuMs = 0;
+  private askedMs: number | null = null;
+  private hasAnswered = false;
+
+  /** @param request with the file of the events, and the one that asks where the code is */
+  constructor(pid: number, request: Watchdog['request'], onEvent: (event: RunEvent) => void) {
+    this.pid = pid;
+    this.request = request;
+    this.onEvent = onEvent;
+  }
+
+  start(): void {
+    this.noteLife();
+    this.timer = setInterval(() => this.look(), LOOK_EVERY_MS);
+  }
+
+  /** To be called when the process has ended. */
+  stop(): void {
+    clearInterval(this.timer ?? undefined);
+    this.readEvents();
+  }
+
+  private look(): void {
+    this.readEvents();
+    this.peakMb = Math.max(this.peakMb, residentMb(this.pid) ?? 0);
+    if (this.peakMb > RESIDENT_LIMIT_MB) this.end('memory');
+    else if (this.askedMs !== null) {
+      if (this.hasAnswered || performance.now() - this.askedMs > STUCK_LIMIT_MS) this.end('hang');
+    } else if (this.isSilentForTooLong()) {
+      this.askedMs = performance.now();
+      writeFileSync(this.request.stuckFile, '');
+    }
+  }
+
+  private isSilentForTooLong(): boolean {
+    const wallMs = performance.now() - this.lastEventMs;
+    const cpuMs = cpuMsOf(this.pid);
+    // Where nobody tells the processor time, the clock has to do.
+    const busyMs = cpuMs === null ? wallMs : cpuMs - this.lastEventCpuMs;
+    return busyMs > this.limit.cpuMs || wallMs > this.limit.wallMs;
+  }
+
+  private readEvents(): void {
+    for (const line of this.newLines()) {
+      const event = JSON.parse(line) as RunEvent;
+      this.limit = event.event === 'seed' ? RUN_LIMIT : CHECK_LIMIT;
+      if (event.event === 'stuck') this.hasAnswered = true;
+      this.noteLife();
+      this.onEvent(event);
+    }
+  }
+
+  private newLines(): string[] {
+    const file = openSync(this.request.eventsFile, 'r');
+    const bytes = Buffer.alloc(fstatSync(file).size - this.offset);
+    readSync(file, bytes, 0, bytes.length, this.offset);
+    closeSync(file);
+    // The last line may be torn.
+    const end = bytes.lastIndexOf('\n') + 1;
+    this.offset += end;
+    return bytes.toString('utf8', 0, end).split('\n').slice(0, -1);
+  }
+
+  private noteLife(): void {
+    this.lastEventMs = performance.now();
+    this.lastEventCpuMs = cpuMsOf(this.pid) ?? 0;
+  }
+
+  private end(reason: Reason): void {
+    clearInterval(this.timer ?? undefined);
+    this.reason = reason;
+    process.kill(this.pid, 'SIGKILL');
+  }
+}
+
+const CLOCK_TICK_MS = 10;
+
+/** Processor time of a process; null when that can't be found out here. */
+function cpuMsOf(pid: number): number | null {
+  try {
+    // After the name, which may hold anything, in parentheses: user time and system time are fields 14 and 15.
+    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
+      .replace(/^.*\) /s, '')
+      .split(' ');
+    return (Number(fields[11]) + Number(fields[12])) * CLOCK_TICK_MS;
+  } catch {
+    return null;
+  }
+}
+
+/** Megabytes of memory that a process takes; null when that can't be found out here. */
+function residentMb(pid: number): number | null {
+  try {
+    const kilobytes = /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
+    return kilobytes === undefined ? null : Number(kilobytes) / 1024;
+  } catch {
+    return null;
+  }
+}

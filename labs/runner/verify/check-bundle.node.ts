@@ -1,0 +1,69 @@
+/**
+ * A lab's checks and the chapters they use, bundled once so that many known answers can be graded quickly. The answer
+ * stays outside the bundle, and each run compiles only that one file.
+ */
+import { writeFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { build } from 'rolldown';
+import { transformSync } from 'rolldown/utils';
+import { type Lab, LabError, makeFolder, readText, type Workspace } from '../project.node.js';
+import type { CheckProgram } from '../sandbox/check-program.node.js';
+
+const TARGET = 'node20';
+
+/**
+ * @param workspace a copy of the project; the bundle is written into it
+ * @param answers every text that will be graded: the chapters they import become entry points
+ */
+export async function bundleChecks(workspace: Workspace, lab: Lab, answers: readonly string[]): Promise<CheckProgram> {
+  // As deep as labs/NN-name, so that a check finds its data files relative to `import.meta.dirname`.
+  const folder = workspace.path('bundles', lab.folder);
+  const reference = readText(workspace.referenceFile(lab));
+  const imported = [reference, ...answers].flatMap((text) => [...text.matchAll(/ from '#([^']+)\.js'/g)]);
+  const sources: string[] = [];
+  await build({
+    input: {
+      child: workspace.path('labs', 'runner', 'sandbox', 'check-child.node.ts'),
+      grade: workspace.labFile(lab, 'grade.test.ts'),
+      ...Object.fromEntries(imported.map(([, name]) => [name, workspace.path('chapters', `${name}.ts`)])),
+    },
+    cwd: workspace.root,
+    platform: 'node',
+    external: (specifier) => specifier === lab.specifier || isPackage(specifier),
+    transform: { target: TARGET },
+    // The output would omit the modules that were inlined.
+    plugins: [{ name: 'sources', moduleParsed: ({ id }) => void (isAbsolute(id) && sources.push(resolve(id))) }],
+    logLevel: 'silent',
+    output: { dir: folder, format: 'esm' },
+  });
+  // `#01-data-model/paths.js` now resolves to that chapter's entry point, and the lab's specifier to the answer.
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type: 'module', imports: { '#*': './*' } }));
+  const files = {
+    gradeFile: join(folder, 'grade.js'),
+    learnerFile: join(folder, lab.specifier.slice(1)),
+    referenceFile: join(folder, 'reference.js'),
+  };
+  makeFolder(dirname(files.learnerFile));
+  compile(workspace.referenceFile(lab), files.referenceFile);
+
+  return {
+    entryPoint: join(folder, 'child.js'),
+    // In runs this short, inlining costs V8 more time than it saves.
+    execArgv: ['--no-turbo-inlining'],
+    currentFiles: () => {
+      compile(workspace.learnerFile(lab), files.learnerFile);
+      return files;
+    },
+    sourcesOf: (loadedFiles) =>
+      loadedFiles.includes(files.learnerFile) ? [...sources, workspace.learnerFile(lab)] : sources,
+  };
+}
+
+const isPackage = (specifier: string): boolean => !/^[#.\0]/.test(specifier) && !isAbsolute(specifier);
+
+/** @throws {LabError} the source has a syntax error */
+function compile(sourcePath: string, targetPath: string): void {
+  const { code, errors } = transformSync(sourcePath, readText(sourcePath), { target: TARGET });
+  if (errors.length > 0) throw new LabError(`${sourcePath} does not compile: ${errors[0]?.message}`);
+  writeFileSync(targetPath, code);
+}

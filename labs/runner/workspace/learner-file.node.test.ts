@@ -1,0 +1,122 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { type Lab, readText, Workspace } from '../project.node.js';
+import { hasNewStarter, isStarter, reset, startIfNew, update } from './learner-file.node.js';
+import { isProved, saveProgress } from './progress.node.js';
+
+const lab: Lab = {
+  number: '11',
+  folder: '11-x',
+  manifest: { title: 'X', goal: '', file: 'x.ts', effortMinutes: [1, 2], after: [], gaps: [], points: 1 },
+  condition: 'lab-11',
+  specifier: '#11-x/x.js',
+};
+const STARTER = 'one\ntwo\nthree\nfour\nfive\nsix\nseven\n';
+
+let workspace: Workspace;
+const own = (): string => readFileSync(workspace.learnerFile(lab), 'utf8');
+const write = (text: string | Buffer): void => writeFileSync(workspace.learnerFile(lab), text);
+const setStarter = (text: string): void => {
+  mkdirSync(dirname(workspace.starterFile(lab)), { recursive: true });
+  writeFileSync(workspace.starterFile(lab), text);
+};
+
+beforeEach(() => {
+  workspace = new Workspace(mkdtempSync(join(tmpdir(), 'zoowalk-learner-')));
+  setStarter(STARTER);
+});
+afterEach(() => rmSync(workspace.root, { recursive: true, force: true }));
+
+test('the first time the starter is put in its place, and never again', () => {
+  expect(startIfNew(workspace, lab)).toBe(true);
+  expect(own()).toBe(STARTER);
+  write('mine');
+  expect(startIfNew(workspace, lab)).toBe(false);
+  expect(own()).toBe('mine');
+});
+
+test('a file of another name is not passed over in silence', () => {
+  writeFileSync(workspace.labFile(lab, 'lab.ts'), '');
+  writeFileSync(workspace.labFile(lab, 'X.ts'), 'mine');
+  expect(() => startIfNew(workspace, lab)).toThrow('There is labs/11-x/X.ts, but this lab reads labs/11-x/x.ts');
+  expect(existsSync(workspace.learnerFile(lab))).toBe(false);
+});
+
+test('beginning anew keeps what was there, each time', () => {
+  expect(reset(workspace, lab)).toBeNull();
+  write('first');
+  expect(reset(workspace, lab)).toBe('labs/11-x/x.ts.before-1');
+  write('second');
+  expect(reset(workspace, lab)).toBe('labs/11-x/x.ts.before-2');
+  expect(own()).toBe(STARTER);
+  expect(readFileSync(join(workspace.root, 'labs/11-x/x.ts.before-2'), 'utf8')).toBe('second');
+});
+
+test('a new starter is merged with what the learner wrote', () => {
+  startIfNew(workspace, lab);
+  expect([hasNewStarter(workspace, lab), update(workspace, lab).kind]).toEqual([false, 'nothing new']);
+  write(STARTER.replace('two', 'TWO'));
+  setStarter(STARTER.replace('six', 'SIX'));
+  expect(hasNewStarter(workspace, lab)).toBe(true);
+  expect(update(workspace, lab)).toEqual({ kind: 'merged', conflicts: 0, backup: 'labs/11-x/x.ts.before-1' });
+  expect(own()).toBe(STARTER.replace('two', 'TWO').replace('six', 'SIX'));
+  expect(update(workspace, lab).kind).toBe('nothing new');
+});
+
+test('an editor may end lines in its own way', () => {
+  startIfNew(workspace, lab);
+  const inWindows = (text: string): string => text.replaceAll('\n', '\r\n');
+  write(inWindows(STARTER));
+  expect(isStarter(workspace, lab)).toBe(true);
+  write(inWindows(STARTER.replace('two', 'TWO')));
+  expect(isStarter(workspace, lab)).toBe(false);
+  setStarter(STARTER.replace('six', 'SIX'));
+  expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 0 });
+  expect(own()).toBe(inWindows(STARTER.replace('two', 'TWO').replace('six', 'SIX')));
+});
+
+test('where both have changed the same, the learner decides', () => {
+  startIfNew(workspace, lab);
+  write(STARTER.replace('two', 'mine'));
+  setStarter(STARTER.replace('two', 'theirs'));
+  expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 1 });
+  expect(own()).toContain('<<<<<<< yours\nmine\n=======\ntheirs\n>>>>>>> the new starter\n');
+});
+
+const fromWindows = (text: string, encoding: BufferEncoding): Buffer =>
+  Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, encoding);
+
+test.each([
+  ['UTF-8', fromWindows(STARTER, 'utf8')],
+  ['UTF-16LE', fromWindows(STARTER, 'utf16le')],
+  ['UTF-16BE', fromWindows(STARTER, 'utf16le').swap16()],
+])(
+  'the starter saved as %s with a BOM and CRLF is still the starter, and its backup has the same bytes',
+  (_, bytes) => {
+    write(bytes);
+    expect(readText(workspace.learnerFile(lab))).toBe(STARTER);
+    expect(isStarter(workspace, lab)).toBe(true);
+    expect(readFileSync(workspace.path(reset(workspace, lab) as string))).toEqual(bytes);
+  },
+);
+
+test('a BOM does not conflict with an update to the first line', () => {
+  startIfNew(workspace, lab);
+  write(fromWindows(STARTER.replace('six', 'mine'), 'utf8'));
+  setStarter(STARTER.replace('one', 'new'));
+  expect(update(workspace, lab)).toMatchObject({ conflicts: 0 });
+  expect(own()).toBe('new\r\ntwo\r\nthree\r\nfour\r\nfive\r\nmine\r\nseven\r\n');
+});
+
+test('a UTF-16 file is refused with the fix', () => {
+  write(fromWindows(STARTER, 'utf16le'));
+  expect(() => startIfNew(workspace, lab)).toThrow('labs/11-x/x.ts is encoded as UTF-16. Save it as UTF-8');
+});
+
+test('a stored pass of a file with CRLF and a byte order mark still counts', () => {
+  write('\uFEFFmine\r\n');
+  saveProgress(workspace, lab, { passedFile: '9d168130670a8c3fda470b6a05099a85876aca24d6d7c6d3f89a58e6cfebd36b' });
+  expect(isProved(workspace, lab)).toBe(true);
+});

@@ -1,0 +1,65 @@
+import type { Action } from '@chapters/simulator/player/server-actions.js';
+import { type ReactNode, useId, useState } from 'react';
+import { buttonsFor, WaitOrUndo } from './action-buttons';
+import OperationForm from './OperationForm';
+import styles from './styles.module.css';
+import type { Shown } from './worker';
+
+interface Props {
+  readonly run: Shown<'server'>;
+  readonly isServing: boolean;
+  /** The reader has done something already. */
+  readonly isChanged: boolean;
+  readonly freePlay: boolean;
+  readonly onAct: (action: Action) => void;
+  readonly onReset: () => void;
+}
+
+/** What the reader can do to the run at this step. */
+export default function Doings({ run, isServing, isChanged, freePlay, onAct, onReset }: Props): ReactNode {
+  const [client, setClient] = useState(run.clients[0] ?? '');
+  const id = useId();
+  const button = buttonsFor(onAct);
+  const faults = (
+    <>
+      <fieldset className={styles.group}>
+        <legend>{run.serverLabel}</legend>
+        {button('Crash', { kind: 'crash' }, !isServing)}
+        {button('Kill', { kind: 'kill' }, !isServing)}
+        {button('Restart', { kind: 'restart' })}
+      </fieldset>
+      <fieldset className={styles.group}>
+        <legend>
+          <label htmlFor={`${id}client`} className={styles.hidden}>
+            Client
+          </label>
+          <select id={`${id}client`} value={client} onChange={(event) => setClient(event.target.value)}>
+            {run.clients.map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        </legend>
+        {button('Break connection', { kind: 'break', client, redraws: 0 })}
+        {button('Cut off', { kind: 'partition', client })}
+        {button('Heal', { kind: 'heal', client })}
+        {button('Crash', { kind: 'crash-client', client })}
+        {freePlay && button('Start again', { kind: 'start-client', client })}
+      </fieldset>
+      <WaitOrUndo isChanged={isChanged} onAct={onAct} onReset={onReset} />
+    </>
+  );
+  if (freePlay) {
+    return (
+      <div className={styles.doings}>
+        <OperationForm client={client} clients={run.clients} onClient={setClient} onAct={onAct} />
+        {faults}
+      </div>
+    );
+  }
+  return (
+    <details className={styles.interfere}>
+      <summary>Interfere at this step</summary>
+      <div className={styles.doings}>{faults}</div>
+    </details>
+  );
+}
