@@ -6,21 +6,21 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { measurableClients, measureClients } from './clients/measure.node.js';
+import { installedClients, measureClients } from './clients/measure.node.js';
 import { interleaveFailovers, interleaveLoads, interleaveStartUps } from './interleave.node.js';
 import { type Load, type LoadResult, parseLoad } from './load/load-plan.js';
 import { lockClients, measureLock } from './lock/measure.node.js';
 import { measureMemory } from './memory/measure.node.js';
 import { microBenchmarks, runMicro } from './micro/run-micro.node.js';
 import { currentCommit, describeMachine } from './report/machine.node.js';
-import { reportText } from './report/report.js';
-import { repository } from './repository.node.js';
+import { formatReport } from './report/report.js';
+import { repositoryRoot } from './repository.node.js';
 import {
   type BenchResults,
   type ClientResult,
   type FailoverResult,
   type LockResult,
-  type Measured,
+  type MeasurementSeries,
   type MemoryResult,
   type MicroResult,
   type ServerKind,
@@ -30,8 +30,8 @@ import {
   type SuccessorsResult,
   serverKinds,
 } from './results.js';
-import { whyNotStartable } from './servers/bench-server.node.js';
-import { type Layout, layoutName, parseLayouts, rolesOf } from './servers/topology.js';
+import { findMissingPrerequisite } from './servers/bench-server.node.js';
+import { formatTopology, parseTopologies, rolesOf, type Topology } from './servers/topology.js';
 import { measureStorage } from './storage/measure.node.js';
 import { measureSuccessors } from './successors/measure.node.js';
 import { workloads } from './workloads.js';
@@ -45,27 +45,27 @@ const LOCK = 'lock';
 const STORAGE = 'storage';
 const SUCCESSORS = 'successors';
 /** What is no workload. */
-const OTHERS: readonly string[] = [STARTUP, FAILOVER, MEMORY, MICRO, CLIENTS, LOCK, STORAGE, SUCCESSORS];
+const NON_LOAD_BENCHMARKS: readonly string[] = [STARTUP, FAILOVER, MEMORY, MICRO, CLIENTS, LOCK, STORAGE, SUCCESSORS];
 const DEFAULT_NAMES = ['get', 'set', 'create', STARTUP];
 const DEFAULT_LOADS = '1:1,10:1,10:16,50:64';
 const DEFAULT_STARTUP_ROUNDS = 7;
 
 /** What a run takes beside its warm-up and its measured time: generator, waiting, undoing. For the estimate only. */
-const SECONDS_AROUND_RUN = 2;
-const SECONDS_AROUND_WORKLOAD = 8;
-const SECONDS_OF_START = 3;
-const SECONDS_OF_MICRO = 2;
-const SECONDS_OF_MEMORY = 60;
-const RUNS_OF_CLIENT = 7;
-const SECONDS_OF_LOCK = 15;
-const SECONDS_OF_STORAGE = 70;
-const SECONDS_OF_SUCCESSORS = 130;
+const RUN_OVERHEAD_SECONDS = 2;
+const WORKLOAD_OVERHEAD_SECONDS = 8;
+const STARTUP_SECONDS = 3;
+const MICRO_SECONDS = 2;
+const MEMORY_SECONDS = 60;
+const RUNS_PER_CLIENT = 7;
+const LOCK_SECONDS = 15;
+const STORAGE_SECONDS = 70;
+const SUCCESSORS_SECONDS = 130;
 
 interface Options {
   readonly vs?: 'apache';
   readonly only: ServerKind;
   readonly load: readonly Load[];
-  readonly members: readonly Layout[];
+  readonly members: readonly Topology[];
   readonly perRole?: true;
   readonly tls?: true;
   readonly waiters: number;
@@ -90,13 +90,13 @@ const command = new Command('bench')
   )
   .addOption(
     new Option('--load <list>', 'sessions:outstanding requests of each, several with commas')
-      .argParser(readAs(parseLoads))
+      .argParser(toArgParser(parseLoads))
       .default(parseLoads(DEFAULT_LOADS), DEFAULT_LOADS),
   )
   .addOption(
     new Option('--members <list>', 'ensembles of so many servers, in place of one alone; 3+10: ten more observe')
-      .argParser(readAs(parseLayouts))
-      .default(parseLayouts('1'), '1'),
+      .argParser(toArgParser(parseTopologies))
+      .default(parseTopologies('1'), '1'),
   )
   .option('--per-role', 'runs each load on the leader, on a follower and on an observer, in turn; needs --members')
   .option('--tls', 'loads come over TLS')
@@ -115,33 +115,33 @@ const command = new Command('bench')
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
   .action(run);
 
-refuseOptionsThatNpmTook();
+rejectOptionsConsumedByNpm();
 await command.parseAsync();
 
 async function run(names: string[], options: Options): Promise<void> {
   if (options.list) return listWorkloads();
-  const chosen = [...new Set(names.length > 0 ? names : DEFAULT_NAMES)];
-  for (const name of chosen) {
-    if (!OTHERS.includes(name) && !workloads.has(name)) {
+  const selected = [...new Set(names.length > 0 ? names : DEFAULT_NAMES)];
+  for (const name of selected) {
+    if (!NON_LOAD_BENCHMARKS.includes(name) && !workloads.has(name)) {
       command.error(`there is no workload "${name}"; --list shows them`);
     }
   }
-  if (options.perRole && options.members.some((layout) => rolesOf(layout).length === 0)) {
+  if (options.perRole && options.members.some((topology) => rolesOf(topology).length === 0)) {
     command.error('--per-role needs an ensemble, because a standalone server has no roles: use --members 3 or 3+1');
   }
   const servers: ServerKind[] = options.vs ? ['ours', options.vs] : [options.only];
-  const needed = chosen.some((name) => name !== MICRO) ? servers : [];
+  const needed = selected.some((name) => name !== MICRO) ? servers : [];
   for (const server of needed) {
-    const reason = whyNotStartable(server);
+    const reason = findMissingPrerequisite(server);
     if (reason !== null) fail(reason);
   }
-  process.exitCode = await measure(chosen, servers, options);
+  process.exitCode = await measure(selected, servers, options);
   process.exit();
 }
 
 /** @returns the exit code */
 async function measure(names: readonly string[], servers: readonly ServerKind[], options: Options): Promise<number> {
-  const [first] = options.members as [Layout, ...Layout[]];
+  const [first] = options.members as [Topology, ...Topology[]];
   const settings: Settings = {
     members: first.voters,
     layouts: options.members,
@@ -154,14 +154,14 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
   };
   const startedAt = new Date().toISOString();
   const machine = describeMachine(servers.includes('apache') || names.includes(SUCCESSORS));
-  const loads: Measured<LoadResult>[] = [];
-  let startUp: Measured<StartUpResult> | null = null;
-  let failover: Measured<FailoverResult> | null = null;
+  const loads: MeasurementSeries<LoadResult>[] = [];
+  let startUp: MeasurementSeries<StartUpResult> | null = null;
+  let failover: MeasurementSeries<FailoverResult> | null = null;
   const memory: MemoryResult[] = [];
   let micro: MicroResult[] = [];
-  let clients: Measured<ClientResult>[] = [];
-  let lock: Measured<LockResult> | null = null;
-  let storage: Measured<StorageResult> | null = null;
+  let clients: MeasurementSeries<ClientResult>[] = [];
+  let lock: MeasurementSeries<LockResult> | null = null;
+  let storage: MeasurementSeries<StorageResult> | null = null;
   let successors: SuccessorsResult | null = null;
   let failure: Error | null = null;
   progress(`about ${Math.ceil(estimateSeconds(names, servers, settings, options.load) / 60)} min in all`);
@@ -176,10 +176,10 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
       else if (name === STARTUP) startUp = await interleaveStartUps(servers, settings, progress);
       else if (name === FAILOVER) failover = await interleaveFailovers(servers, settings, progress);
       else {
-        for (const layout of options.members) {
-          const title = options.members.length === 1 ? name : `${name} ${layoutName(layout)}`;
-          const place = { workload: name, layout };
-          await interleaveLoads(title, place, options.load, servers, settings, progress, (load) => loads.push(load));
+        for (const topology of options.members) {
+          const title = options.members.length === 1 ? name : `${name} ${formatTopology(topology)}`;
+          const setup = { workload: name, topology };
+          await interleaveLoads(title, setup, options.load, servers, settings, progress, (load) => loads.push(load));
         }
       }
     }
@@ -203,7 +203,7 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
     storage,
     successors,
   };
-  process.stdout.write(options.json ? `${JSON.stringify(results, null, 2)}\n` : reportText(results));
+  process.stdout.write(options.json ? `${JSON.stringify(results, null, 2)}\n` : formatReport(results));
   if (failure !== null) {
     progress(`failed; what is above was measured before. ${failure.message}`);
     return 1;
@@ -213,13 +213,13 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
 }
 
 function save(results: BenchResults, name: string): void {
-  const folder = join(repository, 'bench/results');
-  mkdirSync(folder, { recursive: true });
-  const base = join(folder, `${results.startedAt.slice(0, 10)}-${name}`);
+  const dir = join(repositoryRoot, 'bench/results');
+  mkdirSync(dir, { recursive: true });
+  const base = join(dir, `${results.startedAt.slice(0, 10)}-${name}`);
   let path = `${base}.json`;
   for (let i = 2; existsSync(path); i++) path = `${base}-${i}.json`;
   writeFileSync(path, `${JSON.stringify(results, null, 2)}\n`);
-  progress(`saved in ${relative(repository, path)}`);
+  progress(`saved in ${relative(repositoryRoot, path)}`);
 }
 
 function estimateSeconds(
@@ -228,21 +228,21 @@ function estimateSeconds(
   settings: Settings,
   loads: readonly Load[],
 ): number {
-  const runSeconds = settings.warmUpSeconds + settings.measuredSeconds + SECONDS_AROUND_RUN;
-  const layoutSeconds = (layout: Layout): number =>
-    SECONDS_AROUND_WORKLOAD +
-    (settings.isPerRole ? rolesOf(layout).length : 1) * loads.length * settings.rounds * runSeconds;
-  const workloadSeconds = (settings.layouts ?? []).reduce((sum, layout) => sum + layoutSeconds(layout), 0);
+  const runSeconds = settings.warmUpSeconds + settings.measuredSeconds + RUN_OVERHEAD_SECONDS;
+  const topologySeconds = (topology: Topology): number =>
+    WORKLOAD_OVERHEAD_SECONDS +
+    (settings.isPerRole ? rolesOf(topology).length : 1) * loads.length * settings.rounds * runSeconds;
+  const workloadSeconds = (settings.layouts ?? []).reduce((sum, topology) => sum + topologySeconds(topology), 0);
   const secondsOf = (name: string) => {
-    if (name === MICRO) return microBenchmarks.length * SECONDS_OF_MICRO;
-    if (name === MEMORY) return servers.length * SECONDS_OF_MEMORY;
-    if (name === CLIENTS) return measurableClients().length * RUNS_OF_CLIENT * settings.rounds * runSeconds;
-    if (name === LOCK) return lockClients.length * SECONDS_OF_LOCK * settings.rounds;
-    if (name === STORAGE) return servers.length * SECONDS_OF_STORAGE * settings.rounds;
-    if (name === SUCCESSORS) return SECONDS_OF_SUCCESSORS * settings.rounds;
+    if (name === MICRO) return microBenchmarks.length * MICRO_SECONDS;
+    if (name === MEMORY) return servers.length * MEMORY_SECONDS;
+    if (name === CLIENTS) return installedClients().length * RUNS_PER_CLIENT * settings.rounds * runSeconds;
+    if (name === LOCK) return lockClients.length * LOCK_SECONDS * settings.rounds;
+    if (name === STORAGE) return servers.length * STORAGE_SECONDS * settings.rounds;
+    if (name === SUCCESSORS) return SUCCESSORS_SECONDS * settings.rounds;
     return (
       servers.length *
-      (name === STARTUP || name === FAILOVER ? SECONDS_OF_START * settings.startUpRounds : workloadSeconds)
+      (name === STARTUP || name === FAILOVER ? STARTUP_SECONDS * settings.startUpRounds : workloadSeconds)
     );
   };
   return names.reduce((sum, name) => sum + secondsOf(name), 0);
@@ -266,7 +266,7 @@ function parseLoads(text: string): Load[] {
 }
 
 /** What is wrong with a value is told as the command tells it. */
-function readAs<T>(parse: (text: string) => T): (text: string) => T {
+function toArgParser<T>(parse: (text: string) => T): (text: string) => T {
   return (text) => {
     try {
       return parse(text);
@@ -276,16 +276,16 @@ function readAs<T>(parse: (text: string) => T): (text: string) => T {
   };
 }
 
-function parseNumber(min: number, max: number, whole = false): (text: string) => number {
+function parseNumber(min: number, max: number, isInteger = false): (text: string) => number {
   return (text) => {
     const value = text.trim() === '' ? Number.NaN : Number(text);
-    if (value >= min && value <= max && (!whole || Number.isInteger(value))) return value;
-    throw new InvalidArgumentError(`A ${whole ? 'whole ' : ''}number from ${min} to ${max} is needed.`);
+    if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
+    throw new InvalidArgumentError(`A ${isInteger ? 'whole ' : ''}number from ${min} to ${max} is needed.`);
   };
 }
 
 /** `npm run bench --save` gives `--save` to npm, which leaves nothing of it but a variable. */
-function refuseOptionsThatNpmTook(): void {
+function rejectOptionsConsumedByNpm(): void {
   if (process.env.npm_lifecycle_event !== 'bench') return;
   for (const { long } of command.options) {
     const variable = `npm_config_${long?.slice(2).replaceAll('-', '_')}`;

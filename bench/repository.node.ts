@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 
 /** The root folder, with package.json. */
-export const repository = fileURLToPath(new URL('..', import.meta.url));
+export const repositoryRoot = fileURLToPath(new URL('..', import.meta.url));
 
-/** Arguments of `node` that let it run a .ts file, when it is started in `repository`. */
-export const TYPESCRIPT = ['--import', 'tsx'] as const;
+/** Arguments of `node` that let it run a .ts file, when it is started in `repositoryRoot`. */
+export const TSX_ARGS = ['--import', 'tsx'] as const;

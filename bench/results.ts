@@ -1,7 +1,7 @@
 /** What a run of the benchmark found: what `--json` prints and `--save` keeps. */
 
 import type { LoadResult } from './load/load-plan.js';
-import type { Layout } from './servers/topology.js';
+import type { Topology } from './servers/topology.js';
 
 export const serverKinds = ['ours', 'apache', 'echo'] as const;
 export type ServerKind = (typeof serverKinds)[number];
@@ -15,18 +15,18 @@ export interface BenchResults {
   readonly settings: Settings;
   /** In the order of the columns and of the runs in a round: the first one is compared with the second. */
   readonly servers: readonly ServerKind[];
-  readonly loads: readonly Measured<LoadResult>[];
-  readonly startUp: Measured<StartUpResult> | null;
-  readonly failover: Measured<FailoverResult> | null;
+  readonly loads: readonly MeasurementSeries<LoadResult>[];
+  readonly startUp: MeasurementSeries<StartUpResult> | null;
+  readonly failover: MeasurementSeries<FailoverResult> | null;
   /** One for each server, in the order of `servers`; empty when it was not measured. */
   readonly memory: readonly MemoryResult[];
   readonly micro: readonly MicroResult[];
   /** Empty when clients were not measured. */
-  readonly clients: readonly Measured<ClientResult>[];
+  readonly clients: readonly MeasurementSeries<ClientResult>[];
   /** Not in results that are older than this measurement. */
-  readonly lock?: Measured<LockResult> | null;
+  readonly lock?: MeasurementSeries<LockResult> | null;
   /** The same. */
-  readonly storage?: Measured<StorageResult> | null;
+  readonly storage?: MeasurementSeries<StorageResult> | null;
   /** The same. */
   readonly successors?: SuccessorsResult | null;
 }
@@ -35,7 +35,7 @@ export interface Settings {
   /** How many servers are one ZooKeeper; with several layouts, of the first. */
   readonly members: number;
   /** On which ensembles loads were put, one after the other. Not in results that are older than this. */
-  readonly layouts?: readonly Layout[];
+  readonly layouts?: readonly Topology[];
   /** Whether the loads came over TLS. Not in results that are older than this. */
   readonly isTls?: boolean;
   /** Whether each load ran once per role, with all its sessions on one member. Absent in older results. */
@@ -47,7 +47,7 @@ export interface Settings {
 }
 
 /** All rounds of one thing. Each round has one result per server, in the order of `servers`, or per client. */
-export interface Measured<Result> {
+export interface MeasurementSeries<Result> {
   /** Such as `get 10:16`. */
   readonly name: string;
   readonly rounds: readonly (readonly Result[])[];
@@ -67,11 +67,11 @@ export interface FailoverResult {
 
 /** What a server needs for things that do nothing. */
 export interface MemoryResult {
-  readonly sessions: HeldResult;
-  readonly watches: HeldResult;
+  readonly sessions: FootprintResult;
+  readonly watches: FootprintResult;
 }
 
-export interface HeldResult {
+export interface FootprintResult {
   readonly count: number;
   /** How long it took until all of them were there. */
   readonly seconds: number;
@@ -125,7 +125,7 @@ export interface SuccessorsResult {
   /** Each program with its version. */
   readonly titles: readonly string[];
   /** One number for each program in each round. */
-  readonly figures: readonly Measured<number>[];
+  readonly figures: readonly MeasurementSeries<number>[];
 }
 
 export interface MicroResult {

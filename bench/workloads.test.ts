@@ -105,7 +105,7 @@ describe('workloads', () => {
   });
 
   test('delete takes away what was made by the request of the same number, and that alone', () => {
-    const fed = decode(workload('delete').feed?.(12) ?? [], 1500).map(({ record }) => record?.path);
+    const fed = decode(workload('delete').seed?.(12) ?? [], 1500).map(({ record }) => record?.path);
     const deleted = requestsOf('delete', 12, 1500);
     expect(new Set(fed).size).toBe(1500);
     expect(deleted.map(({ record }) => record)).toEqual(fed.map((path) => ({ path, version: -1 })));
@@ -172,7 +172,7 @@ function nodesOf(name: string): Map<string, AnyRequest> {
 function decode(templates: readonly RequestTemplate[], count: number): DecodedRequest[] {
   const ring = new RequestRing(templates, 1);
   return Array.from({ length: count }, () => {
-    ring.take(1);
+    ring.prepare(1);
     return decodeFrame(ring.first);
   });
 }
@@ -180,7 +180,7 @@ function decode(templates: readonly RequestTemplate[], count: number): DecodedRe
 function stepsOf(templates: readonly RequestTemplate[], count: number): MultiStep[][] {
   const ring = new RequestRing(templates, 1);
   return Array.from({ length: count }, () => {
-    ring.take(1);
+    ring.prepare(1);
     const archive = new BinaryInputArchive(ring.first);
     expect(archive.readInt()).toBe(ring.first.length - 4);
     expect(RequestHeader.read(archive).type).toBe(OpCode.multi);

@@ -36,7 +36,7 @@ export interface Workload {
    * What makes the thing that the request of the same number uses up, run before and not measured. Such a workload is
    * measured from its first request to its last, not for a time.
    */
-  feed?(session: number): RequestTemplate[];
+  seed?(session: number): RequestTemplate[];
   /** Clients that come and go: each opens a session only to close it, and then the next one. */
   readonly isChurn?: true;
 }
@@ -46,7 +46,7 @@ const PARENTS = 100;
 const CHILDREN = 10;
 const MULTI_STEPS = 10;
 const DATA = Buffer.alloc(100, 'zoowalk ');
-const OPEN_TO_ALL: ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
+const OPEN_ACL: ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 const ANY_VERSION = -1;
 
 const list: readonly Workload[] = [
@@ -81,7 +81,7 @@ const list: readonly Workload[] = [
     nodes: () => [
       create('/bench'),
       create('/bench/parent'),
-      ...numbered(CHILDREN).map((child) => create(`/bench/parent/${child}`)),
+      ...paddedNumbers(CHILDREN).map((child) => create(`/bench/parent/${child}`)),
     ],
     requests: () => [requestTemplate(OpCode.getChildren, GetChildrenRequest, { path: '/bench/parent', watch: false })],
   },
@@ -102,7 +102,7 @@ const list: readonly Workload[] = [
     name: 'delete',
     summary: 'delete of persistent nodes of 100 B below 100 parents, made before',
     nodes: createParents,
-    feed: (session) => [create(newNodePath(session), DATA)],
+    seed: (session) => [create(newNodePath(session), DATA)],
     requests: (session) => [remove(newNodePath(session))],
   },
   {
@@ -139,7 +139,7 @@ function dataNodes(): RequestTemplate[] {
   return [
     create('/bench'),
     create('/bench/data'),
-    ...numbered(DATA_NODES).map((node) => create(`/bench/data/${node}`, DATA)),
+    ...paddedNumbers(DATA_NODES).map((node) => create(`/bench/data/${node}`, DATA)),
   ];
 }
 
@@ -147,13 +147,13 @@ function createParents(): RequestTemplate[] {
   return [
     create('/bench'),
     create('/bench/create'),
-    ...numbered(PARENTS).map((parent) => create(`/bench/create/${parent}`)),
+    ...paddedNumbers(PARENTS).map((parent) => create(`/bench/create/${parent}`)),
   ];
 }
 
 /** Every session begins at another node. */
 function dataPaths(session: number): string[] {
-  return numbered(DATA_NODES).map((_, i, all) => `/bench/data/${all[(i + 7 * session) % DATA_NODES]}`);
+  return paddedNumbers(DATA_NODES).map((_, i, all) => `/bench/data/${all[(i + 7 * session) % DATA_NODES]}`);
 }
 
 /** The parent is the last two digits of the child's number, so that the parents are used in turn. */
@@ -173,7 +173,7 @@ function create(path: string, data: Buffer = Buffer.alloc(0)): RequestTemplate {
 const createRecord = (path: string, data: Buffer): CreateRequest => ({
   path,
   data,
-  acl: OPEN_TO_ALL,
+  acl: OPEN_ACL,
   flags: CreateMode.persistent,
 });
 
@@ -194,6 +194,6 @@ function setData(path: string): RequestTemplate {
 }
 
 /** `00`, `01` … */
-function numbered(count: number): string[] {
+function paddedNumbers(count: number): string[] {
   return Array.from({ length: count }, (_, i) => String(i).padStart(2, '0'));
 }

@@ -73,12 +73,12 @@ function checkNotice(paths: readonly string[]): void {
 function writeTypes(): void {
   const chapters = join(project, 'chapters').replaceAll('\\', '/');
   const declarations = emitDeclarations(chapters);
-  const reached = ['index.node.d.ts'];
-  for (const path of reached) {
+  const reachable = ['index.node.d.ts'];
+  for (const path of reachable) {
     const text = declarations.get(path);
     if (text === undefined) throw new Error(`there are no types for chapters/${path}`);
     const rewritten = text.replace(/(['"])#([^'"]+)\.js\1/g, (_, quote: string, target: string) => {
-      if (!reached.includes(`${target}.d.ts`)) reached.push(`${target}.d.ts`);
+      if (!reachable.includes(`${target}.d.ts`)) reachable.push(`${target}.d.ts`);
       const relative = posix.relative(posix.dirname(path), `${target}.cjs`);
       return `${quote}${relative.startsWith('.') ? relative : `./${relative}`}${quote}`;
     });

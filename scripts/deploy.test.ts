@@ -9,11 +9,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
-import { project, run } from '#testing/harness/packed-package.node.js';
+import { project, runOrThrow } from '#testing/harness/packed-package.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 /** Packages that only look over other formats: they are asked for by name, as the models of Kubernetes are. */
@@ -30,11 +30,11 @@ const running: (() => Promise<void>)[] = [];
 
 beforeAll(async () => {
   scratch = mkdtempSync(join(tmpdir(), 'zoowalk-deploy-'));
-  const pack = await run('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], project);
+  const pack = await runOrThrow('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], project);
   const [{ filename }] = JSON.parse(pack.stdout) as [{ filename: string }];
   const prefix = join(scratch, 'image');
   const options = ['--global', '--prefix', prefix, '--offline', '--no-audit'];
-  await run('npm', ['install', ...options, join(scratch, filename)], scratch);
+  await runOrThrow('npm', ['install', ...options, join(scratch, filename)], scratch);
   env = { ...process.env, PATH: `${join(prefix, 'bin')}:${process.env.PATH}` };
 });
 afterAll(async () => {
@@ -47,7 +47,7 @@ afterAll(async () => {
  * @returns ends it before
  */
 function start(command: string, args: readonly string[], more: NodeJS.ProcessEnv = {}): () => Promise<void> {
-  const child = spawnTied(command, args, { stdio: 'ignore', cwd: scratch, env: { ...env, ...more } });
+  const child = spawnManaged(command, args, { stdio: 'ignore', cwd: scratch, env: { ...env, ...more } });
   const exited = new Promise<void>((resolve) => child.once('close', () => resolve()));
   const end = (): Promise<void> => {
     child.kill('SIGKILL');
@@ -74,7 +74,7 @@ describe('the Dockerfile', () => {
     expect(here.join()).not.toBe(args.join());
     start(program as string, here);
     await eventually('it serves', async () =>
-      (await fourLetterWord(port, 'srvr').catch(() => '')).includes('Mode: standalone'),
+      (await sendFourLetterWord(port, 'srvr').catch(() => '')).includes('Mode: standalone'),
     );
   });
 });
@@ -144,7 +144,7 @@ describe('the manifest of Kubernetes', () => {
 
     const ends = [startPod(0)];
     await eventually('the first pod answers reads', async () =>
-      (await fourLetterWord(pods[0]?.port ?? 0, 'srvr').catch(() => '')).includes('Mode: read-only'),
+      (await sendFourLetterWord(pods[0]?.port ?? 0, 'srvr').catch(() => '')).includes('Mode: read-only'),
     );
     expect(await isReady(0)).toBe(false);
     for (let ordinal = 1; ordinal < replicas; ordinal++) ends.push(startPod(ordinal));

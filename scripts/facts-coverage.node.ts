@@ -4,8 +4,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { coverageFile, type FactsReport } from '#testing/harness/coverage-reporter.node.js';
-import { type Fact, readFacts, readLeftOut } from '#testing/harness/facts.node.js';
-import { type ChapterCoverage, coverageByChapter, coverageTable } from '#testing/harness/facts-coverage.js';
+import { type Fact, readExcludedFacts, readFacts } from '#testing/harness/facts.node.js';
+import { type ChapterCoverage, coverageByChapter, formatCoverageTable } from '#testing/harness/facts-coverage.js';
 
 new Command('npm run facts --')
   .description('Prints how many of the facts are proved, by the last run of the tests.')
@@ -17,13 +17,14 @@ new Command('npm run facts --')
 function print(filters: readonly string[], rows: boolean): void {
   const facts = readFacts();
   const report = readReport();
-  const wanted = (chapter: ChapterCoverage) =>
+  const matchesFilter = (chapter: ChapterCoverage) =>
     filters.length === 0 || filters.some((part) => chapter.chapter.includes(part));
-  const chapters = coverageByChapter(facts.values(), readLeftOut(), report.proofs).filter(wanted);
-  for (const line of coverageTable(chapters)) console.log(line);
+  const chapters = coverageByChapter(facts.values(), readExcludedFacts(), report.proofs).filter(matchesFilter);
+  for (const line of formatCoverageTable(chapters)) console.log(line);
   if (rows) for (const chapter of chapters) printUnproved(chapter, facts);
-  const after = chapters.flatMap(({ provedAfterAllIds }) => provedAfterAllIds);
-  if (after.length > 0) console.log(`\nSaid to be left out, and proved all the same: ${after.join(', ')}`);
+  const provedButExcluded = chapters.flatMap(({ provedAfterAllIds }) => provedAfterAllIds);
+  if (provedButExcluded.length > 0)
+    console.log(`\nSaid to be left out, and proved all the same: ${provedButExcluded.join(', ')}`);
   console.log(`\nFrom the last run of the tests: ${report.testFiles} files.`);
 }
 

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { GUARD_MS, runProgram } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, runProgram } from '#testing/processes/child-process.node.js';
 import { commandLine } from './programs.node.js';
 
 const project = fileURLToPath(new URL('..', import.meta.url));
@@ -83,7 +83,7 @@ interface Violation {
   readonly rule: { readonly name: string };
 }
 
-test('who may import whom', { timeout: GUARD_MS }, async () => {
+test('who may import whom', { timeout: HANG_TIMEOUT_MS }, async () => {
   const sources = new Map<string, string>();
   const add = (path: string, line: string) => sources.set(path, (sources.get(path) ?? 'export {};\n') + line);
   for (const [from, to] of IMPORTS) {
@@ -143,7 +143,7 @@ const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'every
   ['use(0 as any);', 'Unexpected any', 'everywhere'],
 ];
 
-test('what a file may use', { timeout: GUARD_MS }, async () => {
+test('what a file may use', { timeout: HANG_TIMEOUT_MS }, async () => {
   // One file for each line, so that it is plain which one is meant.
   LINES.forEach(([line], index) => {
     const text = /^(?:import|export)/.test(line)

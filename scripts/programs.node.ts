@@ -29,12 +29,12 @@ export function commandLine(name: string, args: readonly string[], from: string 
 }
 
 function binOf(name: string, directory: string): string | undefined {
-  const home = join(directory, 'node_modules', PACKAGES[name] ?? name);
-  const manifest = join(home, 'package.json');
+  const packageDirectory = join(directory, 'node_modules', PACKAGES[name] ?? name);
+  const manifest = join(packageDirectory, 'package.json');
   if (!existsSync(manifest)) return undefined;
   const { bin } = JSON.parse(readFileSync(manifest, 'utf8')) as { bin?: string | Record<string, string> };
   const file = typeof bin === 'string' ? bin : bin?.[name];
-  return file === undefined ? undefined : join(home, file);
+  return file === undefined ? undefined : join(packageDirectory, file);
 }
 
 /** The npm that started this process, or else the first one next to Node or on the PATH. */
@@ -43,7 +43,10 @@ function npmEntryPoint(): string | undefined {
   const candidates = [
     process.env.npm_execpath ?? '',
     // Windows keeps the package next to npm.cmd. Elsewhere, `npm` is a symbolic link to the entry point.
-    ...directories.flatMap((at) => [join(at, 'node_modules', 'npm', 'bin', 'npm-cli.js'), join(at, 'npm')]),
+    ...directories.flatMap((directory) => [
+      join(directory, 'node_modules', 'npm', 'bin', 'npm-cli.js'),
+      join(directory, 'npm'),
+    ]),
   ];
   return candidates
     .filter((path) => existsSync(path))

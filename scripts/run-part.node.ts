@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { outcomeFile, type VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
 import { commandLine } from './programs.node.js';
-import { type Counts, countOfPart, countOfVitest } from './test-counts.js';
+import { type Counts, countsFromExitCode, countsFromVitest } from './test-counts.js';
 import { type TestPart, VITEST } from './test-parts.js';
 
 export interface PartResult {
@@ -26,7 +26,7 @@ const TAIL_CHARACTERS = 3000;
 const CLOSE_TIMEOUT_MS = 2000;
 
 export async function runPart(part: TestPart): Promise<PartResult> {
-  console.log(`--- ${part.name}: ${part.proves}`);
+  console.log(`--- ${part.name}: ${part.description}`);
   const startedMs = performance.now();
   const outcome = part.name === VITEST ? await runVitest(part) : await runCheck(part);
   return { part, ...outcome, seconds: (performance.now() - startedMs) / 1000 };
@@ -41,7 +41,10 @@ async function runCheck({ name, command, args }: TestPart): Promise<Outcome> {
     tail = `${tail}${line}\n`.slice(-TAIL_CHARACTERS);
     console.log(`[${name}] ${line}`);
   });
-  return { counts: countOfPart(exitCode), failures: exitCode === 0 ? [] : [`${name}, which ended with\n${tail}`] };
+  return {
+    counts: countsFromExitCode(exitCode),
+    failures: exitCode === 0 ? [] : [`${name}, which ended with\n${tail}`],
+  };
 }
 
 /** Vitest redraws its own lines, so it gets the terminal, and a reporter writes its failures to a file. */
@@ -49,7 +52,7 @@ async function runVitest({ command, args }: TestPart): Promise<Outcome> {
   rmSync(outcomeFile, { force: true });
   const exitCode = await run(command, [...args, ...REPORTERS]);
   const outcome = existsSync(outcomeFile) ? (JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome) : null;
-  return { counts: countOfVitest(outcome, exitCode), failures: outcome?.failures ?? [] };
+  return { counts: countsFromVitest(outcome, exitCode), failures: outcome?.failures ?? [] };
 }
 
 /**

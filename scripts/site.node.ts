@@ -23,18 +23,18 @@ const ENVIRONMENT = {
 
 const actions = {
   /** Shows it, and shows changes at once. */
-  start: async (rest: readonly string[]) => run('docusaurus', ['start', ...rest]),
+  start: async (extraArgs: readonly string[]) => run('docusaurus', ['start', ...extraArgs]),
   /** Into site/build. Fails on a broken link, a symbol that there is not, a warning of typedoc. */
-  build: async (rest: readonly string[]) => run('docusaurus', ['build', ...rest]),
+  build: async (extraArgs: readonly string[]) => run('docusaurus', ['build', ...extraArgs]),
   /** Shows what was built, as a web server would. Docusaurus names it at the end of a build: `npm run serve`. */
-  serve: async (rest: readonly string[]) => run('docusaurus', ['serve', ...rest]),
+  serve: async (extraArgs: readonly string[]) => run('docusaurus', ['serve', ...extraArgs]),
   /** Types, build, and tests of what was built. */
-  test: async (rest: readonly string[]) => {
+  test: async (extraArgs: readonly string[]) => {
     await run('tsc', ['-p', '.']);
     await run('docusaurus', ['build']);
-    await run('vitest', ['run', '--config', join(site, 'vitest.config.mts'), ...rest]);
+    await run('vitest', ['run', '--config', join(site, 'vitest.config.mts'), ...extraArgs]);
   },
-} as const satisfies Record<string, (rest: readonly string[]) => Promise<void>>;
+} as const satisfies Record<string, (extraArgs: readonly string[]) => Promise<void>>;
 
 await new Command('npm run site --')
   .description('Shows the book as a site, builds it, or tests it. What follows goes to the program behind it.')
@@ -42,22 +42,22 @@ await new Command('npm run site --')
   .argument('[options...]')
   .allowUnknownOption()
   .passThroughOptions()
-  .action(async (action: keyof typeof actions, rest: string[]) => {
+  .action(async (action: keyof typeof actions, extraArgs: string[]) => {
     await installPackages();
-    await actions[action](rest);
+    await actions[action](extraArgs);
   })
   .parseAsync();
 
 async function installPackages(): Promise<void> {
   const stamp = join(site, 'node_modules', '.zoowalk-installed');
-  const wanted = createHash('sha256')
+  const lockfileHash = createHash('sha256')
     .update(readFileSync(join(site, 'package-lock.json')))
     .digest('hex');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfileHash) return;
   console.log('Installing the packages of site/, which takes a minute or two.');
   // None of them needs to run anything to be installed.
   await run('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund']);
-  writeFileSync(stamp, wanted);
+  writeFileSync(stamp, lockfileHash);
 }
 
 /** Runs npm or a package's executable in site/, and exits if it fails. */

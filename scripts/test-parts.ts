@@ -6,7 +6,7 @@
 export interface TestPart {
   readonly name: string;
   /** What it makes sure of, for the help. */
-  readonly proves: string;
+  readonly description: string;
   readonly command: string;
   readonly args: readonly string[];
   /** Whether it takes minutes. */
@@ -139,11 +139,11 @@ export const longTests = {
 export const ANSWERS = 'answers';
 
 export const testParts: readonly TestPart[] = [
-  { name: 'style', proves: 'format and lint (Biome)', command: 'biome', args: ['check', '.'] },
-  { name: 'types', proves: 'types (tsc)', command: 'tsc', args: ['-p', '.'] },
+  { name: 'style', description: 'format and lint (Biome)', command: 'biome', args: ['check', '.'] },
+  { name: 'types', description: 'types (tsc)', command: 'tsc', args: ['-p', '.'] },
   {
     name: 'floors',
-    proves: 'who imports whom (dependency-cruiser)',
+    description: 'who imports whom (dependency-cruiser)',
     command: 'depcruise',
     args: [
       '--output-type',
@@ -158,47 +158,47 @@ export const testParts: readonly TestPart[] = [
   },
   {
     name: 'jute',
-    proves: 'the generated records are those of the .jute files',
+    description: 'the generated records are those of the .jute files',
     command: 'npm',
     args: ['run', '--silent', 'jute', '--', '--check'],
   },
   {
     name: 'labs',
-    proves: 'starters, answer patches and imports are those of the @lab tags',
+    description: 'starters, answer patches and imports are those of the @lab tags',
     command: 'npm',
     args: ['run', '--silent', 'labs:generate', '--', '--check'],
   },
   {
     name: 'build',
-    proves: 'dist/ can be made; tests start its programs, which takes a tenth of the time that the sources take',
+    description: 'dist/ can be made; tests start its programs, which takes a tenth of the time that the sources take',
     command: 'npm',
     args: ['run', '--silent', 'build'],
   },
-  { name: VITEST, proves: 'all tests', command: 'vitest', args: ['run'] },
+  { name: VITEST, description: 'all tests', command: 'vitest', args: ['run'] },
   {
     name: 'site',
-    proves: 'the site: types, build, and its tests in a browser',
+    description: 'the site: types, build, and its tests in a browser',
     command: 'tsx',
     args: ['scripts/site.node.ts', 'test'],
     isLong: true,
   },
   {
     name: 'faults',
-    proves: 'real servers survive each kind of fault once (npm run faults)',
+    description: 'real servers survive each kind of fault once (npm run faults)',
     command: 'npm',
     args: ['run', '--silent', 'faults', '--', '--seed', '1'],
     isLong: true,
   },
   {
     name: ANSWERS,
-    proves: 'starters fail, right answers pass, wrong ones and mutants are caught (labs:verify)',
+    description: 'starters fail, right answers pass, wrong ones and mutants are caught (labs:verify)',
     command: 'npm',
     args: ['run', '--silent', 'labs:verify', '--'],
     isLong: true,
   },
   {
     name: 'bugs',
-    proves: 'every case of npm run bug shows its symptom (bugs:verify)',
+    description: 'every case of npm run bug shows its symptom (bugs:verify)',
     command: 'npm',
     args: ['run', '--silent', 'bugs:verify'],
     isLong: true,

@@ -4,45 +4,45 @@ import { ANSWERS, longTests, type TestPart, testParts, VITEST } from './test-par
 export interface TestPlan {
   readonly parts: readonly TestPart[];
   /** Whether the tests beside programs of others run. */
-  readonly isBesidePeers: boolean;
+  readonly includesPeerTests: boolean;
   /** What does not run though nobody has chosen, and the command that runs it. */
-  readonly leftOut: { readonly what: readonly string[]; readonly command: string } | null;
+  readonly omitted: { readonly descriptions: readonly string[]; readonly command: string } | null;
 }
 
 /**
  * What is named runs whole.
  * @param filters parts of the paths of test files; none for all of them
  */
-export function planOfNamed(names: readonly string[], filters: readonly string[]): TestPlan {
+export function planForParts(names: readonly string[], filters: readonly string[]): TestPlan {
   const parts = testParts
     .filter(({ name }) => names.includes(name))
     .map((part) => (part.name === VITEST ? { ...part, args: [...part.args, ...filters] } : part));
-  return { parts, isBesidePeers: true, leftOut: null };
+  return { parts, includesPeerTests: true, omitted: null };
 }
 
 /** Answers within minutes, unless the tests beside programs of others are wanted. */
-export function quickPlan(isBesidePeers: boolean): TestPlan {
-  const what = [
-    ...(isBesidePeers ? [] : ['tests beside Apache ZooKeeper, other clients and a browser']),
+export function quickPlan(includesPeerTests: boolean): TestPlan {
+  const descriptions = [
+    ...(includesPeerTests ? [] : ['tests beside Apache ZooKeeper, other clients and a browser']),
     ...Object.keys(longTests).map((subject) => `tests of ${subject}`),
-    ...testParts.filter(({ isLong }) => isLong).map(({ proves }) => proves),
+    ...testParts.filter(({ isLong }) => isLong).map(({ description }) => description),
   ];
-  const without = Object.values(longTests).flatMap((paths) => paths.map((path) => `--exclude=${path}`));
+  const excludeFlags = Object.values(longTests).flatMap((paths) => paths.map((path) => `--exclude=${path}`));
   return {
     parts: testParts
       .filter(({ isLong }) => !isLong)
-      .map((part) => (part.name === VITEST ? { ...part, args: [...part.args, ...without] } : part)),
-    isBesidePeers,
-    leftOut: { what, command: 'npm run test:all' },
+      .map((part) => (part.name === VITEST ? { ...part, args: [...part.args, ...excludeFlags] } : part)),
+    includesPeerTests,
+    omitted: { descriptions, command: 'npm run test:all' },
   };
 }
 
 /** The same checks on every run: nothing depends on the date, the git history or a cache. */
-export function wholePlan(): TestPlan {
+export function fullPlan(): TestPlan {
   return {
     parts: testParts.map((part) => (part.name === ANSWERS ? { ...part, args: [...part.args, '--no-cache'] } : part)),
-    isBesidePeers: true,
-    leftOut: null,
+    includesPeerTests: true,
+    omitted: null,
   };
 }
 

@@ -7,12 +7,12 @@ import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { missingPeersMessage, peersAreRequired } from '#testing/peers/peers.node.js';
 import { type PartResult, runPart } from './run-part.node.js';
-import { add, nothing, sumLine } from './test-counts.js';
+import { addCounts, formatCounts, ZERO_COUNTS } from './test-counts.js';
 import { type TestPart, testParts, VITEST } from './test-parts.js';
-import { planOfNamed, quickPlan, stagesOf, type TestPlan, wholePlan } from './test-plan.js';
+import { fullPlan, planForParts, quickPlan, stagesOf, type TestPlan } from './test-plan.js';
 
 /** Of each failure, at the end of a run: one must not hide the others. */
-const MOST_LINES = 40;
+const MAX_FAILURE_LINES = 40;
 const partNames = testParts.map((part) => part.name);
 
 interface Options {
@@ -24,18 +24,21 @@ interface Options {
 const program = new Command('npm test --')
   .description('Runs the checks and tests that answer within minutes; what is named runs whole.')
   .argument('[filters...]', 'run only the test files whose path holds one of these, and no other part')
-  .option('--only <parts>', 'run only these parts, with commas between them', partsOf)
+  .option('--only <parts>', 'run only these parts, with commas between them', parseParts)
   .option('--all', 'run everything that this machine can, as npm run test:all does')
-  .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', seedOf)
-  .addHelpText('after', `\nParts:\n${testParts.map((part) => `  ${part.name.padEnd(10)}${part.proves}`).join('\n')}`)
+  .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', parseSeed)
+  .addHelpText(
+    'after',
+    `\nParts:\n${testParts.map((part) => `  ${part.name.padEnd(10)}${part.description}`).join('\n')}`,
+  )
   .action(async (filters: string[], options: Options) => {
     if (options.seed !== undefined) process.env.ZOOWALK_TEST_SEED = String(options.seed);
-    process.exitCode = await runPlan(planOf(filters, options));
+    process.exitCode = await runPlan(selectPlan(filters, options));
   });
 await program.parseAsync();
 
 /** @throws {InvalidArgumentError} for a part that there is not */
-function partsOf(names: string): string[] {
+function parseParts(names: string): string[] {
   const parts = names.split(',');
   const unknown = parts.find((part) => !partNames.includes(part));
   if (unknown !== undefined) {
@@ -45,41 +48,41 @@ function partsOf(names: string): string[] {
 }
 
 /** @throws {InvalidArgumentError} if it is neither an integer nor "random" */
-function seedOf(text: string): number {
+function parseSeed(text: string): number {
   if (text === 'random') return randomInt(2 ** 31);
   if (!/^-?\d{1,10}$/.test(text))
     throw new InvalidArgumentError('Expected an integer of at most 10 digits, or "random".');
   return Number(text);
 }
 
-function planOf(filters: readonly string[], { all, only }: Options): TestPlan {
-  if (only !== undefined) return planOfNamed(only, filters);
-  if (filters.length > 0) return planOfNamed([VITEST], filters);
-  return all ? wholePlan() : quickPlan(peersAreRequired());
+function selectPlan(filters: readonly string[], { all, only }: Options): TestPlan {
+  if (only !== undefined) return planForParts(only, filters);
+  if (filters.length > 0) return planForParts([VITEST], filters);
+  return all ? fullPlan() : quickPlan(peersAreRequired());
 }
 
-async function runPlan({ parts, isBesidePeers, leftOut }: TestPlan): Promise<number> {
-  if (!isBesidePeers) process.env.ZOOWALK_SKIP_PEERS = '1';
+async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise<number> {
+  if (!includesPeerTests) process.env.ZOOWALK_SKIP_PEERS = '1';
   const results: PartResult[] = [];
   for (const stage of stagesOf(parts)) results.push(...(await runInParallel(stage)));
 
   // Once more, since the parts after a failed one have printed much.
-  for (const failure of results.flatMap(({ failures }) => failures)) console.log(`\nfailed: ${shortened(failure)}`);
+  for (const failure of results.flatMap(({ failures }) => failures)) console.log(`\nfailed: ${truncateLines(failure)}`);
   console.log('');
   for (const { part, counts, seconds } of results) {
-    console.log(`${part.name.padEnd(10)}${sumLine(counts)} in ${seconds.toFixed(1)} s`);
+    console.log(`${part.name.padEnd(10)}${formatCounts(counts)} in ${seconds.toFixed(1)} s`);
   }
   const missing = missingPeersMessage();
   if (missing) console.log(`\n${missing}`);
   if (missing && peersAreRequired()) console.log('ZOOWALK_REQUIRE_PEERS=1 is set, so what needs them has failed.');
-  if (leftOut) {
-    console.log(`\nNot run, but with ${leftOut.command}:`);
-    for (const what of leftOut.what) console.log(`  - ${what}`);
+  if (omitted) {
+    console.log(`\nNot run, but with ${omitted.command}:`);
+    for (const description of omitted.descriptions) console.log(`  - ${description}`);
   }
   const seed = process.env.ZOOWALK_TEST_SEED;
   if (seed !== undefined) console.log(`\nRepeat this run with --seed ${seed}`);
-  const sum = results.reduce((total, result) => add(total, result.counts), nothing);
-  console.log(`\n${sumLine(sum)}`);
+  const sum = results.reduce((total, result) => addCounts(total, result.counts), ZERO_COUNTS);
+  console.log(`\n${formatCounts(sum)}`);
   return sum.failed === 0 ? 0 : 1;
 }
 
@@ -94,8 +97,10 @@ async function runInParallel(parts: readonly TestPart[]): Promise<PartResult[]> 
   return results;
 }
 
-function shortened(text: string): string {
+function truncateLines(text: string): string {
   const lines = text.split('\n');
-  if (lines.length <= MOST_LINES) return text;
-  return [...lines.slice(0, MOST_LINES), `(and ${lines.length - MOST_LINES} lines more, above)`].join('\n');
+  if (lines.length <= MAX_FAILURE_LINES) return text;
+  return [...lines.slice(0, MAX_FAILURE_LINES), `(and ${lines.length - MAX_FAILURE_LINES} lines more, above)`].join(
+    '\n',
+  );
 }

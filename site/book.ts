@@ -90,7 +90,7 @@ export const chapters: readonly Chapter[] = titles.map(([folder, label], index) 
     label,
     part: parts.find(({ from, to }) => from <= index && index <= to) as Part,
     page: `chapters/${folder}/index.mdx`,
-    facts: isFile(facts) ? facts : null,
+    facts: pathExists(facts) ? facts : null,
   };
 });
 
@@ -102,8 +102,8 @@ export interface Lab {
 }
 
 /** Those that have a README, by number. */
-export const labs: readonly Lab[] = (isFile('labs') ? readdirSync(join(project, 'labs')) : [])
-  .filter((folder) => /^\d\d-/.test(folder) && isFile(`labs/${folder}/README.md`))
+export const labs: readonly Lab[] = (pathExists('labs') ? readdirSync(join(project, 'labs')) : [])
+  .filter((folder) => /^\d\d-/.test(folder) && pathExists(`labs/${folder}/README.md`))
   .sort()
   .map((folder) => ({ number: folder.slice(0, 2), folder, page: `labs/${folder}/README.md` }));
 
@@ -138,7 +138,7 @@ export function chapterOf(path: string): Chapter | null {
   return chapters.find((chapter) => chapter.folder === folder) ?? null;
 }
 
-function isFile(path: string): boolean {
+function pathExists(path: string): boolean {
   return existsSync(join(project, path));
 }
 

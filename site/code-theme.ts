@@ -1,9 +1,9 @@
 /** How code is coloured: few colours, each legible on its ground. */
 import type { PrismTheme } from 'prism-react-renderer';
 
-interface Colours {
-  readonly ink: string;
-  readonly ground: string;
+interface Palette {
+  readonly foreground: string;
+  readonly background: string;
   readonly comment: string;
   readonly keyword: string;
   readonly text: string;
@@ -12,21 +12,21 @@ interface Colours {
   readonly type: string;
 }
 
-const themeOf = (colours: Colours): PrismTheme => ({
-  plain: { color: colours.ink, backgroundColor: colours.ground },
+const createTheme = (palette: Palette): PrismTheme => ({
+  plain: { color: palette.foreground, backgroundColor: palette.background },
   styles: [
-    { types: ['comment', 'prolog', 'cdata'], style: { color: colours.comment, fontStyle: 'italic' } },
-    { types: ['keyword', 'operator-word', 'tag'], style: { color: colours.keyword } },
-    { types: ['string', 'char', 'regex', 'template-string', 'attr-value'], style: { color: colours.text } },
-    { types: ['number', 'boolean', 'constant', 'symbol'], style: { color: colours.number } },
-    { types: ['function', 'function-variable', 'method', 'attr-name', 'property'], style: { color: colours.name } },
-    { types: ['class-name', 'builtin', 'maybe-class-name'], style: { color: colours.type } },
+    { types: ['comment', 'prolog', 'cdata'], style: { color: palette.comment, fontStyle: 'italic' } },
+    { types: ['keyword', 'operator-word', 'tag'], style: { color: palette.keyword } },
+    { types: ['string', 'char', 'regex', 'template-string', 'attr-value'], style: { color: palette.text } },
+    { types: ['number', 'boolean', 'constant', 'symbol'], style: { color: palette.number } },
+    { types: ['function', 'function-variable', 'method', 'attr-name', 'property'], style: { color: palette.name } },
+    { types: ['class-name', 'builtin', 'maybe-class-name'], style: { color: palette.type } },
   ],
 });
 
-export const lightCode = themeOf({
-  ink: '#22262a',
-  ground: '#f8f6f0',
+export const lightCodeTheme = createTheme({
+  foreground: '#22262a',
+  background: '#f8f6f0',
   comment: '#5f666c',
   keyword: '#8c2f5b',
   text: '#1a6b57',
@@ -35,9 +35,9 @@ export const lightCode = themeOf({
   type: '#5b4a9c',
 });
 
-export const darkCode = themeOf({
-  ink: '#dfe3e4',
-  ground: '#1b2024',
+export const darkCodeTheme = createTheme({
+  foreground: '#dfe3e4',
+  background: '#1b2024',
   comment: '#98a2a8',
   keyword: '#e59abf',
   text: '#72c7b0',

@@ -6,7 +6,7 @@
  */
 import type { Config } from '@docusaurus/types';
 import { allPages, chapters, chapterUrl, guides, labs } from './book';
-import { darkCode, lightCode } from './code-theme';
+import { darkCodeTheme, lightCodeTheme } from './code-theme';
 import { frontMatterOf } from './front-matter';
 import api from './plugins/api';
 import referencePages from './plugins/reference-pages';
@@ -129,7 +129,7 @@ const config: Config = {
         'ZooKeeper and ZooKeeper are trademarks of the Apache Software Foundation, which neither makes nor endorses this project.',
     },
     tableOfContents: { minHeadingLevel: 2, maxHeadingLevel: 3 },
-    prism: { theme: lightCode, darkTheme: darkCode, additionalLanguages: ['bash', 'java', 'properties'] },
+    prism: { theme: lightCodeTheme, darkTheme: darkCodeTheme, additionalLanguages: ['bash', 'java', 'properties'] },
     mermaid: {
       theme: { light: 'neutral', dark: 'dark' },
       options: { layout: 'elk', fontFamily: '"Source Sans 3 Variable", system-ui, sans-serif' },

@@ -4,32 +4,32 @@ import { bugsPage, chapterOf, chapterUrl, guides, labsPage, projectPath, teacher
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
-/** @param own what the page says itself; it wins, but for a chapter's number, which is book.ts's to say */
-export function frontMatterOf(filePath: string, content: string, own: FrontMatter): Record<string, unknown> {
+/** @param declared what the page says itself; it wins, but for a chapter's number, which is book.ts's to say */
+export function frontMatterOf(filePath: string, content: string, declared: FrontMatter): Record<string, unknown> {
   const path = projectPath(filePath);
   const chapter = chapterOf(path);
-  if (path.startsWith('site/api/')) return { ...apiFrontMatter(path), ...own };
+  if (path.startsWith('site/api/')) return { ...apiFrontMatter(path), ...declared };
   const guide = Object.keys(guides).find((slug) => guides[slug] === path);
-  if (guide !== undefined) return { slug: guide, ...own };
-  if (path === labsPage) return { slug: '/labs', sidebar_label: 'How a lab works', ...own };
-  if (path === teachersPage) return { slug: '/for-teachers', sidebar_label: 'For teachers', ...own };
-  if (path === bugsPage) return { slug: '/find-the-bug', ...own };
-  if (path.startsWith('labs/')) return { slug: `/${dirname(path)}`, sidebar_label: headingOf(content), ...own };
-  if (chapter === null) return own;
+  if (guide !== undefined) return { slug: guide, ...declared };
+  if (path === labsPage) return { slug: '/labs', sidebar_label: 'How a lab works', ...declared };
+  if (path === teachersPage) return { slug: '/for-teachers', sidebar_label: 'For teachers', ...declared };
+  if (path === bugsPage) return { slug: '/find-the-bug', ...declared };
+  if (path.startsWith('labs/')) return { slug: `/${dirname(path)}`, sidebar_label: headingOf(content), ...declared };
+  if (chapter === null) return declared;
   const sidebarLabel = `${chapter.number} ${chapter.label}`;
   if (path.endsWith('/facts.md')) {
     return {
       slug: `${chapterUrl(chapter.folder)}/facts`,
       title: headingOf(content),
       description: `What Apache ZooKeeper does: rows for chapter ${chapter.number}`,
-      ...own,
+      ...declared,
       sidebar_label: sidebarLabel,
     };
   }
   return {
     slug: chapterUrl(chapter.folder),
     title: chapter.label,
-    ...own,
+    ...declared,
     sidebar_label: sidebarLabel,
     chapter: chapter.number,
     part: chapter.part.title,

@@ -3,7 +3,7 @@
 import type { ClientResult } from '../results.js';
 
 /** What is needed of a client, whoever wrote it. */
-export interface MeasuredClient {
+export interface BenchClient {
   get(path: string): Promise<unknown>;
   set(path: string, data: Buffer): Promise<unknown>;
   create(path: string, data: Buffer): Promise<unknown>;
@@ -14,7 +14,7 @@ export interface MeasuredClient {
 export const clientOperations = ['get', 'set', 'create'] as const;
 export type ClientOperation = (typeof clientOperations)[number];
 
-export interface ClientWork {
+export interface ClientWorkload {
   readonly operation: ClientOperation | 'watches';
   readonly outstanding: number;
   readonly warmUpSeconds: number;
@@ -22,56 +22,56 @@ export interface ClientWork {
 }
 
 /** What a client's program prints, as JSON. */
-export type ClientFigures = Omit<ClientResult, 'client'>;
+export type ClientMetrics = Omit<ClientResult, 'client'>;
 
 export const WATCHES = 100_000;
 const DATA = Buffer.alloc(100, 'x');
 const PATH = '/measured';
 
-export async function work(client: MeasuredClient, { operation, ...work }: ClientWork): Promise<ClientFigures> {
-  if (operation === 'watches') return holdWatches(client, work.outstanding);
-  let made = 0;
+export async function work(client: BenchClient, { operation, ...work }: ClientWorkload): Promise<ClientMetrics> {
+  if (operation === 'watches') return measureWatches(client, work.outstanding);
+  let createdCount = 0;
   const operations: Record<ClientOperation, () => Promise<unknown>> = {
     get: () => client.get(PATH),
     set: () => client.set(PATH, DATA),
-    create: () => client.create(`${PATH}/${process.pid}-${made++}`, DATA),
+    create: () => client.create(`${PATH}/${process.pid}-${createdCount++}`, DATA),
   };
   await client.create(PATH, DATA).catch(() => {});
-  await repeat(operations[operation], work.outstanding, work.warmUpSeconds);
+  await runClosedLoop(operations[operation], work.outstanding, work.warmUpSeconds);
   return {
-    operationsPerSecond: (await repeat(operations[operation], work.outstanding, work.seconds)) / work.seconds,
+    operationsPerSecond: (await runClosedLoop(operations[operation], work.outstanding, work.seconds)) / work.seconds,
     bytesPerWatch: null,
   };
 }
 
 /** @returns how many were done in that time */
-async function repeat(operation: () => Promise<unknown>, outstanding: number, seconds: number): Promise<number> {
+async function runClosedLoop(operation: () => Promise<unknown>, outstanding: number, seconds: number): Promise<number> {
   const endMs = performance.now() + 1000 * seconds;
-  let done = 0;
-  const one = async (): Promise<void> => {
+  let completed = 0;
+  const worker = async (): Promise<void> => {
     while (performance.now() < endMs) {
       await operation();
-      done++;
+      completed++;
     }
   };
-  await Promise.all(Array.from({ length: outstanding }, one));
-  return done;
+  await Promise.all(Array.from({ length: outstanding }, worker));
+  return completed;
 }
 
-async function holdWatches(client: MeasuredClient, outstanding: number): Promise<ClientFigures> {
-  const beforeBytes = heldBytes();
+async function measureWatches(client: BenchClient, outstanding: number): Promise<ClientMetrics> {
+  const beforeBytes = rssAfterGcBytes();
   const startMs = performance.now();
   let next = 0;
-  const one = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     while (next < WATCHES) await client.watch(`/nothing-${next++}`);
   };
-  await Promise.all(Array.from({ length: outstanding }, one));
+  await Promise.all(Array.from({ length: outstanding }, worker));
   const seconds = (performance.now() - startMs) / 1000;
-  return { operationsPerSecond: WATCHES / seconds, bytesPerWatch: (heldBytes() - beforeBytes) / WATCHES };
+  return { operationsPerSecond: WATCHES / seconds, bytesPerWatch: (rssAfterGcBytes() - beforeBytes) / WATCHES };
 }
 
 /** After a collection: what is held, and not what was needed to make it. */
-function heldBytes(): number {
+function rssAfterGcBytes(): number {
   globalThis.gc?.();
   return process.memoryUsage().rss;
 }

@@ -1,14 +1,14 @@
 /** One client of this process at work: `drive.node.ts <client> <port> <work as JSON>`; prints its figures as JSON. */
 import { createRequire } from 'node:module';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { type ClientWork, type MeasuredClient, work } from './client-workload.js';
+import { type BenchClient, type ClientWorkload, work } from './client-workload.js';
 
 const require = createRequire(import.meta.url);
 /** Has to be compiled, so it is no dependency: it takes part where somebody has installed it. */
 const NATIVE_CLIENT = 'zookeeper';
 
 /** Those of others are used as their examples have it. */
-const clients: Readonly<Record<string, (port: number) => Promise<MeasuredClient>>> = {
+const clients: Readonly<Record<string, (port: number) => Promise<BenchClient>>> = {
   async ours(port) {
     const client = await connect(`127.0.0.1:${port}`);
     return {
@@ -26,13 +26,13 @@ const clients: Readonly<Record<string, (port: number) => Promise<MeasuredClient>
       client.once('connected', resolve);
       client.connect();
     });
-    const promised = (ask: (done: (error: Error | null) => void) => void): Promise<void> =>
-      new Promise((resolve, reject) => ask((error) => (error ? reject(error) : resolve())));
+    const toPromise = (invoke: (callback: (error: Error | null) => void) => void): Promise<void> =>
+      new Promise((resolve, reject) => invoke((error) => (error ? reject(error) : resolve())));
     return {
-      get: (path) => promised((done) => client.getData(path, done)),
-      set: (path, data) => promised((done) => client.setData(path, data, done)),
-      create: (path, data) => promised((done) => client.create(path, data, done)),
-      watch: (path) => promised((done) => client.exists(path, () => {}, done)),
+      get: (path) => toPromise((callback) => client.getData(path, callback)),
+      set: (path, data) => toPromise((callback) => client.setData(path, data, callback)),
+      create: (path, data) => toPromise((callback) => client.create(path, data, callback)),
+      watch: (path) => toPromise((callback) => client.exists(path, () => {}, callback)),
     };
   },
 
@@ -56,10 +56,10 @@ const clients: Readonly<Record<string, (port: number) => Promise<MeasuredClient>
 interface NodeZooKeeperClient {
   once(event: 'connected', listener: () => void): void;
   connect(): void;
-  getData(path: string, done: (error: Error | null) => void): void;
-  setData(path: string, data: Buffer, done: (error: Error | null) => void): void;
-  create(path: string, data: Buffer, done: (error: Error | null) => void): void;
-  exists(path: string, watcher: () => void, done: (error: Error | null) => void): void;
+  getData(path: string, callback: (error: Error | null) => void): void;
+  setData(path: string, data: Buffer, callback: (error: Error | null) => void): void;
+  create(path: string, data: Buffer, callback: (error: Error | null) => void): void;
+  exists(path: string, watcher: () => void, callback: (error: Error | null) => void): void;
 }
 
 interface NativeClient {
@@ -71,9 +71,9 @@ interface NativeClient {
   w_exists(path: string, watcher: () => void): Promise<unknown>;
 }
 
-const [name = '', port, text = ''] = process.argv.slice(2);
+const [name = '', port, workloadJson = ''] = process.argv.slice(2);
 const client = await clients[name]?.(Number(port));
 if (client === undefined) throw new Error(`there is no client ${name}`);
-process.stdout.write(`${JSON.stringify(await work(client, JSON.parse(text) as ClientWork))}\n`);
+process.stdout.write(`${JSON.stringify(await work(client, JSON.parse(workloadJson) as ClientWorkload))}\n`);
 // Some of them keep a process alive whatever one does.
 process.exit(0);

@@ -26,6 +26,6 @@ export function connectFrame(): Buffer {
 
 /** @throws {Error} when the server has refused the session */
 export function assertSessionOpened(frame: FrameParser): void {
-  const response = ConnectResponse.read(new BinaryInputArchive(frame.memory, frame.start, frame.end));
+  const response = ConnectResponse.read(new BinaryInputArchive(frame.buffer, frame.start, frame.end));
   if (response.timeOut <= 0) throw new Error('the server refused the session');
 }

@@ -14,22 +14,22 @@ import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.j
 import { type Workload, workloads } from '../workloads.js';
 import type { Target } from './connection.node.js';
 import type { GeneratorMessage, LoadPlan, LoadResult } from './load-plan.js';
-import { type LoadCounts, type LoadSession, openLoadSession } from './load-session.node.js';
+import { type LoadCounters, type LoadSession, openLoadSession } from './load-session.node.js';
 import { SessionChurn } from './session-churn.node.js';
 
 /** Ten servers on two cores take their time. */
-const OPEN_LIMIT_MS = 60_000;
-const PREPARE_LIMIT_MS = 60_000;
-const LAST_REPLIES_LIMIT_MS = 10_000;
-const UNDO_LIMIT_MS = 120_000;
+const OPEN_TIMEOUT_MS = 60_000;
+const PREPARE_TIMEOUT_MS = 60_000;
+const DRAIN_TIMEOUT_MS = 10_000;
+const UNDO_TIMEOUT_MS = 120_000;
 
 /** Undoing is not measured: enough on the way to be quick. */
 const UNDO_OUTSTANDING = 64;
 
 process.once('message', (plan: LoadPlan) => {
   runLoad(plan).then(
-    (result) => answer({ type: 'result', result }),
-    (error: Error) => answer({ type: 'failed', message: error.message }),
+    (result) => sendToParent({ type: 'result', result }),
+    (error: Error) => sendToParent({ type: 'failed', message: error.message }),
   );
 });
 process.once('disconnect', () => process.exit());
@@ -38,82 +38,87 @@ process.once('disconnect', () => process.exit());
 async function runLoad(plan: LoadPlan): Promise<LoadResult> {
   const workload = workloads.get(plan.workload);
   if (!workload) throw new Error(`there is no workload "${plan.workload}"`);
-  const counts: LoadCounts = { recording: false, operations: 0, latencies: new LatencyHistogram(), errors: new Map() };
-  if (workload.isChurn) return { ...(await churn(plan, counts)), errors: Object.fromEntries(counts.errors) };
-  const sessions = await within(OPEN_LIMIT_MS, 'sessions to open', openSessions(plan, counts));
-  await within(PREPARE_LIMIT_MS, 'nodes to be made', prepare(workload, sessions));
-  const result = await (workload.feed
-    ? useUp(plan, workload, sessions, counts)
-    : repeat(plan, workload, sessions, counts));
-  await within(UNDO_LIMIT_MS, 'the load to be undone', undo(workload, sessions));
-  await within(OPEN_LIMIT_MS, 'sessions to close', Promise.all(sessions.map((session) => session.close())));
+  const counts: LoadCounters = {
+    recording: false,
+    operations: 0,
+    latencies: new LatencyHistogram(),
+    errors: new Map(),
+  };
+  if (workload.isChurn) return { ...(await runChurn(plan, counts)), errors: Object.fromEntries(counts.errors) };
+  const sessions = await withTimeout(OPEN_TIMEOUT_MS, 'sessions to open', openSessions(plan, counts));
+  await withTimeout(PREPARE_TIMEOUT_MS, 'nodes to be made', prepare(workload, sessions));
+  const result = await (workload.seed
+    ? runFixedCount(plan, workload, sessions, counts)
+    : runClosedLoop(plan, workload, sessions, counts));
+  await withTimeout(UNDO_TIMEOUT_MS, 'the load to be undone', undo(workload, sessions));
+  await withTimeout(OPEN_TIMEOUT_MS, 'sessions to close', Promise.all(sessions.map((session) => session.close())));
   return { ...result, errors: Object.fromEntries(counts.errors) };
 }
 
 type Measurement = Omit<LoadResult, 'errors'>;
 
 /** Clients that come and go. */
-function churn(plan: LoadPlan, counts: LoadCounts): Promise<Measurement> {
+function runChurn(plan: LoadPlan, counts: LoadCounters): Promise<Measurement> {
   const clients = Array.from({ length: plan.sessions }, (_, i) => new SessionChurn(targetOf(plan, i), counts));
-  return untilStopped(plan, counts, clients, (client) => client.loop());
+  return runForDuration(plan, counts, clients, (client) => client.loop());
 }
 
 /** The same requests over and over. */
-function repeat(
+function runClosedLoop(
   plan: LoadPlan,
   workload: Workload,
   sessions: readonly LoadSession[],
-  counts: LoadCounts,
+  counts: LoadCounters,
 ): Promise<Measurement> {
-  return untilStopped(plan, counts, sessions, (session, i) => session.loop(workload.requests(i), plan.outstanding));
+  return runForDuration(plan, counts, sessions, (session, i) => session.loop(workload.requests(i), plan.outstanding));
 }
 
 /** A load that would never end, for as long as the plan says. */
-async function untilStopped<T extends { stop(): void }>(
+async function runForDuration<T extends { stop(): void }>(
   plan: LoadPlan,
-  counts: LoadCounts,
+  counts: LoadCounters,
   clients: readonly T[],
   loop: (client: T, index: number) => Promise<void>,
 ): Promise<Measurement> {
   const loops = Promise.all(clients.map(loop));
   const measuring = sleep(plan.warmUpMs).then(() => measure(plan, counts, () => sleep(plan.measuredMs)));
-  const result = await Promise.race([measuring, loops.then(neverEndsByItself)]);
+  const result = await Promise.race([measuring, loops.then(throwEndedEarly)]);
   for (const client of clients) client.stop();
-  await within(LAST_REPLIES_LIMIT_MS, 'the last replies', loops);
+  await withTimeout(DRAIN_TIMEOUT_MS, 'the last replies', loops);
   return result;
 }
 
 /** As many requests as there is something for. */
-async function useUp(
+async function runFixedCount(
   plan: LoadPlan,
   workload: Workload,
   sessions: readonly LoadSession[],
-  counts: LoadCounts,
+  counts: LoadCounters,
 ): Promise<Measurement> {
-  const requests = Math.ceil(requestsToUseUp(plan) / sessions.length);
-  const feeding = sessions.map((session, i) => session.loop(workload.feed?.(i) ?? [], UNDO_OUTSTANDING, requests));
-  await within(UNDO_LIMIT_MS, 'what the load uses up', Promise.all(feeding));
+  const requests = Math.ceil(fixedRequestCount(plan) / sessions.length);
+  const seeding = sessions.map((session, i) => session.loop(workload.seed?.(i) ?? [], UNDO_OUTSTANDING, requests));
+  await withTimeout(UNDO_TIMEOUT_MS, 'what the load uses up', Promise.all(seeding));
   await sleep(plan.warmUpMs);
-  const using = () => sessions.map((session, i) => session.loop(workload.requests(i), plan.outstanding, requests));
-  return measure(plan, counts, () => within(USE_UP_LIMIT_MS, 'the load to end', Promise.all(using())));
+  const startLoops = () => sessions.map((session, i) => session.loop(workload.requests(i), plan.outstanding, requests));
+  return measure(plan, counts, () => withTimeout(FIXED_COUNT_TIMEOUT_MS, 'the load to end', Promise.all(startLoops())));
 }
 
 /** Enough for a second or so. */
-function requestsToUseUp({ sessions, outstanding }: LoadPlan): number {
-  return Math.min(MOST_TO_USE_UP, Math.max(LEAST_TO_USE_UP, 1000 * sessions * outstanding));
+function fixedRequestCount({ sessions, outstanding }: LoadPlan): number {
+  return Math.min(MAX_FIXED_REQUESTS, Math.max(MIN_FIXED_REQUESTS, 1000 * sessions * outstanding));
 }
 
-const LEAST_TO_USE_UP = 4000;
-const MOST_TO_USE_UP = 160_000;
-const USE_UP_LIMIT_MS = 60_000;
+const MIN_FIXED_REQUESTS = 4000;
+const MAX_FIXED_REQUESTS = 160_000;
+const FIXED_COUNT_TIMEOUT_MS = 60_000;
 
-function openSessions(plan: LoadPlan, counts: LoadCounts): Promise<LoadSession[]> {
+function openSessions(plan: LoadPlan, counts: LoadCounters): Promise<LoadSession[]> {
   return Promise.all(Array.from({ length: plan.sessions }, (_, i) => openLoadSession(targetOf(plan, i), counts)));
 }
 
-const targetOf = ({ ports, authority }: LoadPlan, session: number): Target => ({
+const targetOf = ({ ports, caCert }: LoadPlan, session: number): Target => ({
   port: ports[session % ports.length] as number,
-  authority,
+  caCert,
 });
 
 async function prepare(workload: Workload, sessions: readonly LoadSession[]): Promise<void> {
@@ -128,7 +133,7 @@ async function undo(workload: Workload, sessions: readonly LoadSession[]): Promi
 }
 
 /** @param load runs while it is measured */
-async function measure(plan: LoadPlan, counts: LoadCounts, load: () => Promise<unknown>): Promise<Measurement> {
+async function measure(plan: LoadPlan, counts: LoadCounters, load: () => Promise<unknown>): Promise<Measurement> {
   const startMs = performance.now();
   const generatorStart = process.cpuUsage();
   const serverStart = cpuSecondsOf(plan.serverPids);
@@ -154,23 +159,23 @@ async function measure(plan: LoadPlan, counts: LoadCounts, load: () => Promise<u
   };
 }
 
-function neverEndsByItself(): never {
+function throwEndedEarly(): never {
   throw new Error('the load ended before it was stopped');
 }
 
-async function within<T>(limitMs: number, what: string, promise: Promise<T>): Promise<T> {
-  const stop = new AbortController();
-  const late = sleep(limitMs, undefined, { signal: stop.signal }).then(() => {
-    throw new Error(`waited ${limitMs / 1000} s for ${what}`);
+async function withTimeout<T>(timeoutMs: number, description: string, promise: Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const timeout = sleep(timeoutMs, undefined, { signal: controller.signal }).then(() => {
+    throw new Error(`waited ${timeoutMs / 1000} s for ${description}`);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timeout]);
   } finally {
-    stop.abort();
-    late.catch(() => {});
+    controller.abort();
+    timeout.catch(() => {});
   }
 }
 
-function answer(message: GeneratorMessage): void {
+function sendToParent(message: GeneratorMessage): void {
   process.send?.(message, () => process.exit());
 }

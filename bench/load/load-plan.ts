@@ -11,7 +11,7 @@ export interface LoadPlan extends Load {
   /** Sessions are spread over them. */
   readonly ports: readonly number[];
   /** Who has signed the servers' certificates, as PEM. Default: no TLS. */
-  readonly authority?: string | undefined;
+  readonly caCert?: string | undefined;
   /** Whose CPU time and memory to read. */
   readonly serverPids: readonly number[];
   /** The same load, before anything is counted. */
@@ -41,7 +41,7 @@ export type GeneratorMessage =
   | { readonly type: 'failed'; readonly message: string };
 
 /** `10:16` is ten sessions with 16 outstanding requests each. */
-export const loadName = (load: Load): string => `${load.sessions}:${load.outstanding}`;
+export const formatLoad = (load: Load): string => `${load.sessions}:${load.outstanding}`;
 
 /** @throws {RangeError} when the text is not of the form `sessions:outstanding`, both from 1 to 10 000 */
 export function parseLoad(text: string): Load {

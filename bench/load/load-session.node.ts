@@ -28,7 +28,7 @@ export const ERR_OFFSET = 12;
 const readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
 
 /** What all sessions of a load count together. */
-export interface LoadCounts {
+export interface LoadCounters {
   /** Whether latencies and replies are counted now. */
   recording: boolean;
   operations: number;
@@ -37,7 +37,7 @@ export interface LoadCounts {
 }
 
 /** @throws {Error} (as a rejection) when the server does not open a session */
-export async function openLoadSession(target: Target, counts: LoadCounts): Promise<LoadSession> {
+export async function openLoadSession(target: Target, counts: LoadCounters): Promise<LoadSession> {
   const session = new LoadSession(target, counts);
   await session.opened;
   return session;
@@ -46,7 +46,7 @@ export async function openLoadSession(target: Target, counts: LoadCounts): Promi
 export class LoadSession {
   readonly opened: Promise<void>;
 
-  private readonly counts: LoadCounts;
+  private readonly counts: LoadCounters;
   private readonly socket: Socket;
   private readonly parser = new FrameParser(MAX_REPLY_BYTES);
   private handle = this.handleConnectResponse;
@@ -58,9 +58,9 @@ export class LoadSession {
   private ring: RequestRing | null = null;
   private replies = 0;
   /** The session sends no more than this many requests. */
-  private lastRequest = 0;
+  private requestLimit = 0;
   /** Errors that are no failure of this loop. */
-  private allowed: number = ErrorCode.OK;
+  private allowedErrorCode: number = ErrorCode.OK;
 
   /** Requests that were written together: when, and how many of them wait for their reply. A ring of K groups. */
   private groupTimesMs = new Float64Array(1);
@@ -68,9 +68,9 @@ export class LoadSession {
   private oldestGroup = 0;
   private newestGroup = -1;
 
-  constructor(target: Target, counts: LoadCounts) {
+  constructor(target: Target, counts: LoadCounters) {
     this.counts = counts;
-    this.opened = new Promise((resolve, reject) => this.settleWith(resolve, reject));
+    this.opened = new Promise((resolve, reject) => this.setCallbacks(resolve, reject));
     this.socket = connectTo(target, { buffer: readBuffer, callback: (bytes) => this.read(bytes) });
     this.socket.on('error', (error) => this.fail(error));
     this.socket.on('close', () => this.fail(new Error('the server closed the connection')));
@@ -91,11 +91,11 @@ export class LoadSession {
   ): Promise<void> {
     if (limit === 0) return Promise.resolve();
     if (this.failure !== null) return Promise.reject(this.failure);
-    const done = new Promise<void>((resolve, reject) => this.settleWith(resolve, reject));
+    const done = new Promise<void>((resolve, reject) => this.setCallbacks(resolve, reject));
     this.ring = new RequestRing(templates, outstanding);
     this.replies = 0;
-    this.lastRequest = limit;
-    this.allowed = allowedError;
+    this.requestLimit = limit;
+    this.allowedErrorCode = allowedError;
     this.groupTimesMs = new Float64Array(outstanding);
     this.groupSizes = new Int32Array(outstanding);
     this.oldestGroup = 0;
@@ -107,7 +107,7 @@ export class LoadSession {
 
   /** Sends no more; `loop` resolves when the replies that are missing have come. */
   stop(): void {
-    this.lastRequest = this.sent;
+    this.requestLimit = this.sent;
   }
 
   /** Requests that the last loop sent. */
@@ -133,26 +133,26 @@ export class LoadSession {
     try {
       this.parser.push(readBuffer.subarray(0, bytes));
       while (this.parser.next()) this.handle();
-      this.parser.holdRest();
+      this.parser.saveRemainder();
     } catch (error) {
       this.fail(error as Error);
       return false;
     }
-    const answered = this.replies - before;
-    if (answered > 0) this.goOn(answered, nowMs);
+    const replyCount = this.replies - before;
+    if (replyCount > 0) this.onReplies(replyCount, nowMs);
     return true;
   }
 
-  private goOn(answered: number, nowMs: number): void {
-    this.countLatencies(answered, nowMs);
-    const next = Math.min(answered, this.lastRequest - this.sent);
+  private onReplies(replyCount: number, nowMs: number): void {
+    this.recordLatencies(replyCount, nowMs);
+    const next = Math.min(replyCount, this.requestLimit - this.sent);
     if (next > 0) this.send(next);
     else if (this.replies === this.sent) this.resolve();
   }
 
   private send(count: number): void {
     const ring = this.ring as RequestRing;
-    ring.take(count);
+    ring.prepare(count);
     this.newestGroup = (this.newestGroup + 1) % this.groupSizes.length;
     this.groupSizes[this.newestGroup] = count;
     this.groupTimesMs[this.newestGroup] = performance.now();
@@ -173,34 +173,34 @@ export class LoadSession {
 
   private handleReply(): void {
     const ring = this.ring as RequestRing;
-    const { memory, start, end } = this.parser;
+    const { buffer, start, end } = this.parser;
     if (end - start <= ERR_OFFSET) throw new Error(`a reply of ${end - start} bytes`);
-    const xid = memory.readInt32BE(start + XID_OFFSET);
+    const xid = buffer.readInt32BE(start + XID_OFFSET);
     if (this.replies === ring.count) throw new Error(`a reply to no request, xid ${xid}`);
     if (xid !== ring.xidOf(this.replies)) {
       throw new Error(`a reply with xid ${xid}, expected was ${ring.xidOf(this.replies)}`);
     }
     this.replies++;
-    const code = memory.readInt32BE(start + ERR_OFFSET);
-    if (code !== ErrorCode.OK && code !== this.allowed) countError(this.counts, code);
+    const code = buffer.readInt32BE(start + ERR_OFFSET);
+    if (code !== ErrorCode.OK && code !== this.allowedErrorCode) recordError(this.counts, code);
   }
 
-  private countLatencies(answered: number, nowMs: number): void {
+  private recordLatencies(replyCount: number, nowMs: number): void {
     const { counts, groupSizes } = this;
-    if (counts.recording) counts.operations += answered;
-    for (let left = answered; left > 0; ) {
+    if (counts.recording) counts.operations += replyCount;
+    for (let remaining = replyCount; remaining > 0; ) {
       const waiting = groupSizes[this.oldestGroup] as number;
-      const taken = Math.min(left, waiting);
+      const completed = Math.min(remaining, waiting);
       if (counts.recording) {
-        counts.latencies.record((nowMs - (this.groupTimesMs[this.oldestGroup] as number)) * 1000, taken);
+        counts.latencies.record((nowMs - (this.groupTimesMs[this.oldestGroup] as number)) * 1000, completed);
       }
-      groupSizes[this.oldestGroup] = waiting - taken;
-      if (taken === waiting) this.oldestGroup = (this.oldestGroup + 1) % groupSizes.length;
-      left -= taken;
+      groupSizes[this.oldestGroup] = waiting - completed;
+      if (completed === waiting) this.oldestGroup = (this.oldestGroup + 1) % groupSizes.length;
+      remaining -= completed;
     }
   }
 
-  private settleWith(resolve: () => void, reject: (error: Error) => void): void {
+  private setCallbacks(resolve: () => void, reject: (error: Error) => void): void {
     this.resolve = resolve;
     this.reject = reject;
   }
@@ -213,7 +213,7 @@ export class LoadSession {
   }
 }
 
-export function countError({ errors }: LoadCounts, code: number): void {
+export function recordError({ errors }: LoadCounters, code: number): void {
   const name = errorCodeName(code);
   errors.set(name, (errors.get(name) ?? 0) + 1);
 }

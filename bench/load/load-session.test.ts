@@ -11,8 +11,8 @@ import { FrameParser } from '#06-network-protocol/framing.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
-import { CertificateAuthority, type Certified } from '#testing/fixtures/certificates.node.js';
-import { type LoadCounts, openLoadSession } from './load-session.node.js';
+import { CertificateAuthority, type KeyAndCert } from '#testing/fixtures/certificates.node.js';
+import { type LoadCounters, openLoadSession } from './load-session.node.js';
 import { requestTemplate } from './request-ring.js';
 
 const get = [requestTemplate(OpCode.getData, GetDataRequest, { path: '/a', watch: false })];
@@ -130,7 +130,7 @@ type Misbehaviour = (at: { socket: Socket; xids: readonly number[] }) => unknown
 /** @param answer called with the xids of the requests of each chunk */
 async function openTo(
   answer: Misbehaviour,
-  { sessionTimeoutMs = 40_000, tls }: { sessionTimeoutMs?: number; tls?: Certified & { authority: string } } = {},
+  { sessionTimeoutMs = 40_000, tls }: { sessionTimeoutMs?: number; tls?: KeyAndCert & { authority: string } } = {},
 ) {
   const received: number[] = [];
   const serve = (socket: Socket): void => {
@@ -141,11 +141,11 @@ async function openTo(
       const xids: number[] = [];
       parser.push(chunk);
       while (parser.next()) {
-        if (opened) xids.push(parser.memory.readInt32BE(parser.start));
+        if (opened) xids.push(parser.buffer.readInt32BE(parser.start));
         else socket.write(connectResponse(sessionTimeoutMs));
         opened = true;
       }
-      parser.holdRest();
+      parser.saveRemainder();
       received.push(...xids);
       if (xids.length > 0) answer({ socket, xids });
     });
@@ -154,9 +154,9 @@ async function openTo(
   servers.push(server);
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const counts: LoadCounts = { recording: true, operations: 0, latencies: new LatencyHistogram(), errors: new Map() };
+  const counts: LoadCounters = { recording: true, operations: 0, latencies: new LatencyHistogram(), errors: new Map() };
   const session = await openLoadSession(
-    { port: (server.address() as AddressInfo).port, authority: tls?.authority },
+    { port: (server.address() as AddressInfo).port, caCert: tls?.authority },
     counts,
   );
   return { session, counts, received };

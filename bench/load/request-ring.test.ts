@@ -36,7 +36,7 @@ describe('RequestRing', () => {
     const value = { path: '/p/#', data: Buffer.from('##'), version: 35 };
     const template = requestTemplate(OpCode.setData, SetDataRequest, value);
     const ring = new RequestRing([template], 1);
-    ring.take(9);
+    ring.prepare(9);
     const archive = new BinaryInputArchive(ring.first, 8 * template.frame.length + 12);
     expect(SetDataRequest.read(archive)).toEqual({ ...value, path: '/p/8' });
   });
@@ -50,7 +50,7 @@ describe('RequestRing', () => {
       const count = 1 + (i % outstanding);
       waiting.splice(0, Math.max(0, waiting.length - outstanding + count));
       for (let one = 0; one < count; one++) {
-        ring.take(1);
+        ring.prepare(1);
         waiting.push({ slice: ring.first, copy: Buffer.from(ring.first) });
       }
       expect(waiting.every(({ slice, copy }) => slice.equals(copy))).toBe(true);
@@ -61,7 +61,7 @@ describe('RequestRing', () => {
 function takeInPieces(ring: RequestRing, total: number, piece: number): { xid: number; path: string | null }[] {
   const bytes: Buffer[] = [];
   for (let left = total; left > 0; left -= piece) {
-    ring.take(Math.min(piece, left));
+    ring.prepare(Math.min(piece, left));
     bytes.push(Buffer.from(ring.first));
     if (ring.second) bytes.push(Buffer.from(ring.second));
   }

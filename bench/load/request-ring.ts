@@ -19,7 +19,7 @@ const MIN_SLOTS = 128;
 const ASCII_ZERO = 0x30;
 
 /** In the path of a template, each run of `#` is replaced by as many last digits of the request's number. */
-const runsOfDigits = /#+/g;
+const PLACEHOLDER_PATTERN = /#+/g;
 
 /** A request as a workload describes it: a frame, and where the number of the request goes. */
 export interface RequestTemplate {
@@ -41,37 +41,37 @@ export function requestTemplate<T extends { readonly path: string | null }>(
   record: RecordType<T>,
   value: T,
 ): RequestTemplate {
-  const archive = startOfFrame(0, type);
+  const archive = beginFrame(0, type);
   record.write(archive, value);
-  const frame = endOfFrame(archive);
+  const frame = endFrame(archive);
   return { frame, fixedXid: null, numberFields: findNumberFields(frame, value.path ?? '') };
 }
 
 /** Builds a template of a multi. The paths of its steps may hold runs of `#` too; no two may be the same. */
 export function multiTemplate(steps: readonly MultiStep[]): RequestTemplate {
-  const archive = startOfFrame(0, OpCode.multi);
+  const archive = beginFrame(0, OpCode.multi);
   writeMultiRequest(archive, steps);
-  const frame = endOfFrame(archive);
+  const frame = endFrame(archive);
   const numberFields = steps.flatMap(({ record }) => findNumberFields(frame, record.path ?? ''));
   return { frame, fixedXid: null, numberFields };
 }
 
 /** Builds a template of a request that is nothing but its header. */
 export function headerOnlyTemplate(type: OpCode, fixedXid: number | null = null): RequestTemplate {
-  return { frame: endOfFrame(startOfFrame(fixedXid ?? 0, type)), fixedXid, numberFields: [] };
+  return { frame: endFrame(beginFrame(fixedXid ?? 0, type)), fixedXid, numberFields: [] };
 }
 
 export class RequestRing {
-  /** What `take` prepared: one slice of the ring, and a second one when the first reached the ring's end. */
+  /** What `prepare` prepared: one slice of the ring, and a second one when the first reached the ring's end. */
   first: Buffer;
   second: Buffer | null = null;
 
   private readonly templates: readonly RequestTemplate[];
   private readonly slots: number;
-  private readonly memory: Buffer;
+  private readonly buffer: Buffer;
   /** Where each slot begins; one more entry for the end of the last. */
   private readonly offsets: Int32Array;
-  private taken = 0;
+  private preparedCount = 0;
 
   /**
    * @param templates sent in this order, over and over
@@ -82,8 +82,8 @@ export class RequestRing {
     this.templates = templates;
     this.slots = period * Math.ceil(Math.max(MIN_SLOTS, 4 * maxOutstanding) / period);
     const frames = Array.from({ length: this.slots }, (_, slot) => this.templateOf(slot).frame);
-    this.memory = Buffer.concat(frames);
-    this.first = this.memory;
+    this.buffer = Buffer.concat(frames);
+    this.first = this.buffer;
     this.offsets = new Int32Array(this.slots + 1);
     for (let slot = 0; slot < this.slots; slot++) {
       this.offsets[slot + 1] = (this.offsets[slot] as number) + (frames[slot] as Buffer).length;
@@ -92,7 +92,7 @@ export class RequestRing {
 
   /** Requests that were taken so far; also the number of the next one. */
   get count(): number {
-    return this.taken;
+    return this.preparedCount;
   }
 
   /** The xid of a request, by its number. */
@@ -101,10 +101,10 @@ export class RequestRing {
   }
 
   /** Prepares the next `count` requests in `first` and `second`. */
-  take(count: number): void {
-    const firstSlot = this.taken % this.slots;
+  prepare(count: number): void {
+    const firstSlot = this.preparedCount % this.slots;
     const endSlot = firstSlot + count;
-    for (let slot = firstSlot; slot < endSlot; slot++) this.fillIn(slot < this.slots ? slot : slot - this.slots);
+    for (let slot = firstSlot; slot < endSlot; slot++) this.fillSlot(slot < this.slots ? slot : slot - this.slots);
     if (endSlot <= this.slots) {
       this.first = this.slice(firstSlot, endSlot);
       this.second = null;
@@ -114,13 +114,13 @@ export class RequestRing {
     }
   }
 
-  private fillIn(slot: number): void {
-    const number = this.taken++;
+  private fillSlot(slot: number): void {
+    const number = this.preparedCount++;
     const template = this.templateOf(slot);
     const start = this.offsets[slot] as number;
-    if (template.fixedXid === null) this.memory.writeInt32BE(number + 1, start + LENGTH_BYTES);
+    if (template.fixedXid === null) this.buffer.writeInt32BE(number + 1, start + LENGTH_BYTES);
     const fields = template.numberFields;
-    for (let i = 0; i < fields.length; i++) writeLastDigits(this.memory, start, fields[i] as NumberField, number);
+    for (let i = 0; i < fields.length; i++) writeLastDigits(this.buffer, start, fields[i] as NumberField, number);
   }
 
   private templateOf(slot: number): RequestTemplate {
@@ -128,32 +128,35 @@ export class RequestRing {
   }
 
   private slice(fromSlot: number, toSlot: number): Buffer {
-    return this.memory.subarray(this.offsets[fromSlot], this.offsets[toSlot]);
+    return this.buffer.subarray(this.offsets[fromSlot], this.offsets[toSlot]);
   }
 }
 
-function writeLastDigits(memory: Buffer, frameStart: number, field: NumberField, number: number): void {
+function writeLastDigits(buffer: Buffer, frameStart: number, field: NumberField, number: number): void {
   let rest = number;
   for (let at = frameStart + field.offset + field.digits - 1; at >= frameStart + field.offset; at--) {
-    const tenth = Math.trunc(rest / 10);
-    memory[at] = ASCII_ZERO + rest - tenth * 10;
-    rest = tenth;
+    const quotient = Math.trunc(rest / 10);
+    buffer[at] = ASCII_ZERO + rest - quotient * 10;
+    rest = quotient;
   }
 }
 
-function startOfFrame(xid: number, type: OpCode): BinaryOutputArchive {
+function beginFrame(xid: number, type: OpCode): BinaryOutputArchive {
   const archive = new BinaryOutputArchive(256);
   archive.writeInt(0);
   RequestHeader.write(archive, { xid, type });
   return archive;
 }
 
-function endOfFrame(archive: BinaryOutputArchive): Buffer {
+function endFrame(archive: BinaryOutputArchive): Buffer {
   archive.patchInt(0, archive.position - LENGTH_BYTES);
   return Buffer.from(archive.bytes());
 }
 
 function findNumberFields(frame: Buffer, path: string): NumberField[] {
   const pathStart = frame.indexOf(path);
-  return Array.from(path.matchAll(runsOfDigits), (run) => ({ offset: pathStart + run.index, digits: run[0].length }));
+  return Array.from(path.matchAll(PLACEHOLDER_PATTERN), (run) => ({
+    offset: pathStart + run.index,
+    digits: run[0].length,
+  }));
 }

@@ -11,7 +11,7 @@ import { FrameParser } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { connectTo, type Target } from './connection.node.js';
 import { assertSessionOpened, connectFrame } from './handshake.js';
-import { countError, ERR_OFFSET, type LoadCounts } from './load-session.node.js';
+import { ERR_OFFSET, type LoadCounters, recordError } from './load-session.node.js';
 import { headerOnlyTemplate } from './request-ring.js';
 
 const MAX_REPLY_BYTES = 1024;
@@ -24,10 +24,10 @@ const readBuffer = Buffer.allocUnsafeSlow(MAX_REPLY_BYTES);
 
 export class SessionChurn {
   private readonly target: Target;
-  private readonly counts: LoadCounts;
+  private readonly counts: LoadCounters;
   private isStopped = false;
 
-  constructor(target: Target, counts: LoadCounts) {
+  constructor(target: Target, counts: LoadCounters) {
     this.target = target;
     this.counts = counts;
   }
@@ -51,7 +51,7 @@ export class SessionChurn {
     this.isStopped = true;
   }
 
-  private openAndClose(done: () => void, failed: (error: Error) => void): void {
+  private openAndClose(onDone: () => void, onError: (error: Error) => void): void {
     const startMs = performance.now();
     const parser = new FrameParser(MAX_REPLY_BYTES);
     let isOpen = false;
@@ -59,7 +59,7 @@ export class SessionChurn {
     const handle = (): void => {
       if (isOpen) {
         isDone = true;
-        this.count(startMs, parser);
+        this.recordResult(startMs, parser);
       } else {
         assertSessionOpened(parser);
         isOpen = true;
@@ -71,28 +71,28 @@ export class SessionChurn {
       try {
         parser.push(readBuffer.subarray(0, bytes));
         while (!isDone && parser.next()) handle();
-        parser.holdRest();
+        parser.saveRemainder();
       } catch (error) {
         socket.destroy(error as Error);
       }
       if (isDone) {
         socket.destroy();
-        done();
+        onDone();
       }
       return true;
     };
     const socket: Socket = connectTo(this.target, { buffer: readBuffer, callback: read });
-    socket.on('error', failed);
+    socket.on('error', onError);
     socket.on('close', () => {
-      if (!isDone) failed(new Error('the server closed the connection'));
+      if (!isDone) onError(new Error('the server closed the connection'));
     });
     socket.write(CONNECT);
   }
 
-  private count(startMs: number, reply: FrameParser): void {
+  private recordResult(startMs: number, reply: FrameParser): void {
     const { counts } = this;
-    const code = reply.memory.readInt32BE(reply.start + ERR_OFFSET);
-    if (code !== ErrorCode.OK) countError(counts, code);
+    const code = reply.buffer.readInt32BE(reply.start + ERR_OFFSET);
+    if (code !== ErrorCode.OK) recordError(counts, code);
     if (!counts.recording) return;
     counts.operations++;
     counts.latencies.record((performance.now() - startMs) * 1000, 1);

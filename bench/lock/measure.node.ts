@@ -5,14 +5,14 @@
 import { setTimeout } from 'node:timers/promises';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 import type { Progress } from '../interleave.node.js';
-import { repository, TYPESCRIPT } from '../repository.node.js';
-import type { LockResult, Measured, Settings } from '../results.js';
+import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
+import type { LockResult, MeasurementSeries, Settings } from '../results.js';
 import { startServer } from '../servers/bench-server.node.js';
 
 interface Waiters {
@@ -56,14 +56,20 @@ say('done')
 `;
 
 /** Each is a program with one session. */
-const programs: Readonly<Record<string, (waiters: Waiters) => Conversation>> = {
+const programs: Readonly<Record<string, (waiters: Waiters) => InteractiveProcess>> = {
   ours: ({ port, path, count }) =>
-    converse(process.execPath, [...TYPESCRIPT, `${repository}/bench/lock/wait.node.ts`, `${port}`, path, `${count}`]),
+    spawnInteractive(process.execPath, [
+      ...TSX_ARGS,
+      `${repositoryRoot}/bench/lock/wait.node.ts`,
+      `${port}`,
+      path,
+      `${count}`,
+    ]),
   ...(peers.curator.isInstalled() && {
-    curator: (waiters: Waiters) => converseWithCurator(waiters.port, curatorProgram(waiters)),
+    curator: (waiters: Waiters) => spawnCurator(waiters.port, curatorProgram(waiters)),
   }),
   ...(peers.kazoo.isInstalled() && {
-    kazoo: (waiters: Waiters) => converseWithKazoo(waiters.port, kazooProgram(waiters)),
+    kazoo: (waiters: Waiters) => spawnKazoo(waiters.port, kazooProgram(waiters)),
   }),
 };
 
@@ -75,14 +81,14 @@ export async function measureLock(
   count: number,
   { rounds }: Settings,
   progress: Progress,
-): Promise<Measured<LockResult>> {
+): Promise<MeasurementSeries<LockResult>> {
   const server = await startServer('ours');
   const port = server.members[0]?.port ?? 0;
   const measured: LockResult[][] = [];
   for (let round = 0; round < rounds; round++) {
     const results: LockResult[] = [];
     for (const client of lockClients) {
-      results.push(await handOver(client, { port, path: `/${client}-${round}`, count }));
+      results.push(await measureHandovers(client, { port, path: `/${client}-${round}`, count }));
     }
     measured.push(results);
     progress(`lock, round ${round + 1} of ${rounds}`);
@@ -91,23 +97,23 @@ export async function measureLock(
   return { name: `${count} for one lock`, rounds: measured };
 }
 
-async function handOver(name: string, waiters: Waiters): Promise<LockResult> {
+async function measureHandovers(name: string, waiters: Waiters): Promise<LockResult> {
   const { port, path, count } = waiters;
   const client = await connect(`127.0.0.1:${port}`);
   const first = await new Mutex(client, path).acquire();
-  await using program = programs[name]?.(waiters) as Conversation;
-  const said = program.waitFor(/done\n/);
+  await using program = programs[name]?.(waiters) as InteractiveProcess;
+  const finished = program.waitFor(/done\n/);
   // That one has failed is told when it is waited for.
-  said.catch(() => {});
+  finished.catch(() => {});
   for await (const _ of client.changes(path)) {
     if (((await client.exists(path))?.numChildren ?? 0) > count) break;
   }
-  const before = await untilAllWatch(port, count);
+  const before = await waitUntilAllWatching(port, count);
   const startMs = performance.now();
   await first.release();
-  await said;
+  await finished;
   const seconds = (performance.now() - startMs) / 1000;
-  const after = await packets(port);
+  const after = await fetchPacketCounts(port);
   await client.close();
   const received = after.received - before.received;
   return {
@@ -120,13 +126,13 @@ async function handOver(name: string, waiters: Waiters): Promise<LockResult> {
   };
 }
 
-interface Packets {
+interface PacketCounts {
   readonly received: number;
   readonly sent: number;
 }
 
-async function packets(port: number): Promise<Packets> {
-  const text = await fourLetterWord(port, 'srvr');
+async function fetchPacketCounts(port: number): Promise<PacketCounts> {
+  const text = await sendFourLetterWord(port, 'srvr');
   const numberOf = (name: string): number => Number(new RegExp(`^${name}: (\\d+)$`, 'm').exec(text)?.[1]);
   return { received: numberOf('Received'), sent: numberOf('Sent') };
 }
@@ -135,12 +141,12 @@ async function packets(port: number): Promise<Packets> {
  * Those who stand in line still look who is before them, and watch that one.
  * @returns what was counted when all of them did nothing but wait
  */
-async function untilAllWatch(port: number, count: number): Promise<Packets> {
-  let last = await packets(port);
+async function waitUntilAllWatching(port: number, count: number): Promise<PacketCounts> {
+  let last = await fetchPacketCounts(port);
   for (;;) {
     await setTimeout(500);
-    const watched = Number(/watching (\d+) paths/.exec(await fourLetterWord(port, 'wchs'))?.[1]);
-    const now = await packets(port);
+    const watched = Number(/watching (\d+) paths/.exec(await sendFourLetterWord(port, 'wchs'))?.[1]);
+    const now = await fetchPacketCounts(port);
     if (watched >= count && now.received - last.received < 5) return now;
     last = now;
   }

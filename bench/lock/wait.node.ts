@@ -4,7 +4,7 @@ import { Mutex } from '#21-distributed-lock/mutex.js';
 
 const [port, path = '', count] = process.argv.slice(2);
 const client = await connect(`127.0.0.1:${port}`);
-const waitForIt = async (): Promise<void> => (await new Mutex(client, path).acquire()).release();
-await Promise.all(Array.from({ length: Number(count) }, waitForIt));
+const acquireAndRelease = async (): Promise<void> => (await new Mutex(client, path).acquire()).release();
+await Promise.all(Array.from({ length: Number(count) }, acquireAndRelease));
 console.log('done');
 await client.close();

@@ -17,7 +17,7 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { rssBytesOf } from '#testing/processes/process-stat.node.js';
 import type { Progress } from '../interleave.node.js';
 import { assertSessionOpened, connectFrame } from '../load/handshake.js';
-import type { HeldResult, MemoryResult, ServerKind } from '../results.js';
+import type { FootprintResult, MemoryResult, ServerKind } from '../results.js';
 import { type BenchMember, type BenchServer, startServer } from '../servers/bench-server.node.js';
 
 const SESSIONS = 10_000;
@@ -25,25 +25,25 @@ const WATCHES = 1_000_000;
 const WATCHING_SESSIONS = 100;
 
 /** So many sessions are opened at a time. */
-const OPENING = 100;
+const OPEN_BATCH_SIZE = 100;
 /** So many requests of a session are on the way. */
 const OUTSTANDING = 500;
 /** Far less than the time-out of the sessions. */
 const PING_INTERVAL_MS = 10_000;
 /** Resident memory counts as steady when it has changed by less than this in this time. */
-const STEADY_SHARE = 0.01;
-const STEADY_CHECK_MS = 2_000;
-const STEADY_LIMIT_MS = 30_000;
+const STEADY_TOLERANCE = 0.01;
+const STEADY_POLL_INTERVAL_MS = 2_000;
+const STEADY_TIMEOUT_MS = 30_000;
 
 /** @throws {Error} (as a rejection) when the server does not play its part */
 export async function measureMemory(kind: ServerKind, progress: Progress): Promise<MemoryResult> {
-  const sessions = await held(kind, 'idle sessions', SESSIONS, progress, (port, idle) =>
+  const sessions = await measureFootprint(kind, 'idle sessions', SESSIONS, progress, (port, idle) =>
     openSessions(port, SESSIONS, idle),
   );
-  const watches = await held(kind, 'watches', WATCHES, progress, async (port, watching) => {
+  const watches = await measureFootprint(kind, 'watches', WATCHES, progress, async (port, watching) => {
     await openSessions(port, WATCHING_SESSIONS, watching);
-    const each = WATCHES / WATCHING_SESSIONS;
-    await Promise.all(watching.map((session, i) => session.watch(i * each, each)));
+    const watchesPerSession = WATCHES / WATCHING_SESSIONS;
+    await Promise.all(watching.map((session, i) => session.watch(i * watchesPerSession, watchesPerSession)));
   });
   return { sessions, watches };
 }
@@ -51,24 +51,24 @@ export async function measureMemory(kind: ServerKind, progress: Progress): Promi
 /** One server alone. */
 const memberOf = ({ members }: BenchServer): BenchMember => members[0] as BenchMember;
 
-async function held(
+async function measureFootprint(
   kind: ServerKind,
-  what: string,
+  description: string,
   count: number,
   progress: Progress,
-  make: (port: number, sessions: QuietSession[]) => Promise<void>,
-): Promise<HeldResult> {
-  progress(`memory: start ${kind} for ${count} ${what}`);
+  populate: (port: number, sessions: IdleSession[]) => Promise<void>,
+): Promise<FootprintResult> {
+  progress(`memory: start ${kind} for ${count} ${description}`);
   const server = await startServer(kind);
-  const before = await look(server);
-  const sessions: QuietSession[] = [];
+  const before = await sampleMemory(server);
+  const sessions: IdleSession[] = [];
   const pings = setInterval(() => {
     for (const session of sessions) session.ping();
   }, PING_INTERVAL_MS);
   const startMs = performance.now();
-  await make(memberOf(server).port, sessions);
+  await populate(memberOf(server).port, sessions);
   const seconds = (performance.now() - startMs) / 1000;
-  const after = await look(server);
+  const after = await sampleMemory(server);
   clearInterval(pings);
   const lost = sessions.filter(({ isClosed }) => isClosed).length;
   for (const session of sessions) session.close();
@@ -79,7 +79,7 @@ async function held(
 }
 
 /** After a collection, where one can be asked for. */
-export async function look(server: BenchServer): Promise<{ rssBytes: number; heapBytes: number | null }> {
+export async function sampleMemory(server: BenchServer): Promise<{ rssBytes: number; heapBytes: number | null }> {
   const { pid } = memberOf(server);
   const heapBytes = server.kind === 'apache' ? await javaHeapBytes(pid) : null;
   return { rssBytes: await steadyRssBytes(pid), heapBytes };
@@ -87,10 +87,10 @@ export async function look(server: BenchServer): Promise<{ rssBytes: number; hea
 
 export async function steadyRssBytes(pid: number): Promise<number> {
   let rssBytes = rssBytesOf([pid]) ?? Number.NaN;
-  for (let waitedMs = 0; waitedMs < STEADY_LIMIT_MS; waitedMs += STEADY_CHECK_MS) {
-    await sleep(STEADY_CHECK_MS);
+  for (let waitedMs = 0; waitedMs < STEADY_TIMEOUT_MS; waitedMs += STEADY_POLL_INTERVAL_MS) {
+    await sleep(STEADY_POLL_INTERVAL_MS);
     const now = rssBytesOf([pid]) ?? Number.NaN;
-    const isSteady = Math.abs(now - rssBytes) < STEADY_SHARE * rssBytes;
+    const isSteady = Math.abs(now - rssBytes) < STEADY_TOLERANCE * rssBytes;
     rssBytes = now;
     if (isSteady) break;
   }
@@ -108,29 +108,32 @@ async function javaHeapBytes(pid: number): Promise<number | null> {
   }
 }
 
-async function openSessions(port: number, count: number, sessions: QuietSession[]): Promise<void> {
+async function openSessions(port: number, count: number, sessions: IdleSession[]): Promise<void> {
   while (sessions.length < count) {
-    const opening = Array.from({ length: Math.min(OPENING, count - sessions.length) }, () => new QuietSession(port));
+    const opening = Array.from(
+      { length: Math.min(OPEN_BATCH_SIZE, count - sessions.length) },
+      () => new IdleSession(port),
+    );
     await Promise.all(opening.map((session) => session.opened));
     sessions.push(...opening);
   }
 }
 
-const PING = frameOf(Xid.ping, OpCode.ping);
+const PING = encodeFrame(Xid.ping, OpCode.ping);
 
 /** A session that only pings, and may set watches. */
-class QuietSession {
+class IdleSession {
   readonly opened: Promise<void>;
   isClosed = false;
   private readonly socket: Socket;
   private readonly parser = new FrameParser(1 << 20);
   private isOpen = false;
-  private answered: () => void = () => {};
+  private onReply: () => void = () => {};
 
   constructor(port: number) {
     this.socket = connect({ port, host: '127.0.0.1', noDelay: true });
     this.opened = new Promise((resolve, reject) => {
-      this.answered = resolve;
+      this.onReply = resolve;
       this.socket.on('error', reject);
       this.socket.on('close', () => {
         this.isClosed = true;
@@ -143,21 +146,21 @@ class QuietSession {
   }
 
   /** Watches paths where there is no node. */
-  watch(firstNumber: number, count: number): Promise<void> {
+  watch(firstIndex: number, count: number): Promise<void> {
     return new Promise((resolve, reject) => {
       let sent = 0;
-      let done = 0;
+      let replyCount = 0;
       const send = (): void => {
         const frames: Buffer[] = [];
-        for (; sent < count && sent - done < OUTSTANDING; sent++)
-          frames.push(existsFrame(sent + 1, firstNumber + sent));
+        for (; sent < count && sent - replyCount < OUTSTANDING; sent++)
+          frames.push(existsFrame(sent + 1, firstIndex + sent));
         if (frames.length > 0) this.socket.write(Buffer.concat(frames));
       };
       this.socket.once('close', () => reject(new Error('the server closed the connection')));
-      this.answered = () => {
-        done++;
-        if (done === count) resolve();
-        else if (sent - done < OUTSTANDING / 2) send();
+      this.onReply = () => {
+        replyCount++;
+        if (replyCount === count) resolve();
+        else if (sent - replyCount < OUTSTANDING / 2) send();
       };
       send();
     });
@@ -178,18 +181,18 @@ class QuietSession {
     while (this.parser.next()) {
       if (!this.isOpen) assertSessionOpened(this.parser);
       this.isOpen = true;
-      if (this.parser.memory.readInt32BE(this.parser.start) !== Xid.ping) this.answered();
+      if (this.parser.buffer.readInt32BE(this.parser.start) !== Xid.ping) this.onReply();
     }
-    this.parser.holdRest();
+    this.parser.saveRemainder();
   }
 }
 
 function existsFrame(xid: number, number: number): Buffer {
   const path = `/bench/watches/node-${String(number).padStart(7, '0')}`;
-  return frameOf(xid, OpCode.exists, (archive) => ExistsRequest.write(archive, { path, watch: true }));
+  return encodeFrame(xid, OpCode.exists, (archive) => ExistsRequest.write(archive, { path, watch: true }));
 }
 
-function frameOf(xid: number, type: number, writeBody: (archive: BinaryOutputArchive) => void = () => {}): Buffer {
+function encodeFrame(xid: number, type: number, writeBody: (archive: BinaryOutputArchive) => void = () => {}): Buffer {
   const archive = new BinaryOutputArchive(64);
   archive.writeInt(0);
   RequestHeader.write(archive, { xid, type });

@@ -18,15 +18,15 @@ const CREATE: CreateRequest = {
   flags: 3,
 };
 
-export const tricks: readonly MicroBenchmark[] = [
-  comingAndGoing('PathMap', new PathMap<object>()),
-  comingAndGoing('a Map', new Map<string, object>()),
-  reading('readCreateRequest', readCreateRequest),
-  reading('CreateRequest.read', CreateRequest.read),
+export const optimizations: readonly MicroBenchmark[] = [
+  insertDeleteBenchmark('PathMap', new PathMap<object>()),
+  insertDeleteBenchmark('a Map', new Map<string, object>()),
+  readBenchmark('readCreateRequest', readCreateRequest),
+  readBenchmark('CreateRequest.read', CreateRequest.read),
 ];
 
 /** A lock that is taken and given back, again and again: a `Map` keeps a gap for each time, and looks through all of them. */
-function comingAndGoing(what: string, nodes: PathMap<object> | Map<string, object>): MicroBenchmark {
+function insertDeleteBenchmark(label: string, nodes: PathMap<object> | Map<string, object>): MicroBenchmark {
   const node = {};
   for (let number = 0; number < NODES; number++) nodes.set(`/services/orders/instance-${number}`, node);
   const path = '/locks/orders';
@@ -34,10 +34,10 @@ function comingAndGoing(what: string, nodes: PathMap<object> | Map<string, objec
     if (!nodes.has(path)) nodes.set(path, node);
     return nodes.delete(path);
   };
-  return { name: `a lock, among ${NODES} nodes: ${what}`, run };
+  return { name: `a lock, among ${NODES} nodes: ${label}`, run };
 }
 
-function reading(what: string, read: (archive: BinaryInputArchive) => unknown): MicroBenchmark {
+function readBenchmark(label: string, read: (archive: BinaryInputArchive) => unknown): MicroBenchmark {
   const written = new BinaryOutputArchive();
   CreateRequest.write(written, CREATE);
   const bytes = Buffer.from(written.bytes());
@@ -46,5 +46,5 @@ function reading(what: string, read: (archive: BinaryInputArchive) => unknown): 
     archive.reset(bytes, 0, bytes.length);
     return read(archive);
   };
-  return { name: `a create: ${what}`, run };
+  return { name: `a create: ${label}`, run };
 }

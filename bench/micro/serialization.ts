@@ -29,15 +29,15 @@ const STAT: Stat = {
 };
 
 export const serialization: readonly MicroBenchmark[] = [
-  writing('write a Stat', (archive) => Stat.write(archive, STAT)),
-  reading('read a Stat', (archive) => Stat.write(archive, STAT), Stat.read),
-  writing('write a GetDataRequest', (archive) => GetDataRequest.write(archive, REQUEST)),
-  reading('read a GetDataRequest', (archive) => GetDataRequest.write(archive, REQUEST), GetDataRequest.read),
+  writeBenchmark('write a Stat', (archive) => Stat.write(archive, STAT)),
+  readBenchmark('read a Stat', (archive) => Stat.write(archive, STAT), Stat.read),
+  writeBenchmark('write a GetDataRequest', (archive) => GetDataRequest.write(archive, REQUEST)),
+  readBenchmark('read a GetDataRequest', (archive) => GetDataRequest.write(archive, REQUEST), GetDataRequest.read),
   framesInOneChunk(),
   framesInTwoHalves(),
 ];
 
-function writing(name: string, write: (archive: BinaryOutputArchive) => void): MicroBenchmark {
+function writeBenchmark(name: string, write: (archive: BinaryOutputArchive) => void): MicroBenchmark {
   const archive = new BinaryOutputArchive();
   const run = () => {
     archive.reset();
@@ -46,7 +46,7 @@ function writing(name: string, write: (archive: BinaryOutputArchive) => void): M
   return { name, run };
 }
 
-function reading(
+function readBenchmark(
   name: string,
   write: (archive: BinaryOutputArchive) => void,
   read: (archive: BinaryInputArchive) => unknown,
@@ -71,8 +71,8 @@ function framesInOneChunk(): MicroBenchmark {
 function framesInTwoHalves(): MicroBenchmark {
   const parser = new FrameParser(1024);
   const chunk = chunkOfFrames();
-  const cut = (chunk.length >> 1) + 1;
-  const [head, tail] = [chunk.subarray(0, cut), chunk.subarray(cut)];
+  const splitAt = (chunk.length >> 1) + 1;
+  const [head, tail] = [chunk.subarray(0, splitAt), chunk.subarray(splitAt)];
   const run = () => countFrames(parser, head) + countFrames(parser, tail);
   return { name: `find ${FRAMES_PER_CHUNK} frames in two chunks`, run };
 }
@@ -81,7 +81,7 @@ function countFrames(parser: FrameParser, chunk: Buffer): number {
   let count = 0;
   parser.push(chunk);
   while (parser.next()) count++;
-  parser.holdRest();
+  parser.saveRemainder();
   return count;
 }
 

@@ -4,9 +4,9 @@ import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { cpus, release, totalmem, type } from 'node:os';
 import { join } from 'node:path';
 import { apacheVersion, javaBinary } from '#testing/peers/peers.node.js';
-import { repository } from '../repository.node.js';
+import { repositoryRoot } from '../repository.node.js';
 import type { Machine } from '../results.js';
-import { scratchFolder } from '../scratch-dir.node.js';
+import { createScratchDir } from '../scratch-dir.node.js';
 
 const FSYNC_FILE_BYTES = 4 << 20;
 const FSYNC_WRITE_BYTES = 512;
@@ -31,7 +31,7 @@ export function describeMachine(withApache: boolean): Machine {
 export function currentCommit(): string | null {
   try {
     const stdio: StdioOptions = ['ignore', 'pipe', 'ignore'];
-    return execFileSync('git', ['rev-parse', 'HEAD'], { cwd: repository, encoding: 'utf8', stdio }).trim();
+    return execFileSync('git', ['rev-parse', 'HEAD'], { cwd: repositoryRoot, encoding: 'utf8', stdio }).trim();
   } catch {
     return null;
   }
@@ -44,8 +44,8 @@ function javaVersion(): string | null {
 
 /** On the disk where the servers have their data. */
 function measureFsyncs(): number {
-  const folder = scratchFolder('fsync');
-  const file = openSync(join(folder, 'zeros'), 'w');
+  const dir = createScratchDir('fsync');
+  const file = openSync(join(dir, 'zeros'), 'w');
   try {
     writeSync(file, Buffer.alloc(FSYNC_FILE_BYTES));
     fdatasyncSync(file);
@@ -59,6 +59,6 @@ function measureFsyncs(): number {
     return Math.round((count / (performance.now() - startMs)) * 1000);
   } finally {
     closeSync(file);
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 }

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { type LoadResult, loadName, parseLoad } from '../load/load-plan.js';
+import { formatLoad, type LoadResult, parseLoad } from '../load/load-plan.js';
 import type { BenchResults } from '../results.js';
-import { reportText, shortCount } from './report.js';
+import { formatCount, formatReport } from './report.js';
 
-describe('reportText', () => {
+describe('formatReport', () => {
   test('shows medians, and the ratio round by round', () => {
-    expect(reportText(results).split('\n')).toEqual([
+    expect(formatReport(results).split('\n')).toEqual([
       'Some CPU, 2 cores, 8.0 GiB, Linux 6.1',
       '9.50k fdatasync/s; Node v20.20.2, Java 17.0.15, Apache ZooKeeper 3.8.0',
       '',
@@ -30,7 +30,7 @@ describe('reportText', () => {
   test('widens the first column for the names of per-role loads', () => {
     const loads = results.loads.map((load) => ({ ...load, name: 'set 1:1 follower' }));
     const settings = { ...results.settings, members: 3, isPerRole: true };
-    const lines = reportText({ ...results, settings, loads, startUp: null }).split('\n');
+    const lines = formatReport({ ...results, settings, loads, startUp: null }).split('\n');
     expect(lines.slice(3, 11)).toEqual([
       'Each is an ensemble of 3 servers.',
       'All sessions connect to one member with the named role. Cores are those of all members.',
@@ -49,7 +49,7 @@ describe('reportText', () => {
       { client: 'kazoo', operationsPerSecond: kazoo, bytesPerWatch: null },
     ];
     const clients = [{ name: 'get 100', rounds: [round(90_000, 6000), round(60_000, 6000), round(72_000, 6000)] }];
-    const text = reportText({ ...results, loads: [], startUp: null, clients });
+    const text = formatReport({ ...results, loads: [], startUp: null, clients });
     expect(text.split('\n').slice(-3, -1)).toEqual([
       'get 100        ours                        72.0k',
       '               kazoo                       6.00k                         12.0 (10.0..15.0)',
@@ -62,7 +62,7 @@ describe('reportText', () => {
       ...{ requestsPerHandover: 3.004, eventsPerHandover: 1 },
     });
     const rounds = [0.5, 0.4, 0.6].map((seconds) => [result('ours', seconds), result('curator', 1)]);
-    const text = reportText({ ...results, loads: [], startUp: null, lock: { name: '1000 for one lock', rounds } });
+    const text = formatReport({ ...results, loads: [], startUp: null, lock: { name: '1000 for one lock', rounds } });
     expect(text.split('\n').slice(-5, -1)).toEqual([
       '                                           requests     watches',
       '                                seconds  a handover  a handover               this one / ours',
@@ -77,7 +77,7 @@ describe('reportText', () => {
       { name: 'to the next write, s', rounds: [[0.523_4, 1]] },
     ];
     const successors = { titles: ['Apache ZooKeeper 3.8.0', 'etcd 3.4.23'], figures };
-    const text = reportText({ ...results, loads: [], startUp: null, successors });
+    const text = formatReport({ ...results, loads: [], startUp: null, successors });
     expect(text.split('\n').slice(-5, -1)).toEqual([
       '| | Apache ZooKeeper 3.8.0 | etcd 3.4.23 |',
       '| --- | --- | --- |',
@@ -98,7 +98,7 @@ describe('reportText', () => {
       ...{ quiet: apache, duringSnapshots: apache, tools: { 'files log': tool(2) } },
     };
     const rounds = [2, 2.5, 3].map((seconds) => [oursThen(seconds), theirs]);
-    const text = reportText({ ...results, loads: [], startUp: null, storage: { name: '1000000 nodes', rounds } });
+    const text = formatReport({ ...results, loads: [], startUp: null, storage: { name: '1000000 nodes', rounds } });
     expect(text.split('\n').slice(3, -1)).toEqual([
       'A server with 1000000 nodes. Medians of the rounds.',
       '',
@@ -121,7 +121,7 @@ describe('reportText', () => {
   test('shows calls per second and nanoseconds per call', () => {
     const micro = [{ name: 'write a Stat', callsPerSecond: 12_500_000, marginPercent: 0.84 }];
     expect(
-      reportText({ ...results, loads: [], startUp: null, micro })
+      formatReport({ ...results, loads: [], startUp: null, micro })
         .split('\n')
         .slice(2),
     ).toEqual([
@@ -134,7 +134,7 @@ describe('reportText', () => {
 
   test('is at most 100 columns wide', () => {
     const widest = Math.max(
-      ...reportText(results)
+      ...formatReport(results)
         .split('\n')
         .map((line) => line.length),
     );
@@ -150,8 +150,8 @@ describe('reportText', () => {
       startUp: null,
       failover: null,
     };
-    expect(reportText(alone)).not.toContain('(');
-    expect(reportText(alone)).not.toMatch(/apache|java/i);
+    expect(formatReport(alone)).not.toContain('(');
+    expect(formatReport(alone)).not.toMatch(/apache|java/i);
   });
 });
 
@@ -165,13 +165,13 @@ test.each([
   [999_600, '1.00M'],
   [1_350_000, '1.35M'],
 ])('%d is written %s', (value, text) => {
-  expect(shortCount(value)).toBe(text);
+  expect(formatCount(value)).toBe(text);
 });
 
 describe('parseLoad', () => {
   test('reads what loadName writes', () => {
     expect(parseLoad('10:16')).toEqual({ sessions: 10, outstanding: 16 });
-    expect(loadName(parseLoad('50:64'))).toBe('50:64');
+    expect(formatLoad(parseLoad('50:64'))).toBe('50:64');
   });
 
   test.each(['', '10', '10:', ':1', '0:1', '1:0', '1:2:3', '10 : 16', '-1:1', '10001:1', '1.5:1'])(

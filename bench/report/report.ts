@@ -1,26 +1,26 @@
 /** The results as text, at most 100 columns wide. Of the rounds it shows the median, and the ends of the ratios. */
-import { grouped } from '#testing/harness/chapter-text.node.js';
+import { formatThousands } from '#testing/harness/chapter-text.node.js';
 import type { LoadResult } from '../load/load-plan.js';
 import type {
   BenchResults,
   ClientResult,
-  HeldResult,
+  FootprintResult,
   LockResult,
   Machine,
-  Measured,
+  MeasurementSeries,
   MicroResult,
   ServerKind,
   Settings,
   StorageResult,
   SuccessorsResult,
 } from '../results.js';
-import { layoutName } from '../servers/topology.js';
+import { formatTopology } from '../servers/topology.js';
 import { median, ratioSpread, type Spread } from './statistics.js';
 
 /** A generator that uses more of its core than this may be what limits the figure. */
 const BUSY_GENERATOR_CORES = 0.85;
 
-const LEAST_NAME_WIDTH = 15;
+const MIN_NAME_WIDTH = 15;
 const startUpColumns = [-15, -7, 8, 16, 10, 30];
 const memoryColumns = [-15, -7, 10, 10, 10, 10];
 const clientColumns = [-15, -23, 10, 12, 30];
@@ -28,13 +28,13 @@ const lockColumns = [-20, -9, 10, 12, 12, 30];
 const storageColumns = [-44, 10, 10, 30];
 const microColumns = [-36, 10, 8, 10];
 
-export function reportText(results: BenchResults): string {
+export function formatReport(results: BenchResults): string {
   const { machine, settings, servers, loads, startUp, failover, memory, micro, clients, lock, storage, successors } =
     results;
   const lines = [...machineLines(machine)];
   if (loads.length > 0) {
     const { rounds, warmUpSeconds, measuredSeconds } = settings;
-    const nameWidth = Math.max(LEAST_NAME_WIDTH, ...loads.map(({ name }) => name.length + 1));
+    const nameWidth = Math.max(MIN_NAME_WIDTH, ...loads.map(({ name }) => name.length + 1));
     const loadColumns = [-nameWidth, -7, 8, 8, 8, 9, 8, 8, 22];
     lines.push(
       '',
@@ -44,52 +44,52 @@ export function reportText(results: BenchResults): string {
       '',
     );
     lines.push(
-      row(['', '', 'ops/s', 'p50 µs', 'p99 µs', 'p99.9 µs', 'server', 'load', ratioTitle(servers)], loadColumns),
+      formatRow(['', '', 'ops/s', 'p50 µs', 'p99 µs', 'p99.9 µs', 'server', 'load', ratioTitle(servers)], loadColumns),
     );
-    lines.push(row(['', '', '', '', '', '', 'cores', 'cores', ''], loadColumns));
+    lines.push(formatRow(['', '', '', '', '', '', 'cores', 'cores', ''], loadColumns));
     for (const load of loads) lines.push(...loadRows(servers, load, loadColumns));
     if (loads.some(hasBusyGenerator))
       lines.push('', '! The load generator was near its own limit: the server may be faster.');
   }
   if (startUp) {
     lines.push('', 'From the start of the process to the first session, and resident memory then.', '');
-    lines.push(row(['', '', 'ms', 'min..max', 'RSS MB', ratioTitle(servers)], startUpColumns));
+    lines.push(formatRow(['', '', 'ms', 'min..max', 'RSS MB', ratioTitle(servers)], startUpColumns));
     const rssBytes = servers.map((_, i) => median(startUp.rounds.map((round) => round[i]?.rssBytes ?? Number.NaN)));
     lines.push(...timeRows(servers, startUp, ({ startUpMs }) => startUpMs, rssBytes));
   }
   if (failover) {
     lines.push('', 'From the death of the leader to the next acknowledged write.', '');
-    lines.push(row(['', '', 'ms', 'min..max', '', ratioTitle(servers)], startUpColumns));
+    lines.push(formatRow(['', '', 'ms', 'min..max', '', ratioTitle(servers)], startUpColumns));
     lines.push(...timeRows(servers, failover, ({ failoverMs }) => failoverMs));
   }
   if (memory.length > 0) {
     lines.push('', 'What is held and does nothing: memory for each, resident and (Java) on the heap.', '');
-    lines.push(row(['', '', 'count', 'seconds', 'RSS B', 'heap B'], memoryColumns));
-    for (const what of ['sessions', 'watches'] as const) {
-      lines.push(...servers.map((server, i) => memoryRow(i === 0 ? what : '', server, memory[i]?.[what])));
+    lines.push(formatRow(['', '', 'count', 'seconds', 'RSS B', 'heap B'], memoryColumns));
+    for (const resource of ['sessions', 'watches'] as const) {
+      lines.push(...servers.map((server, i) => memoryRow(i === 0 ? resource : '', server, memory[i]?.[resource])));
     }
   }
   if (clients.length > 0) {
     lines.push('', 'Clients with the same server; so many operations under way. Medians of the rounds.', '');
-    lines.push(row(['', '', 'ops/s', 'RSS B/watch', 'ours / this one'], clientColumns));
+    lines.push(formatRow(['', '', 'ops/s', 'RSS B/watch', 'ours / this one'], clientColumns));
     for (const load of clients) lines.push(...clientRows(load));
   }
   if (lock) {
     lines.push('', 'From the moment when it is let go until each of them has had it. Medians of the rounds.', '');
-    lines.push(row(['', '', '', 'requests', 'watches', ''], lockColumns));
-    lines.push(row(['', '', 'seconds', 'a handover', 'a handover', 'this one / ours'], lockColumns));
+    lines.push(formatRow(['', '', '', 'requests', 'watches', ''], lockColumns));
+    lines.push(formatRow(['', '', 'seconds', 'a handover', 'a handover', 'this one / ours'], lockColumns));
     lines.push(...lockRows(lock));
   }
   if (storage) {
     lines.push('', `A server with ${storage.name}. Medians of the rounds.`, '');
-    lines.push(row(['', ...servers, ...(servers.length === 1 ? [''] : []), ratioTitle(servers)], storageColumns));
+    lines.push(formatRow(['', ...servers, ...(servers.length === 1 ? [''] : []), ratioTitle(servers)], storageColumns));
     lines.push(...storageRows(servers, storage));
   }
   if (successors) {
     lines.push('', 'ZooKeeper and what came after it. Medians of the rounds.', '', ...successorLines(successors));
   }
   if (micro.length > 0) {
-    lines.push('', row(['', 'calls/s', '±', 'ns'], microColumns), ...micro.map(microRow));
+    lines.push('', formatRow(['', 'calls/s', '±', 'ns'], microColumns), ...micro.map(microRow));
   }
   return `${lines.join('\n')}\n`;
 }
@@ -97,13 +97,13 @@ export function reportText(results: BenchResults): string {
 function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }], isPerRole }: Settings): string[] {
   const [only, ...others] = layouts;
   if (only && others.length === 0 && only.voters === 1 && only.observers === 0) return [];
-  const what =
+  const description =
     others.length > 0
       ? 'Ensembles of so many servers as stand behind the name; 3+10: three vote, and ten observe.'
-      : `Each is an ensemble of ${only && layoutName(only)} servers.`;
+      : `Each is an ensemble of ${only && formatTopology(only)} servers.`;
   if (isPerRole)
-    return [what, 'All sessions connect to one member with the named role. Cores are those of all members.'];
-  return [what, 'Sessions are spread over all of them, and cores are those of all.'];
+    return [description, 'All sessions connect to one member with the named role. Cores are those of all members.'];
+  return [description, 'Sessions are spread over all of them, and cores are those of all.'];
 }
 
 function machineLines(machine: Machine): string[] {
@@ -111,29 +111,29 @@ function machineLines(machine: Machine): string[] {
   const memory = `${(machine.memoryBytes / 2 ** 30).toFixed(1)} GiB`;
   return [
     `${machine.cpu}, ${machine.cores} cores, ${memory}, ${machine.kernel}`,
-    `${shortCount(machine.fsyncsPerSecond)} fdatasync/s; Node ${machine.node}${java}`,
+    `${formatCount(machine.fsyncsPerSecond)} fdatasync/s; Node ${machine.node}${java}`,
   ];
 }
 
 function loadRows(
   servers: readonly ServerKind[],
-  { name, rounds }: Measured<LoadResult>,
+  { name, rounds }: MeasurementSeries<LoadResult>,
   columns: readonly number[],
 ): string[] {
-  const ratio = ratioOf(servers, rounds, (result) => result.opsPerSecond);
+  const ratio = formatRatioCell(servers, rounds, (result) => result.opsPerSecond);
   return servers.map((server, i) => {
     const results = rounds.map((round) => round[i] as LoadResult);
-    const middle = (value: (result: LoadResult) => number) => median(results.map(value));
-    const generatorCores = middle((result) => result.generatorCores);
-    return row(
+    const medianOf = (value: (result: LoadResult) => number) => median(results.map(value));
+    const generatorCores = medianOf((result) => result.generatorCores);
+    return formatRow(
       [
         i === 0 ? name : '',
         server,
-        shortCount(middle((result) => result.opsPerSecond)),
-        microseconds(middle((result) => result.p50Us)),
-        microseconds(middle((result) => result.p99Us)),
-        microseconds(middle((result) => result.p999Us)),
-        middle((result) => result.serverCores ?? Number.NaN).toFixed(2),
+        formatCount(medianOf((result) => result.opsPerSecond)),
+        formatMicroseconds(medianOf((result) => result.p50Us)),
+        formatMicroseconds(medianOf((result) => result.p99Us)),
+        formatMicroseconds(medianOf((result) => result.p999Us)),
+        medianOf((result) => result.serverCores ?? Number.NaN).toFixed(2),
         `${generatorCores > BUSY_GENERATOR_CORES ? '!' : ''}${generatorCores.toFixed(2)}`,
         i === 0 ? ratio : '',
       ],
@@ -144,52 +144,55 @@ function loadRows(
 
 function timeRows<Result>(
   servers: readonly ServerKind[],
-  { name, rounds }: Measured<Result>,
+  { name, rounds }: MeasurementSeries<Result>,
   timeMs: (result: Result) => number,
   rssBytes: readonly number[] = [],
 ): string[] {
-  const ratio = ratioOf(servers, rounds, timeMs);
+  const ratio = formatRatioCell(servers, rounds, timeMs);
   return servers.map((server, i) => {
     const times = rounds.map((round) => timeMs(round[i] as Result));
     const spread = `${Math.min(...times).toFixed(0)}..${Math.max(...times).toFixed(0)}`;
     const memory = rssBytes[i] === undefined ? '' : (rssBytes[i] / 1e6).toFixed(0);
     const cells = [i === 0 ? name : '', server, median(times).toFixed(0), spread, memory];
-    return row([...cells, i === 0 ? ratio : ''], startUpColumns);
+    return formatRow([...cells, i === 0 ? ratio : ''], startUpColumns);
   });
 }
 
-function memoryRow(name: string, server: ServerKind, held: HeldResult | undefined): string {
-  if (held === undefined) return row([name, server], memoryColumns);
-  const { count, seconds, rssBytes, heapBytes } = held;
-  const each = (bytes: number | null): string => (bytes === null ? '' : (bytes / count).toFixed(0));
-  return row([name, server, String(count), seconds.toFixed(1), each(rssBytes), each(heapBytes)], memoryColumns);
+function memoryRow(name: string, server: ServerKind, footprint: FootprintResult | undefined): string {
+  if (footprint === undefined) return formatRow([name, server], memoryColumns);
+  const { count, seconds, rssBytes, heapBytes } = footprint;
+  const perItem = (bytes: number | null): string => (bytes === null ? '' : (bytes / count).toFixed(0));
+  return formatRow(
+    [name, server, String(count), seconds.toFixed(1), perItem(rssBytes), perItem(heapBytes)],
+    memoryColumns,
+  );
 }
 
-function clientRows({ name, rounds }: Measured<ClientResult>): string[] {
+function clientRows({ name, rounds }: MeasurementSeries<ClientResult>): string[] {
   return (rounds[0] ?? []).map(({ client }, i) => {
     const results = rounds.map((round) => round[i] as ClientResult);
-    const speeds = results.map(({ operationsPerSecond }) => operationsPerSecond);
+    const throughputs = results.map(({ operationsPerSecond }) => operationsPerSecond);
     const ours = rounds.map((round) => round[0]?.operationsPerSecond ?? Number.NaN);
     const bytes = results.flatMap(({ bytesPerWatch }) => bytesPerWatch ?? []);
     const memory = bytes.length === 0 ? '' : median(bytes).toFixed(0);
-    const ratio = i === 0 ? '' : spreadText(ratioSpread(ours, speeds));
-    return row([i === 0 ? name : '', client, shortCount(median(speeds)), memory, ratio], clientColumns);
+    const ratio = i === 0 ? '' : formatSpread(ratioSpread(ours, throughputs));
+    return formatRow([i === 0 ? name : '', client, formatCount(median(throughputs)), memory, ratio], clientColumns);
   });
 }
 
-function lockRows({ name, rounds }: Measured<LockResult>): string[] {
+function lockRows({ name, rounds }: MeasurementSeries<LockResult>): string[] {
   return (rounds[0] ?? []).map(({ client }, i) => {
     const results = rounds.map((round) => round[i] as LockResult);
-    const middle = (value: (result: LockResult) => number) => median(results.map(value));
+    const medianOf = (value: (result: LockResult) => number) => median(results.map(value));
     const [seconds, ours] = [i, 0].map((at) => rounds.map((round) => round[at]?.seconds ?? Number.NaN));
-    return row(
+    return formatRow(
       [
         i === 0 ? name : '',
         client,
-        middle((result) => result.seconds).toFixed(2),
-        middle((result) => result.requestsPerHandover).toFixed(1),
-        middle((result) => result.eventsPerHandover).toFixed(1),
-        i === 0 ? '' : spreadText(ratioSpread(seconds as number[], ours as number[])),
+        medianOf((result) => result.seconds).toFixed(2),
+        medianOf((result) => result.requestsPerHandover).toFixed(1),
+        medianOf((result) => result.eventsPerHandover).toFixed(1),
+        i === 0 ? '' : formatSpread(ratioSpread(seconds as number[], ours as number[])),
       ],
       lockColumns,
     );
@@ -197,72 +200,72 @@ function lockRows({ name, rounds }: Measured<LockResult>): string[] {
 }
 
 /** A line for each quantity, a column for each server. */
-function storageRows(servers: readonly ServerKind[], { rounds }: Measured<StorageResult>): string[] {
-  const line = (name: string, value: (result: StorageResult) => number | undefined): string => {
+function storageRows(servers: readonly ServerKind[], { rounds }: MeasurementSeries<StorageResult>): string[] {
+  const metricRow = (name: string, value: (result: StorageResult) => number | undefined): string => {
     const values = servers.map((_, i) => rounds.map((round) => value(round[i] as StorageResult) ?? Number.NaN));
-    const cells = values.map((each) => (each.some(Number.isNaN) ? '' : threeDigits(median(each))));
-    const ratio = cells.includes('') ? '' : ratioOf(servers, rounds, (result) => value(result) ?? Number.NaN);
-    return row([name, ...cells, ...(servers.length === 1 ? [''] : []), ratio], storageColumns);
+    const cells = values.map((samples) => (samples.some(Number.isNaN) ? '' : formatThreeDigits(median(samples))));
+    const ratio = cells.includes('') ? '' : formatRatioCell(servers, rounds, (result) => value(result) ?? Number.NaN);
+    return formatRow([name, ...cells, ...(servers.length === 1 ? [''] : []), ratio], storageColumns);
   };
   const tools = Object.keys(rounds[0]?.[0]?.tools ?? {});
   return [
-    line('start, s', ({ startSeconds }) => startSeconds),
-    line('start, CPU s', ({ startCpuSeconds }) => startCpuSeconds),
-    line('RSS then, MB', ({ startRssBytes }) => startRssBytes / 1e6),
-    line('RSS after writes, MB', ({ loadedRssBytes }) => loadedRssBytes / 1e6),
-    line('set 10:16, 1000 ops/s', ({ quiet }) => quiet.opsPerSecond / 1000),
-    line('the same while snapshots are written', ({ duringSnapshots }) => duringSnapshots.opsPerSecond / 1000),
-    line('longest wait for an answer, ms', ({ quiet }) => quiet.maxUs / 1000),
-    line('the same while snapshots are written', ({ duringSnapshots }) => duringSnapshots.maxUs / 1000),
+    metricRow('start, s', ({ startSeconds }) => startSeconds),
+    metricRow('start, CPU s', ({ startCpuSeconds }) => startCpuSeconds),
+    metricRow('RSS then, MB', ({ startRssBytes }) => startRssBytes / 1e6),
+    metricRow('RSS after writes, MB', ({ loadedRssBytes }) => loadedRssBytes / 1e6),
+    metricRow('set 10:16, 1000 ops/s', ({ quiet }) => quiet.opsPerSecond / 1000),
+    metricRow('the same while snapshots are written', ({ duringSnapshots }) => duringSnapshots.opsPerSecond / 1000),
+    metricRow('longest wait for an answer, ms', ({ quiet }) => quiet.maxUs / 1000),
+    metricRow('the same while snapshots are written', ({ duringSnapshots }) => duringSnapshots.maxUs / 1000),
     ...tools.flatMap((tool) => [
-      line(`${tool}, s`, (result) => result.tools[tool]?.seconds),
-      line(`${tool}, CPU s`, (result) => result.tools[tool]?.cpuSeconds),
+      metricRow(`${tool}, s`, (result) => result.tools[tool]?.seconds),
+      metricRow(`${tool}, CPU s`, (result) => result.tools[tool]?.cpuSeconds),
     ]),
   ];
 }
 
 /** As the table stands in the last chapter. */
 function successorLines({ titles, figures }: SuccessorsResult): string[] {
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const rows = figures.map(({ name, rounds }) => {
     const values = titles.map((_, i) => median(rounds.map((round) => round[i] ?? Number.NaN)));
-    return line([name, ...values.map(figureText)]);
+    return tableRow([name, ...values.map(formatValue)]);
   });
-  return [line(['', ...titles]).replace('|  |', '| |'), line(['---', ...titles.map(() => '---')]), ...rows];
+  return [tableRow(['', ...titles]).replace('|  |', '| |'), tableRow(['---', ...titles.map(() => '---')]), ...rows];
 }
 
 /** Three digits, in groups from five on: `0.52`, `4540`, `57 400`. */
-function figureText(value: number): string {
+function formatValue(value: number): string {
   const rounded = Number(value.toPrecision(3));
-  return rounded < 10_000 ? String(rounded) : grouped(rounded);
+  return rounded < 10_000 ? String(rounded) : formatThousands(rounded);
 }
 
 function microRow({ name, callsPerSecond, marginPercent }: MicroResult): string {
-  const nanoseconds = threeDigits(1e9 / callsPerSecond);
-  return row([name, shortCount(callsPerSecond), `${marginPercent.toFixed(1)}%`, nanoseconds], microColumns);
+  const nanoseconds = formatThreeDigits(1e9 / callsPerSecond);
+  return formatRow([name, formatCount(callsPerSecond), `${marginPercent.toFixed(1)}%`, nanoseconds], microColumns);
 }
 
 function ratioTitle(servers: readonly ServerKind[]): string {
   return servers.length === 2 ? `${servers[0]} / ${servers[1]}` : '';
 }
 
-function ratioOf<Result>(
+function formatRatioCell<Result>(
   servers: readonly ServerKind[],
   rounds: readonly (readonly Result[])[],
   value: (result: Result) => number,
 ): string {
   if (servers.length !== 2) return '';
   const [first, second] = [0, 1].map((server) => rounds.map((round) => value(round[server] as Result)));
-  return spreadText(ratioSpread(first as number[], second as number[]));
+  return formatSpread(ratioSpread(first as number[], second as number[]));
 }
 
-function spreadText({ median, min, max }: Spread): string {
-  return `${ratioText(median)} (${ratioText(min)}..${ratioText(max)})`;
+function formatSpread({ median, min, max }: Spread): string {
+  return `${formatRatio(median)} (${formatRatio(min)}..${formatRatio(max)})`;
 }
 
-const ratioText = (ratio: number): string => (ratio < 10 ? ratio.toFixed(2) : ratio.toFixed(1));
+const formatRatio = (ratio: number): string => (ratio < 10 ? ratio.toFixed(2) : ratio.toFixed(1));
 
-function hasBusyGenerator({ rounds }: Measured<LoadResult>): boolean {
+function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boolean {
   const perServer = (rounds[0] ?? []).map((_, i) =>
     median(rounds.map((round) => (round[i] as LoadResult).generatorCores)),
   );
@@ -270,20 +273,20 @@ function hasBusyGenerator({ rounds }: Measured<LoadResult>): boolean {
 }
 
 /** Three digits: `842`, `8.42k`, `84.2k`, `842k`, `1.35M`. */
-export function shortCount(value: number): string {
+export function formatCount(value: number): string {
   if (value < 999.5) return value.toFixed(0);
-  if (value < 999_500) return `${threeDigits(value / 1e3)}k`;
-  return `${threeDigits(value / 1e6)}M`;
+  if (value < 999_500) return `${formatThreeDigits(value / 1e3)}k`;
+  return `${formatThreeDigits(value / 1e6)}M`;
 }
 
-function threeDigits(value: number): string {
+function formatThreeDigits(value: number): string {
   return value.toFixed(value < 9.995 ? 2 : value < 99.95 ? 1 : 0);
 }
 
-const microseconds = (us: number): string => us.toFixed(us < 99.95 ? 1 : 0);
+const formatMicroseconds = (us: number): string => us.toFixed(us < 99.95 ? 1 : 0);
 
 /** @param widths negative for a column that is aligned to the left */
-function row(cells: readonly string[], widths: readonly number[]): string {
+function formatRow(cells: readonly string[], widths: readonly number[]): string {
   const padded = cells.map((cell, i) => {
     const width = widths[i] as number;
     return width < 0 ? cell.padEnd(-width) : cell.padStart(width);

@@ -6,14 +6,14 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { propertiesText } from '#07-standalone-startup/config/properties-writer.js';
+import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { apacheServerIsInstalled, startApacheServer } from '#testing/peers/apache-server.node.js';
-import { spawnTied } from '#testing/processes/child-process.node.js';
-import { repository, TYPESCRIPT } from '../repository.node.js';
+import { isApacheServerInstalled, startApacheServer } from '#testing/peers/apache-server.node.js';
+import { spawnManaged } from '#testing/processes/child-process.node.js';
+import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import type { ServerKind } from '../results.js';
-import { scratchFolder } from '../scratch-dir.node.js';
-import { firstSession } from './first-session.node.js';
+import { createScratchDir } from '../scratch-dir.node.js';
+import { waitForFirstSession } from './first-session.node.js';
 import type { TlsSetup } from './tls.node.js';
 import type { Role } from './topology.js';
 
@@ -24,7 +24,7 @@ export interface BenchServer {
   /** Where its data are; null: it is an ensemble. */
   readonly dataDir: string | null;
   /** Who has signed its certificate, as PEM, when it is to be loaded over TLS. */
-  readonly authority?: string | undefined;
+  readonly caCert?: string | undefined;
   /** From the start of the process to the first session that it answered. */
   readonly startUpMs: number;
   /** The client port of a member that has this role now. Absent for a standalone server. */
@@ -41,10 +41,10 @@ export interface BenchMember {
 }
 
 /** With a million nodes, on a machine that has other work, too. */
-const START_LIMIT_MS = 120_000;
+const START_TIMEOUT_MS = 120_000;
 const APACHE_HEAP_MB = 4096;
-const BUNDLE = join(repository, 'dist/zoowalk.js');
-const ECHO_SERVER = join(repository, 'bench/servers/echo-server.node.ts');
+const BUNDLE = join(repositoryRoot, 'dist/zoowalk.js');
+const ECHO_SERVER = join(repositoryRoot, 'bench/servers/echo-server.node.ts');
 
 /** Everything at its default but what would get in the way of a load. The same for both servers. */
 const commonConfig = {
@@ -56,9 +56,9 @@ const commonConfig = {
 };
 
 /** Says what is missing and how to mend it; null when the server can be started. */
-export function whyNotStartable(kind: ServerKind): string | null {
+export function findMissingPrerequisite(kind: ServerKind): string | null {
   if (kind === 'ours' && !existsSync(BUNDLE)) return `${BUNDLE} is not there; build it with: npm run prepare`;
-  if (kind === 'apache' && !apacheServerIsInstalled()) {
+  if (kind === 'apache' && !isApacheServerInstalled()) {
     return 'Apache ZooKeeper is not installed; get it with: npm run setup:peers (Debian, as root)';
   }
   return null;
@@ -66,7 +66,7 @@ export function whyNotStartable(kind: ServerKind): string | null {
 
 export interface BenchServerOptions {
   /** A folder as `dataDir` names it: the server gets a copy. Default: nothing is there. */
-  readonly storedData?: string;
+  readonly initialDataDir?: string;
   /** More lines of zoo.cfg. */
   readonly config?: Readonly<Record<string, string>>;
   readonly tls?: TlsSetup | undefined;
@@ -78,33 +78,32 @@ export interface BenchServerOptions {
  */
 export async function startServer(
   kind: ServerKind,
-  { storedData, config = {}, tls }: BenchServerOptions = {},
+  { initialDataDir, config = {}, tls }: BenchServerOptions = {},
 ): Promise<BenchServer> {
-  const folder = scratchFolder(kind);
-  const dataDir = join(folder, 'data');
+  const dir = createScratchDir(kind);
+  const dataDir = join(dir, 'data');
   mkdirSync(dataDir);
-  if (storedData !== undefined) {
-    cpSync(storedData, dataDir, { recursive: true });
+  if (initialDataDir !== undefined) {
+    cpSync(initialDataDir, dataDir, { recursive: true });
     // Else the first sync of the server would wait for all of it.
     spawnSync('sync', ['-f', dataDir]);
   }
   const zooCfg = { ...commonConfig, ...config, ...tls?.config };
   const port = await freePort();
   const startMs = performance.now();
-  const answered = firstSession(port, START_LIMIT_MS);
-  const starting =
-    kind === 'apache' ? startApache(dataDir, port, zooCfg) : startNode(kind, folder, port, zooCfg, answered);
-  const [answeredMs, { pid, output, kill }] = await Promise.all([answered, starting]);
+  const ready = waitForFirstSession(port, START_TIMEOUT_MS);
+  const starting = kind === 'apache' ? startApache(dataDir, port, zooCfg) : startNode(kind, dir, port, zooCfg, ready);
+  const [readyAtMs, { pid, output, kill }] = await Promise.all([ready, starting]);
   const stop = async () => {
     await kill();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   };
   return {
     kind,
     members: [{ pid, port }],
     dataDir,
-    authority: tls?.authority,
-    startUpMs: answeredMs - startMs,
+    caCert: tls?.caCert,
+    startUpMs: readyAtMs - startMs,
     lastOutput: () => lastLinesOf(output()),
     stop,
   };
@@ -128,28 +127,29 @@ async function startApache(dataDir: string, port: number, config: ZooCfg): Promi
 /** Ours, or the echo server. */
 async function startNode(
   kind: 'ours' | 'echo',
-  folder: string,
+  dir: string,
   port: number,
   config: ZooCfg,
-  answered: Promise<unknown>,
+  ready: Promise<unknown>,
 ): Promise<StartedProcess> {
-  const outputPath = join(folder, 'output.txt');
+  const outputPath = join(dir, 'output.txt');
   const output = () => readFileSync(outputPath, 'utf8');
   const outputFile = openSync(outputPath, 'w');
   const args =
-    kind === 'ours'
-      ? [BUNDLE, 'server', writeConfig(folder, port, config)]
-      : [...TYPESCRIPT, ECHO_SERVER, String(port)];
-  const child = spawnTied(process.execPath, args, { cwd: repository, stdio: ['ignore', outputFile, outputFile] });
+    kind === 'ours' ? [BUNDLE, 'server', writeConfig(dir, port, config)] : [...TSX_ARGS, ECHO_SERVER, String(port)];
+  const child = spawnManaged(process.execPath, args, {
+    cwd: repositoryRoot,
+    stdio: ['ignore', outputFile, outputFile],
+  });
   closeSync(outputFile);
   const exited = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(error.message));
     child.once('exit', (code, signal) => resolve(code === null ? `it was ended by ${signal}` : `exit code ${code}`));
   });
-  const died = exited.then((how) => {
-    throw new Error(`the server (${kind}) ended before it answered: ${how}\n${lastLinesOf(output())}`);
+  const died = exited.then((reason) => {
+    throw new Error(`the server (${kind}) ended before it answered: ${reason}\n${lastLinesOf(output())}`);
   });
-  await Promise.race([answered, died]);
+  await Promise.race([ready, died]);
   died.catch(() => {});
   const kill = async () => {
     child.kill('SIGKILL');
@@ -158,11 +158,11 @@ async function startNode(
   return { pid: child.pid as number, output, kill };
 }
 
-function writeConfig(folder: string, port: number, config: ZooCfg): string {
-  const path = join(folder, 'zoo.cfg');
-  const dataDir = join(folder, 'data');
-  const all = { ...config, dataDir, clientPort: port };
-  writeFileSync(path, propertiesText(all));
+function writeConfig(dir: string, port: number, config: ZooCfg): string {
+  const path = join(dir, 'zoo.cfg');
+  const dataDir = join(dir, 'data');
+  const properties = { ...config, dataDir, clientPort: port };
+  writeFileSync(path, formatProperties(properties));
   return path;
 }
 

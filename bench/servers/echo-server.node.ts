@@ -18,7 +18,7 @@ const XID_OFFSET = 4;
 /** `buffer data` of 100 bytes, and a Stat. */
 const BODY_BYTES = 4 + 100 + 68;
 
-const connectResponse = framed((archive) =>
+const connectResponse = encodeFrame((archive) =>
   ConnectResponse.write(archive, {
     protocolVersion: 0,
     timeOut: 40_000,
@@ -27,7 +27,7 @@ const connectResponse = framed((archive) =>
     readOnly: false,
   }),
 );
-const reply = framed((archive) => {
+const reply = encodeFrame((archive) => {
   ReplyHeader.write(archive, { xid: 0, zxid: zxid(1n), err: 0 });
   archive.writeRaw(Buffer.alloc(BODY_BYTES));
 });
@@ -36,24 +36,24 @@ createServer({ noDelay: true }, serve).listen(Number(process.argv[2]), '127.0.0.
 
 function serve(socket: Socket): void {
   const parser = new FrameParser(MAX_FRAME_BYTES);
-  let opened = false;
+  let isSessionOpen = false;
   socket.on('error', () => socket.destroy());
   socket.on('data', (chunk) => {
     parser.push(chunk);
-    if (!opened) opened = parser.next() && socket.write(connectResponse);
+    if (!isSessionOpen) isSessionOpen = parser.next() && socket.write(connectResponse);
     const replies = Buffer.allocUnsafe((1 + Math.ceil(chunk.length / MIN_REQUEST_BYTES)) * reply.length);
     let end = 0;
     while (parser.next()) {
       reply.copy(replies, end);
-      parser.memory.copy(replies, end + XID_OFFSET, parser.start, parser.start + 4);
+      parser.buffer.copy(replies, end + XID_OFFSET, parser.start, parser.start + 4);
       end += reply.length;
     }
-    parser.holdRest();
+    parser.saveRemainder();
     if (end > 0) socket.write(replies.subarray(0, end));
   });
 }
 
-function framed(write: (archive: BinaryOutputArchive) => void): Buffer {
+function encodeFrame(write: (archive: BinaryOutputArchive) => void): Buffer {
   const archive = new BinaryOutputArchive();
   archive.writeInt(0);
   write(archive);

@@ -5,24 +5,24 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 import type { BenchServer } from './bench-server.node.js';
 import type { TlsSetup } from './tls.node.js';
-import type { Layout, Role } from './topology.js';
+import type { Role, Topology } from './topology.js';
 
 export type EnsembleKind = 'ours' | 'apache';
 
 /** As many as a server alone gets would not fit for all of them. */
 const APACHE_HEAP_MB = 2048;
 /** Of all members together. */
-const APACHE_HEAPS_MB = 8192;
+const APACHE_TOTAL_HEAP_MB = 8192;
 const CONFIG = { standaloneEnabled: 'false', tickTime: '2000', initLimit: '10', syncLimit: '5', maxClientCnxns: '0' };
 /** Longer than a tick. */
-const LEAST_REIGN_MS = 2500;
+const MIN_LEADER_UPTIME_MS = 2500;
 /** A client that takes its time would be measured, too. */
 const RETRY_DELAY_MS = 5;
 
 /** @throws {Error} (as a rejection) when they don't serve within a minute: with their logs */
-export async function startEnsemble(kind: EnsembleKind, layout: Layout, tls?: TlsSetup): Promise<BenchServer> {
+export async function startEnsemble(kind: EnsembleKind, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
   const startMs = performance.now();
-  const { ensemble } = await start(kind, layout, tls?.config);
+  const { ensemble } = await startMembers(kind, topology, tls?.config);
   const startUpMs = performance.now() - startMs;
   const members = [...ensemble.members.values()].map(({ id, clientPort }) => ({
     pid: ensemble.pidOf(id),
@@ -33,7 +33,7 @@ export async function startEnsemble(kind: EnsembleKind, layout: Layout, tls?: Tl
     kind,
     members,
     dataDir: null,
-    authority: tls?.authority,
+    caCert: tls?.caCert,
     startUpMs,
     portOf: (role) => portOf(ensemble, role),
     lastOutput: () => ensemble.logText().split('\n').slice(-10).join('\n'),
@@ -43,7 +43,7 @@ export async function startEnsemble(kind: EnsembleKind, layout: Layout, tls?: Tl
 
 /** @throws {Error} (as a rejection) when no member has this role */
 async function portOf(ensemble: EnsembleUnderTest, role: Role): Promise<number> {
-  await ensemble.allServe();
+  await ensemble.waitUntilServing();
   for (const { id, clientPort } of ensemble.members.values()) {
     if ((await ensemble.modeOf(id)) === role) return clientPort;
   }
@@ -51,22 +51,22 @@ async function portOf(ensemble: EnsembleUnderTest, role: Role): Promise<number> 
 }
 
 /** What becomes of a leader: its process is killed, and its connections with it; or it says nothing more, and they stay. */
-export type LeaderEnd = 'dies' | 'falls silent';
+export type LeaderFault = 'dies' | 'falls silent';
 
 /** @returns milliseconds from the end of the leader to the next write that a client sees acknowledged */
-export async function measureFailover(kind: EnsembleKind, count: number, end: LeaderEnd = 'dies'): Promise<number> {
-  const { ensemble, leader } = await start(kind, { voters: count, observers: 0 });
-  const left = [...ensemble.members.values()].filter(({ id }) => id !== leader);
-  const connectString = left.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join();
+export async function measureFailover(kind: EnsembleKind, count: number, fault: LeaderFault = 'dies'): Promise<number> {
+  const { ensemble, leader } = await startMembers(kind, { voters: count, observers: 0 });
+  const survivors = [...ensemble.members.values()].filter(({ id }) => id !== leader);
+  const connectString = survivors.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join();
   const log = { info() {}, warn() {}, error() {} };
   const client = await connect(connectString, { sessionTimeoutMs: 30_000, retryDelayMs: RETRY_DELAY_MS, log });
   try {
     await client.create('/bench');
     // Servers that lose a leader whom they have only just elected take their time for the next one.
-    await sleep(LEAST_REIGN_MS);
+    await sleep(MIN_LEADER_UPTIME_MS);
     const startMs = performance.now();
-    const killed = end === 'dies' ? ensemble.kill(leader) : ensemble.pause(leader);
-    while (!(await isWritten(client.setData('/bench', '')))) {}
+    const killed = fault === 'dies' ? ensemble.kill(leader) : ensemble.pause(leader);
+    while (!(await isAcknowledged(client.setData('/bench', '')))) {}
     const failoverMs = performance.now() - startMs;
     await killed;
     return failoverMs;
@@ -76,20 +76,20 @@ export async function measureFailover(kind: EnsembleKind, count: number, end: Le
   }
 }
 
-async function start(
+async function startMembers(
   kind: EnsembleKind,
-  { voters, observers }: Layout,
+  { voters, observers }: Topology,
   config: Readonly<Record<string, string>> = {},
 ): Promise<{ ensemble: EnsembleUnderTest; leader: number }> {
   const ids = Array.from({ length: voters + observers }, (_, index) => index + 1);
   const ensemble = await EnsembleUnderTest.plan(ids.slice(0, voters), ids.slice(voters), { ...CONFIG, ...config });
-  const heapMb = Math.min(APACHE_HEAP_MB, Math.floor(APACHE_HEAPS_MB / ids.length));
+  const heapMb = Math.min(APACHE_HEAP_MB, Math.floor(APACHE_TOTAL_HEAP_MB / ids.length));
   const apache = { heapMb, javaOptions: [], logLevel: 'error' } as const;
-  await Promise.all(ids.map((id) => (kind === 'ours' ? ensemble.startOurs(id) : ensemble.startApache(id, apache))));
-  return { ensemble, leader: await ensemble.allServe() };
+  await Promise.all(ids.map((id) => (kind === 'ours' ? ensemble.startZoowalk(id) : ensemble.startApache(id, apache))));
+  return { ensemble, leader: await ensemble.waitUntilServing() };
 }
 
-const isWritten = (write: Promise<unknown>): Promise<boolean> =>
+const isAcknowledged = (write: Promise<unknown>): Promise<boolean> =>
   write.then(
     () => true,
     (error) => {

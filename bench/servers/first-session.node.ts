@@ -11,43 +11,46 @@ import { assertSessionOpened, connectFrame } from '../load/handshake.js';
 import { headerOnlyTemplate } from '../load/request-ring.js';
 
 /** When the next attempt begins: after one that failed, and beside one that has no answer yet. */
-const AFTER_FAILURE_MS = 2;
-const BESIDE_SILENCE_MS = 10;
+const RETRY_DELAY_MS = 2;
+const HEDGE_DELAY_MS = 10;
 
 /**
  * @returns when a session was opened, in the time of `performance.now()`
- * @throws {Error} (as a rejection) when none was within `limitMs`
+ * @throws {Error} (as a rejection) when none was within `timeoutMs`
  */
-export async function firstSession(port: number, limitMs: number): Promise<number> {
+export async function waitForFirstSession(port: number, timeoutMs: number): Promise<number> {
   const sockets = new Set<Socket>();
-  let next: NodeJS.Timeout | undefined;
-  let limit: NodeJS.Timeout | undefined;
+  let retryTimer: NodeJS.Timeout | undefined;
+  let timeoutTimer: NodeJS.Timeout | undefined;
   try {
     return await new Promise<number>((resolve, reject) => {
       const attempt = () => {
         const socket = openSession(port, () => resolve(performance.now()));
         sockets.add(socket);
-        next = setTimeout(attempt, BESIDE_SILENCE_MS);
-        const beside = next;
+        retryTimer = setTimeout(attempt, HEDGE_DELAY_MS);
+        const hedgeTimer = retryTimer;
         socket.once('close', () => {
           sockets.delete(socket);
-          if (next !== beside) return;
-          clearTimeout(next);
-          next = setTimeout(attempt, AFTER_FAILURE_MS);
+          if (retryTimer !== hedgeTimer) return;
+          clearTimeout(retryTimer);
+          retryTimer = setTimeout(attempt, RETRY_DELAY_MS);
         });
       };
-      limit = setTimeout(() => reject(new Error(`the server opened no session in ${limitMs / 1000} s`)), limitMs);
+      timeoutTimer = setTimeout(
+        () => reject(new Error(`the server opened no session in ${timeoutMs / 1000} s`)),
+        timeoutMs,
+      );
       attempt();
     });
   } finally {
-    clearTimeout(limit);
+    clearTimeout(timeoutTimer);
     for (const socket of sockets) socket.removeAllListeners('close').destroySoon();
-    clearTimeout(next);
+    clearTimeout(retryTimer);
   }
 }
 
 /** Opens a session and closes it. A connection that fails is just closed. */
-function openSession(port: number, opened: () => void): Socket {
+function openSession(port: number, onOpened: () => void): Socket {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true });
   const parser = new FrameParser(1024);
   socket.once('connect', () => socket.write(connectFrame()));
@@ -55,11 +58,11 @@ function openSession(port: number, opened: () => void): Socket {
   socket.on('data', (chunk) => {
     try {
       parser.push(chunk);
-      const answered = parser.next();
-      if (answered) assertSessionOpened(parser);
-      parser.holdRest();
-      if (!answered) return;
-      opened();
+      const hasResponse = parser.next();
+      if (hasResponse) assertSessionOpened(parser);
+      parser.saveRemainder();
+      if (!hasResponse) return;
+      onOpened();
       socket.end(headerOnlyTemplate(OpCode.closeSession).frame);
     } catch {
       socket.destroy();

@@ -2,21 +2,21 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
-import { scratchFolder } from '../scratch-dir.node.js';
+import { createScratchDir } from '../scratch-dir.node.js';
 
 export interface TlsSetup {
   /** Lines of zoo.cfg: the client port takes both, so that whoever only waits for a server needs no keys. */
   readonly config: Readonly<Record<string, string>>;
   /** Who has signed the servers' certificate, as PEM. */
-  readonly authority: string;
+  readonly caCert: string;
 }
 
-export function makeTlsSetup(): TlsSetup {
-  const folder = scratchFolder('tls');
+export function createTlsSetup(): TlsSetup {
+  const dir = createScratchDir('tls');
   const authority = new CertificateAuthority();
   const { key, cert } = authority.issue('CN=zoo1');
   const write = (name: string, text: string): string => {
-    const path = join(folder, name);
+    const path = join(dir, name);
     writeFileSync(path, text);
     return path;
   };
@@ -28,5 +28,5 @@ export function makeTlsSetup(): TlsSetup {
     // Apache's other part for connections has no TLS.
     serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
   };
-  return { config, authority: authority.cert };
+  return { config, caCert: authority.cert };
 }

@@ -8,25 +8,25 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseSnapshotName, sortSnapshotNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { parseSnapshotName, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
-import { loadServer, type Progress, untilIdle } from '../interleave.node.js';
+import { loadServer, type Progress, waitUntilIdle } from '../interleave.node.js';
 import type { Load } from '../load/load-plan.js';
-import type { Measured, ServerKind, Settings, StorageResult } from '../results.js';
-import { scratchFolder } from '../scratch-dir.node.js';
+import type { MeasurementSeries, ServerKind, Settings, StorageResult } from '../results.js';
+import { createScratchDir } from '../scratch-dir.node.js';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
-import { writeStoredTree } from './sample-data-dir.node.js';
+import { writeSampleDataDir } from './sample-data-dir.node.js';
 import { measureTools } from './tools.node.js';
 
 /** Transactions behind the snapshot, for each node in it: as many as `snapCount` says, with a million. */
-const LOGGED_SHARE = 0.1;
+const LOGGED_TXNS_PER_NODE = 0.1;
 const LOAD: Load = { sessions: 10, outstanding: 16 };
 const FIRST_WARM_UP_MS = 5000;
 /** Before the name of a snapshot of ours that is being written. One that a start has begun is not to be measured. */
-const UNFINISHED = 'unfinished.';
+const UNFINISHED_PREFIX = 'unfinished.';
 
-const NEVER = { snapCount: '1000000000', snapSizeLimitInKb: '-1' };
-const ALWAYS = { snapCount: '1000000000', snapSizeLimitInKb: '1024' };
+const NEVER_SNAPSHOT = { snapCount: '1000000000', snapSizeLimitInKb: '-1' };
+const ALWAYS_SNAPSHOT = { snapCount: '1000000000', snapSizeLimitInKb: '1024' };
 
 /** @throws {Error} (as a rejection) when a server or a tool fails */
 export async function measureStorage(
@@ -34,10 +34,10 @@ export async function measureStorage(
   kinds: readonly ServerKind[],
   settings: Settings,
   progress: Progress,
-): Promise<Measured<StorageResult>> {
+): Promise<MeasurementSeries<StorageResult>> {
   progress(`storage: write a folder with ${nodes} nodes`);
-  const storedData = scratchFolder('stored');
-  await writeStoredTree(storedData, { nodes, logged: Math.round(nodes * LOGGED_SHARE) });
+  const storedData = createScratchDir('stored');
+  await writeSampleDataDir(storedData, { nodes, loggedTxns: Math.round(nodes * LOGGED_TXNS_PER_NODE) });
   const rounds: StorageResult[][] = [];
   for (let round = 1; round <= settings.rounds; round++) {
     const results: StorageResult[] = [];
@@ -50,38 +50,38 @@ export async function measureStorage(
   return { name: `${nodes} nodes`, rounds };
 }
 
-async function measureServer(kind: ServerKind, storedData: string, settings: Settings): Promise<StorageResult> {
-  const server = await startServer(kind, { storedData, config: NEVER });
+async function measureServer(kind: ServerKind, initialDataDir: string, settings: Settings): Promise<StorageResult> {
+  const server = await startServer(kind, { initialDataDir, config: NEVER_SNAPSHOT });
   const pids = server.members.map(({ pid }) => pid);
   const startCpuSeconds = cpuSecondsOf(pids) ?? Number.NaN;
   const startRssBytes = rssBytesOf(pids) ?? Number.NaN;
   const { startUpMs } = server;
-  const quiet = await load(server, settings);
+  const quiet = await runWriteLoad(server, settings);
   const loadedRssBytes = rssBytesOf(pids) ?? Number.NaN;
   await server.stop();
 
-  const busy = await startServer(kind, { storedData, config: ALWAYS });
+  const busy = await startServer(kind, { initialDataDir, config: ALWAYS_SNAPSHOT });
   const before = newestSnapshot(busy);
-  const duringSnapshots = await load(busy, settings);
+  const duringSnapshots = await runWriteLoad(busy, settings);
   if (newestSnapshot(busy) === before) throw new Error(`${kind} has written no snapshot while it was measured`);
   await busy.stop();
 
-  const tools = await measureTools(kind, join(storedData, VERSION_FOLDER));
+  const tools = await measureTools(kind, join(initialDataDir, VERSION_DIR));
   const startSeconds = startUpMs / 1000;
   return { startSeconds, startCpuSeconds, startRssBytes, loadedRssBytes, quiet, duringSnapshots, tools };
 }
 
-async function load(server: BenchServer, { warmUpSeconds, measuredSeconds }: Settings) {
-  while (namesIn(server).some((name) => name.startsWith(UNFINISHED))) await sleep(100);
-  await untilIdle([server]);
+async function runWriteLoad(server: BenchServer, { warmUpSeconds, measuredSeconds }: Settings) {
+  while (listDataFiles(server).some((name) => name.startsWith(UNFINISHED_PREFIX))) await sleep(100);
+  await waitUntilIdle([server]);
   await loadServer(server, 'set', LOAD, FIRST_WARM_UP_MS, 1000);
   return loadServer(server, 'set', LOAD, warmUpSeconds * 1000, measuredSeconds * 1000);
 }
 
-const namesIn = ({ dataDir }: BenchServer): string[] => readdirSync(join(dataDir ?? '', VERSION_FOLDER));
+const listDataFiles = ({ dataDir }: BenchServer): string[] => readdirSync(join(dataDir ?? '', VERSION_DIR));
 
 /** Also one that is not finished. */
 function newestSnapshot(server: BenchServer): string | undefined {
-  const names = namesIn(server).map((name) => name.replace(UNFINISHED, ''));
+  const names = listDataFiles(server).map((name) => name.replace(UNFINISHED_PREFIX, ''));
   return sortSnapshotNames(names.filter((name) => parseSnapshotName(name) !== null))[0]?.name;
 }

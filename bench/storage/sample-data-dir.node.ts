@@ -11,46 +11,47 @@ import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
-export interface StoredTreePlan {
+export interface SampleDataOptions {
   /** How many nodes the snapshot has, but for their parents. */
   readonly nodes: number;
   /** How many transactions the log has: changes of data, creates and deletes in turn. */
-  readonly logged: number;
+  readonly loggedTxns: number;
 }
 
 const PARENT = '/payout';
-const SIBLINGS = 1000;
+const NODES_PER_PARENT = 1000;
 const DATA_BYTES = 100;
 const START_MS = 1_700_000_000_000;
 const SESSION = sessionId(0x1_0000_0000_0001n);
 /** Transactions that are written and synced at a time. */
-const BATCH = 1000;
+const BATCH_SIZE = 1000;
 
 /** The parent of a node, and the node: a thousand have one parent. */
-const groupOf = (number: number): string => `${PARENT}/day-${String(Math.floor(number / SIBLINGS)).padStart(4, '0')}`;
+const groupOf = (number: number): string =>
+  `${PARENT}/day-${String(Math.floor(number / NODES_PER_PARENT)).padStart(4, '0')}`;
 export const nodePath = (number: number): string => `${groupOf(number)}/payment-${String(number).padStart(7, '0')}`;
 
 /** @param dataDir a folder; what a server has in it is replaced */
-export async function writeStoredTree(dataDir: string, { nodes, logged }: StoredTreePlan): Promise<void> {
+export async function writeSampleDataDir(dataDir: string, { nodes, loggedTxns }: SampleDataOptions): Promise<void> {
   const disk = new RealDisk();
-  const folder = absolutePath(join(dataDir, VERSION_FOLDER));
-  disk.makeDirectories(folder);
+  const dir = absolutePath(join(dataDir, VERSION_DIR));
+  disk.makeDirectories(dir);
   const tree = DataTree.fresh({ extendedTypes: false });
   apply(tree, create(PARENT));
   for (let i = 0; i < nodes; i++) {
-    if (i % SIBLINGS === 0) apply(tree, create(groupOf(i)));
+    if (i % NODES_PER_PARENT === 0) apply(tree, create(groupOf(i)));
     apply(tree, create(nodePath(i)));
   }
-  await takeSnapshot(disk, folder, tree, new Map([[SESSION, 30_000]]), { lastZxid: true });
-  const log = new TxnLog(disk, folder, { forceSync: true, preAllocSizeBytes: 0x400_0000 });
-  for (let i = 0; i < logged; i++) {
-    log.append(apply(tree, change(i, nodes)));
-    if (i % BATCH === BATCH - 1) await log.commit();
+  await takeSnapshot(disk, dir, tree, new Map([[SESSION, 30_000]]), { lastZxid: true });
+  const log = new TxnLog(disk, dir, { forceSync: true, preAllocSizeBytes: 0x400_0000 });
+  for (let i = 0; i < loggedTxns; i++) {
+    log.append(apply(tree, mutationAt(i, nodes)));
+    if (i % BATCH_SIZE === BATCH_SIZE - 1) await log.commit();
   }
   await log.commit();
   log.close();
@@ -71,7 +72,7 @@ const create = (path: string): TxnBody => ({
 });
 
 /** Spread over the whole tree. */
-function change(i: number, nodes: number): TxnBody {
+function mutationAt(i: number, nodes: number): TxnBody {
   const path = nodePath((i * 7919) % nodes);
   if (i % 4 === 1) return create(`${path}-retry`);
   if (i % 4 === 3) return { type: OpCode.delete, record: { path } };

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Log } from '#00-introduction/world.js';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { recover } from '#32-storage/recovery.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
-import { writeStoredTree } from './sample-data-dir.node.js';
+import { writeSampleDataDir } from './sample-data-dir.node.js';
 
 let dataDir: string;
 beforeEach(() => {
@@ -15,8 +15,8 @@ beforeEach(() => {
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
 test('a server finds a tree in the folder, and a log that goes on from it', async () => {
-  await writeStoredTree(dataDir, { nodes: 3000, logged: 400 });
-  const directory = absolutePath(join(dataDir, VERSION_FOLDER));
+  await writeSampleDataDir(dataDir, { nodes: 3000, loggedTxns: 400 });
+  const directory = absolutePath(join(dataDir, VERSION_DIR));
   const told: string[] = [];
   const tell = (message: string): void => void told.push(message);
   const log: Log = { info: tell, warn: tell, error: tell };

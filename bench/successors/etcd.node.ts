@@ -7,17 +7,17 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
 import { h2loadBinary } from '#testing/peers/peers.node.js';
-import { GUARD_MS, runProgram } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, runProgram } from '#testing/processes/child-process.node.js';
 import type { Load } from '../load/load-plan.js';
-import { scratchFolder } from '../scratch-dir.node.js';
-import type { LeaderEnd } from '../servers/ensemble.node.js';
+import { createScratchDir } from '../scratch-dir.node.js';
+import type { LeaderFault } from '../servers/ensemble.node.js';
 
 const KEY = '/bench/data';
 /** 100 bytes, as the workloads for ZooKeeper have them. */
 export const VALUE = 'zoowalk '.repeat(13).slice(0, 100);
 
 /** As many as one transaction may have by default. */
-const KEYS_OF_TRANSACTION = 128;
+const MAX_KEYS_PER_TXN = 128;
 /** Writes are tried again so often, whether the ones before have an answer or not: some never get one. */
 const RETRY_MS = 10;
 
@@ -49,56 +49,59 @@ export async function loadEtcd(
   const { method, request } = calls[workload];
   const prefix = Buffer.alloc(5);
   prefix.writeUInt32BE(request.length, 1);
-  const file = join(scratchFolder('etcd'), workload);
+  const file = join(createScratchDir('etcd'), workload);
   writeFileSync(file, Buffer.concat([prefix, request]));
-  const asked = members.slice(0, sessions);
-  const clients = String(Math.round(sessions / asked.length));
+  const targets = members.slice(0, sessions);
+  const clients = String(Math.round(sessions / targets.length));
   const time = [`--duration=${measuredMs}ms`, `--warm-up-time=${warmUpMs}ms`];
   const headers = ['-H', 'content-type: application/grpc', '-H', 'te: trailers'];
-  const speeds = asked.map(async ({ clientPort }) => {
+  const throughputs = targets.map(async ({ clientPort }) => {
     const url = `http://127.0.0.1:${clientPort}/etcdserverpb.KV/${method}`;
     const args = ['-c', clients, '-m', String(outstanding), ...time, '-d', file, ...headers, url];
-    const { stdout, stderr } = await runProgram(h2loadBinary, args, { guardMs: warmUpMs + measuredMs + GUARD_MS });
+    const { stdout, stderr } = await runProgram(h2loadBinary, args, {
+      timeoutMs: warmUpMs + measuredMs + HANG_TIMEOUT_MS,
+    });
     const [, perSecond] = /^finished in .*, ([\d.]+) req\/s/m.exec(stdout) ?? [];
     if (!perSecond || !stdout.includes(' 0 failed, 0 errored, 0 timeout')) throw new Error(`${stdout}\n${stderr}`);
     return Number(perSecond);
   });
-  return (await Promise.all(speeds)).reduce((sum, speed) => sum + speed, 0);
+  return (await Promise.all(throughputs)).reduce((sum, throughput) => sum + throughput, 0);
 }
 
 /** Writes so many keys, each with 100 bytes. */
 export async function fillEtcd({ members }: EtcdUnderTest, count: number): Promise<void> {
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
-  for (let first = 0; first < count; first += KEYS_OF_TRANSACTION) {
-    const success = Array.from({ length: Math.min(KEYS_OF_TRANSACTION, count - first) }, (_, i) => ({
+  for (let first = 0; first < count; first += MAX_KEYS_PER_TXN) {
+    const success = Array.from({ length: Math.min(MAX_KEYS_PER_TXN, count - first) }, (_, i) => ({
       requestPut: { key: base64(`/bench/keys/${first + i}`), value: base64(VALUE) },
     }));
-    if (!(await isDone(members[0]?.clientPort, 'txn', { success }))) throw new Error('etcd did not write all keys');
+    if (!(await tryKvRequest(members[0]?.clientPort, 'txn', { success })))
+      throw new Error('etcd did not write all keys');
   }
 }
 
 /** @returns milliseconds from the end of the leader to the next write that a client sees acknowledged */
-export async function failoverOfEtcd(count: number, end: LeaderEnd): Promise<number> {
+export async function measureEtcdFailover(count: number, fault: LeaderFault): Promise<number> {
   const etcd = await EtcdUnderTest.start(count);
   const leader = await etcd.leader();
   const others = etcd.members.filter(({ name }) => name !== leader.name);
   const startMs = performance.now();
-  const ended = leader.kill(end === 'dies' ? 'SIGKILL' : 'SIGSTOP');
+  const killed = leader.kill(fault === 'dies' ? 'SIGKILL' : 'SIGSTOP');
   const failoverMs = await new Promise<number>((resolve) => {
-    let tries = 0;
-    const trying = setInterval(async () => {
-      const port = others[tries++ % others.length]?.clientPort;
-      if (!(await isDone(port, 'put', { key: 'YmVuY2g=', value: '' }))) return;
-      clearInterval(trying);
+    let attempts = 0;
+    const retryTimer = setInterval(async () => {
+      const port = others[attempts++ % others.length]?.clientPort;
+      if (!(await tryKvRequest(port, 'put', { key: 'YmVuY2g=', value: '' }))) return;
+      clearInterval(retryTimer);
       resolve(performance.now() - startMs);
     }, RETRY_MS);
   });
-  await ended;
+  await killed;
   await etcd.stop();
   return failoverMs;
 }
 
-const isDone = (port: number | undefined, method: string, request: unknown): Promise<boolean> =>
+const tryKvRequest = (port: number | undefined, method: string, request: unknown): Promise<boolean> =>
   fetch(`http://127.0.0.1:${port}/v3/kv/${method}`, { method: 'POST', body: JSON.stringify(request) }).then(
     async (response) => response.ok && (await response.text()) !== '',
     () => false,

@@ -7,15 +7,15 @@ import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
 import { apacheVersion, assertInstalled, etcdVersion, peers } from '#testing/peers/peers.node.js';
 import { loadServer, type Progress } from '../interleave.node.js';
 import { parseLoad } from '../load/load-plan.js';
-import { look, steadyRssBytes } from '../memory/measure.node.js';
+import { sampleMemory, steadyRssBytes } from '../memory/measure.node.js';
 import type { Settings, SuccessorsResult } from '../results.js';
 import { startServer } from '../servers/bench-server.node.js';
 import { measureFailover, startEnsemble } from '../servers/ensemble.node.js';
-import { type EtcdWorkload, failoverOfEtcd, fillEtcd, loadEtcd, VALUE } from './etcd.node.js';
+import { type EtcdWorkload, fillEtcd, loadEtcd, measureEtcdFailover, VALUE } from './etcd.node.js';
 
 const VOTERS = 3;
 const KEYS = 100_000;
-const KEYS_UNDER_WAY = 100;
+const MAX_OUTSTANDING_CREATES = 100;
 /** As long as a server that has just been started needs: its compiler has to see the code. */
 const WARM_UP_MS = 5000;
 
@@ -61,44 +61,44 @@ export async function measureSuccessors(settings: Settings, progress: Progress):
 }
 
 async function measureZooKeeper({ measuredSeconds }: Settings): Promise<readonly number[]> {
-  const speeds: number[] = [];
+  const throughputs: number[] = [];
   const ensemble = await startEnsemble('apache', { voters: VOTERS, observers: 0 });
   for (const { workload, load } of LOADS) {
     const result = await loadServer(ensemble, workload, parseLoad(load), WARM_UP_MS, measuredSeconds * 1000);
     // A client that wants no old answer asks for a sync, and then reads.
-    speeds.push(result.opsPerSecond / (workload === 'latest' ? 2 : 1));
+    throughputs.push(result.opsPerSecond / (workload === 'latest' ? 2 : 1));
   }
   await ensemble.stop();
-  const alone = await startServer('apache');
-  await fillZooKeeper(alone.members[0]?.port ?? 0, KEYS);
-  const { rssBytes } = await look(alone);
-  await alone.stop();
-  const diesMs = await measureFailover('apache', VOTERS, 'dies');
-  return [...speeds, rssBytes / 1e6, diesMs, await measureFailover('apache', VOTERS, 'falls silent')];
+  const standalone = await startServer('apache');
+  await fillZooKeeper(standalone.members[0]?.port ?? 0, KEYS);
+  const { rssBytes } = await sampleMemory(standalone);
+  await standalone.stop();
+  const crashFailoverMs = await measureFailover('apache', VOTERS, 'dies');
+  return [...throughputs, rssBytes / 1e6, crashFailoverMs, await measureFailover('apache', VOTERS, 'falls silent')];
 }
 
 async function measureEtcd({ measuredSeconds }: Settings): Promise<readonly number[]> {
-  const speeds: number[] = [];
+  const throughputs: number[] = [];
   const cluster = await EtcdUnderTest.start(VOTERS);
   for (const { workload, load } of LOADS) {
-    speeds.push(await loadEtcd(cluster, workload, parseLoad(load), WARM_UP_MS, measuredSeconds * 1000));
+    throughputs.push(await loadEtcd(cluster, workload, parseLoad(load), WARM_UP_MS, measuredSeconds * 1000));
   }
   await cluster.stop();
-  const alone = await EtcdUnderTest.start();
-  await fillEtcd(alone, KEYS);
-  const rssBytes = await steadyRssBytes(alone.members[0]?.pid ?? 0);
-  await alone.stop();
-  const diesMs = await failoverOfEtcd(VOTERS, 'dies');
-  return [...speeds, rssBytes / 1e6, diesMs, await failoverOfEtcd(VOTERS, 'falls silent')];
+  const standalone = await EtcdUnderTest.start();
+  await fillEtcd(standalone, KEYS);
+  const rssBytes = await steadyRssBytes(standalone.members[0]?.pid ?? 0);
+  await standalone.stop();
+  const crashFailoverMs = await measureEtcdFailover(VOTERS, 'dies');
+  return [...throughputs, rssBytes / 1e6, crashFailoverMs, await measureEtcdFailover(VOTERS, 'falls silent')];
 }
 
 async function fillZooKeeper(port: number, count: number): Promise<void> {
   const client = await connect(`127.0.0.1:${port}`);
   await client.create('/keys');
   let next = 0;
-  const createSome = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     while (next < count) await client.create(`/keys/${next++}`, VALUE);
   };
-  await Promise.all(Array.from({ length: KEYS_UNDER_WAY }, createSome));
+  await Promise.all(Array.from({ length: MAX_OUTSTANDING_CREATES }, worker));
   await client.close();
 }

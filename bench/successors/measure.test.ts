@@ -4,12 +4,12 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { repository } from '../repository.node.js';
+import { repositoryRoot } from '../repository.node.js';
 import { fillEtcd, loadEtcd } from './etcd.node.js';
 import { successorRows } from './measure.node.js';
 
 test('the table of the last chapter has the rows that are measured', () => {
-  const text = chapterText(join(repository, 'chapters/33-outlook'));
+  const text = chapterText(join(repositoryRoot, 'chapters/33-outlook'));
   const header = text.source.split('\n').find((line) => line.startsWith('| | Apache ZooKeeper 3')) ?? '';
   expect(text.table(header).map(([name]) => name)).toEqual(successorRows);
 });

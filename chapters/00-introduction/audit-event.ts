@@ -18,7 +18,7 @@ export interface AuditEvent {
  * As Apache's server writes it: `session=0x1…	user=w1	ip=…`, with a tab between two fields.
  * @apache audit.AuditEvent
  */
-export function auditText(event: AuditEvent): string {
+export function formatAuditEvent(event: AuditEvent): string {
   return Object.entries(event)
     .filter(([, value]) => value !== undefined && value !== null)
     .map(([name, value]) => `${name}=${printable(String(value))}`)

@@ -7,12 +7,12 @@ import type { DiskFile } from '#00-introduction/world.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Scenario } from '#simulator/player/scenario.js';
-import { SOUND_DISK } from '#simulator/world/disk/simulated-disk.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
-import { busyRun } from '#testing/fixtures/sample-simulation.js';
+import { runSampleSimulation } from '#testing/fixtures/sample-simulation.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const { source, prose, table } = chapterText(import.meta.dirname);
@@ -55,7 +55,7 @@ describe('by asking', () => {
   /** @returns what `w1` sees, and when `w2` was asked */
   async function ask(fault: (simulation: Simulation, w2: SimulatedMachine) => void) {
     const simulation = new Simulation({ seed: 7 });
-    Object.assign(simulation.network.conditions, CALM_NETWORK);
+    Object.assign(simulation.network.conditions, IDEAL_NETWORK);
     const [w1, w2] = [simulation.machine('w1'), simulation.machine('w2')];
     const run = { atOnce: 'nothing', later: '', askedMs: 0 };
     const see = (what: string): void => {
@@ -146,12 +146,12 @@ describe('a hundred runs of a scenario', () => {
   /** As the panel plays it. */
   async function outcomes(scenario: Scenario, value = ''): Promise<string[]> {
     const choice = (): string => value;
-    const options = { network: { ...CALM_NETWORK, ...scenario.network }, config: scenario.config?.(choice) ?? {} };
+    const options = { network: { ...IDEAL_NETWORK, ...scenario.network }, config: scenario.config?.(choice) ?? {} };
     const results: string[] = [];
     for (const seed of seeds(100)) {
       const zoo = new SimulatedServer({ seed, ...options });
       const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: 10_000 });
-      const play = scenario.play({ zoo, choice, connect, wait: () => Promise.reject(), say: () => {} });
+      const play = scenario.run({ zoo, choice, connect, wait: () => Promise.reject(), narrate: () => {} });
       results.push(await zoo.settle(play));
     }
     return results;
@@ -252,7 +252,7 @@ describe('the simulation', () => {
   });
 
   test('has so many events', async () => {
-    const thousands = async (seed: number) => `${Math.round((await busyRun(seed)).length / 1000)}000`;
+    const thousands = async (seed: number) => `${Math.round((await runSampleSimulation(seed)).length / 1000)}000`;
     expect(prose).toContain(`some ${await thousands(7)} events with seed 7 and some ${await thousands(8)} with seed 8`);
     const zoo = await startedServer(7);
     await zoo.settle(Promise.all(['w1', 'w2', 'w3'].map((name) => zoo.connect(name))));
@@ -263,7 +263,7 @@ describe('the simulation', () => {
   });
 
   test('takes its time for a sync', () => {
-    expect(prose).toContain(`The simulated \`sync\` takes between ${SOUND_DISK.syncMs.join(' and ')} ms.`);
+    expect(prose).toContain(`The simulated \`sync\` takes between ${HEALTHY_DISK.syncMs.join(' and ')} ms.`);
   });
 });
 

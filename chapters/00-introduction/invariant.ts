@@ -16,8 +16,8 @@ export class InvariantViolation extends Error {
 
 /**
  * @param name kebab-case, as it stands in the chapter's table
- * @throws {InvariantViolation} when `holds` is false
+ * @throws {InvariantViolation} when `condition` is false
  */
-export function invariant(name: string, holds: boolean): asserts holds {
-  if (!holds) throw new InvariantViolation(name);
+export function invariant(name: string, condition: boolean): asserts condition {
+  if (!condition) throw new InvariantViolation(name);
 }

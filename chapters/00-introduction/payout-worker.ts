@@ -6,9 +6,9 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 
-const LEADER = '/payout/leader';
+const LEADER_PATH = '/payout/leader';
 
 export class PayoutWorker {
   /** `w1`, `w2`, `w3`. */
@@ -16,7 +16,7 @@ export class PayoutWorker {
   /** Its client, connected to ZooKeeper. */
   private readonly zoo: ZooKeeper;
   /** Whether it is the leader, as far as it has heard. */
-  private leads = false;
+  private isLeader = false;
 
   constructor(name: string, zoo: ZooKeeper) {
     this.name = name;
@@ -25,12 +25,12 @@ export class PayoutWorker {
 
   /** Waits for its turn, and then pays as long as it may. */
   async run(pay: () => Promise<void>): Promise<void> {
-    await this.waitForTurn();
-    this.leads = true;
-    const hearTheEnd = (): void => {
-      this.leads = false;
+    await this.waitForLeadership();
+    this.isLeader = true;
+    const onLeadershipLost = (): void => {
+      this.isLeader = false;
     };
-    this.leaderIsGone().then(hearTheEnd, hearTheEnd);
+    this.waitUntilNoLeader().then(onLeadershipLost, onLeadershipLost);
     while (this.mayPay()) await pay();
   }
 
@@ -40,42 +40,42 @@ export class PayoutWorker {
    *     await this.zoo.create(path, data, { mode: CreateMode.ephemeral });
    *
    * An ephemeral node goes by itself when the program that created it is gone. If the node is there already, `create` throws
-   * an error, and `isCode(error, ErrorCode.NodeExists)` is true. Throw every other error again.
+   * an error, and `hasErrorCode(error, ErrorCode.NodeExists)` is true. Throw every other error again.
    * @returns whether this worker is the leader now
    * @lab 00.1
    */
   async tryToLead(): Promise<boolean> {
     try {
-      await this.zoo.create(LEADER, this.name, { mode: CreateMode.ephemeral });
+      await this.zoo.create(LEADER_PATH, this.name, { mode: CreateMode.ephemeral });
       return true;
     } catch (error) {
-      if (isCode(error, ErrorCode.NodeExists)) return false;
+      if (hasErrorCode(error, ErrorCode.NodeExists)) return false;
       throw error;
     }
   }
 
   /**
-   * Comes back when this worker is the leader. It tries; as long as somebody else leads, it awaits `this.leaderIsGone()` and
+   * Comes back when this worker is the leader. It tries; as long as somebody else leads, it awaits `this.waitUntilNoLeader()` and
    * tries again.
    * @lab 00.2
    */
-  async waitForTurn(): Promise<void> {
-    while (!(await this.tryToLead())) await this.leaderIsGone();
+  async waitForLeadership(): Promise<void> {
+    while (!(await this.tryToLead())) await this.waitUntilNoLeader();
   }
 
   /**
-   * Whether it may make the next payment: only when it can be sure that nobody else is the leader. `this.leads` is what it has
+   * Whether it may make the next payment: only when it can be sure that nobody else is the leader. `this.isLeader` is what it has
    * heard last. `this.zoo.status` is 'connected', 'suspended' while ZooKeeper does not answer, or 'lost'.
    * @lab 00.3
    */
   mayPay(): boolean {
-    return this.leads && this.zoo.status === 'connected';
+    return this.isLeader && this.zoo.status === 'connected';
   }
 
   /** Comes back when there is no leader. ZooKeeper tells it of each change, so it need not ask again and again. */
-  private async leaderIsGone(): Promise<void> {
-    for await (const _ of this.zoo.changes(LEADER)) {
-      if ((await this.zoo.exists(LEADER)) === null) return;
+  private async waitUntilNoLeader(): Promise<void> {
+    for await (const _ of this.zoo.changes(LEADER_PATH)) {
+      if ((await this.zoo.exists(LEADER_PATH)) === null) return;
     }
   }
 }

@@ -148,9 +148,9 @@ export interface Disk {
   makeDirectories(directory: string): void;
   /**
    * Opens a file; `create` makes it, and empties it when it is there.
-   * @param asSecretAs another file: a new one is closed to all whom that is closed to
+   * @param permissionsFrom another file: a new one is closed to all whom that is closed to
    */
-  open(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): DiskFile;
+  open(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): DiskFile;
   readFile(path: string): Buffer;
   /** A file that has the new name already is replaced, in one step. */
   rename(from: string, to: string): void;
@@ -165,7 +165,7 @@ export interface Disk {
   sizeAsync(path: string): Promise<number>;
   /** @param range the part to read; the result is shorter where the file ends. Default: the whole file */
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer>;
-  openAsync(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): Promise<DiskFile>;
+  openAsync(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): Promise<DiskFile>;
   renameAsync(from: string, to: string): Promise<void>;
   removeAsync(path: string): Promise<void>;
   syncDirectoryAsync(directory: string): Promise<void>;
@@ -222,8 +222,8 @@ export class DiskError extends Error {
 // -------------------------------------------------------------------------------- randomness, logging
 
 export interface Random {
-  /** A whole number from 0 up to, not including, `below` (at most 2^32). */
-  integer(below: number): number;
+  /** A whole number from 0 up to, not including, `bound` (at most 2^32). */
+  integer(bound: number): number;
 }
 
 export interface Log {

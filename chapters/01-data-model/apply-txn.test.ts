@@ -9,7 +9,13 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
-import { anyChoice, type Choice, describeTree, type Kind, ModelTree } from '#testing/fixtures/model-tree.js';
+import {
+  describeTree,
+  type ModelNodeKind,
+  type ModelOperation,
+  ModelTree,
+  operationArbitrary,
+} from '#testing/fixtures/model-tree.js';
 import { proves } from '#testing/harness/proves.js';
 
 const EXTENDED = { extendedTypes: true };
@@ -19,7 +25,7 @@ const apply = (tree: DataTree, { header, body }: Transaction) => applyTxn(tree, 
 describe('a history of transactions', () => {
   test('makes the tree that one gets on paper, after each of them', () => {
     fc.assert(
-      fc.property(fc.array(anyChoice, { maxLength: 40 }), (choices) => {
+      fc.property(fc.array(operationArbitrary, { maxLength: 40 }), (choices) => {
         const model = new ModelTree();
         const tree = DataTree.fresh(EXTENDED);
         for (const choice of choices) {
@@ -79,7 +85,7 @@ describe('a snapshot taken while transactions go on', () => {
     readonly tree = DataTree.fresh(EXTENDED);
     private readonly transactions: Transaction[] = [];
 
-    does(...choices: Choice[]): void {
+    does(...choices: ModelOperation[]): void {
       for (const choice of choices) {
         const transaction = this.model.next(choice);
         apply(this.tree, transaction);
@@ -97,20 +103,20 @@ describe('a snapshot taken while transactions go on', () => {
     }
   }
 
-  const create = (path: string, kind: Kind = 'persistent', acl = 0): Choice => ({
+  const create = (path: string, kind: ModelNodeKind = 'persistent', acl = 0): ModelOperation => ({
     does: 'create',
     path,
     kind,
     data: 'new',
     acl,
   });
-  const closeSession: Choice = { does: 'closeSession', client: 0 };
-  const ephemeral: Kind = { ephemeralOf: 0 };
+  const closeSession: ModelOperation = { does: 'closeSession', client: 0 };
+  const ephemeral: ModelNodeKind = { ephemeralOf: 0 };
 
   test('and the transactions since it was begun make the exact tree, though it may hold some of them already', () => {
-    const later = fc.array(fc.tuple(anyChoice, fc.constantFrom(0, 0, 0, 1, 2)), { maxLength: 40 });
+    const later = fc.array(fc.tuple(operationArbitrary, fc.constantFrom(0, 0, 0, 1, 2)), { maxLength: 40 });
     fc.assert(
-      fc.property(fc.array(anyChoice, { maxLength: 20 }), later, fc.nat(4), (before, during, firstCount) => {
+      fc.property(fc.array(operationArbitrary, { maxLength: 20 }), later, fc.nat(4), (before, during, firstCount) => {
         const run = new Run();
         run.does(...before);
         const snapshot = new FuzzySnapshot(run.tree);

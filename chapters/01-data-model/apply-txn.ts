@@ -37,12 +37,12 @@ export function applyTxn(tree: DataTree, header: TxnHeader, body: TxnBody): TxnR
     body.type === OpCode.multi ? applyMulti(tree, header, body.record.steps) : applyOne(tree, header, body);
   // Only now: a snapshot that starts in between is named after the transactions that it holds whole.
   if (header.zxid > tree.lastProcessedZxid) tree.lastProcessedZxid = header.zxid;
-  tree.digest?.transactionDone(header.zxid);
+  tree.digest?.onTxnApplied(header.zxid);
   return result;
 }
 
 function applyOne(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult {
-  if (tree.observers.size > 0) announceChanges(tree, header, body);
+  if (tree.observers.size > 0) notifyBeforeChanges(tree, header, body);
   try {
     return applyStep(tree, header, body);
   } catch (error) {
@@ -55,10 +55,10 @@ function applyOne(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult {
 }
 
 /** Announces every existing node that a step will modify or delete. */
-function announceChanges(tree: DataTree, header: TxnHeader, body: TxnBody): void {
-  const announceWithParent = (path: string): void => {
-    tree.announceChange(path);
-    tree.announceChange(parentPath(path));
+function notifyBeforeChanges(tree: DataTree, header: TxnHeader, body: TxnBody): void {
+  const notifyWithParent = (path: string): void => {
+    tree.notifyBeforeChange(path);
+    tree.notifyBeforeChange(parentPath(path));
   };
   switch (body.type) {
     case OpCode.create:
@@ -67,16 +67,16 @@ function announceChanges(tree: DataTree, header: TxnHeader, body: TxnBody): void
     case OpCode.createTTL:
     case OpCode.delete:
     case OpCode.deleteContainer:
-      announceWithParent(body.record.path ?? '');
+      notifyWithParent(body.record.path ?? '');
       return;
     case OpCode.setData:
     case OpCode.reconfig:
     case OpCode.setACL:
-      tree.announceChange(body.record.path ?? '');
+      tree.notifyBeforeChange(body.record.path ?? '');
       return;
     case OpCode.closeSession:
-      for (const path of body.record?.paths2Delete ?? []) announceWithParent(path ?? '');
-      for (const path of tree.ephemerals(header.clientId)) announceWithParent(path);
+      for (const path of body.record?.paths2Delete ?? []) notifyWithParent(path ?? '');
+      for (const path of tree.ephemerals(header.clientId)) notifyWithParent(path);
       return;
   }
 }
@@ -120,33 +120,33 @@ function applyStep(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult 
     case OpCode.deleteContainer: {
       const path = body.record.path ?? '';
       tree.deleteNode(path, zxid);
-      return done(body.type, path);
+      return okResult(body.type, path);
     }
     case OpCode.setData:
     case OpCode.reconfig: {
       const path = body.record.path ?? '';
       const node = tree.setData(path, body.record.data, body.record.version, zxid, time);
-      const result = done(body.type, path, tree.stat(node));
+      const result = okResult(body.type, path, tree.stat(node));
       return body.type === OpCode.reconfig ? { ...result, data: node.data } : result;
     }
     case OpCode.setACL: {
       const path = body.record.path ?? '';
       const node = tree.setAcl(path, body.record.acl, body.record.version);
-      return done(body.type, path, tree.stat(node));
+      return okResult(body.type, path, tree.stat(node));
     }
     case OpCode.closeSession: {
       const paths = (body.record?.paths2Delete as string[] | null | undefined) ?? null;
-      const ended = new Set([...(paths ?? []), ...tree.ephemerals(header.clientId)]);
+      const deletedPaths = new Set([...(paths ?? []), ...tree.ephemerals(header.clientId)]);
       tree.killSession(header.clientId, paths, zxid);
-      for (const path of ended) tree.markChanged(parentPath(path));
-      return done(body.type, '');
+      for (const path of deletedPaths) tree.markChanged(parentPath(path));
+      return okResult(body.type, '');
     }
     case OpCode.error:
       return { type: body.type, error: body.record.err as ErrorCode, path: '', stat: null, steps: NO_STEPS };
     case OpCode.check:
-      return done(body.type, body.record.path ?? '');
+      return okResult(body.type, body.record.path ?? '');
     case OpCode.createSession:
-      return done(body.type, '');
+      return okResult(body.type, '');
     case OpCode.multi:
       throw new Error('a multi inside a multi');
   }
@@ -154,10 +154,10 @@ function applyStep(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult 
 
 /** All steps or none: when one is an error, none of them does anything, and each says how it would have gone. */
 function applyMulti(tree: DataTree, header: TxnHeader, bodies: readonly TxnBody[]): TxnResult {
-  const failedAt = bodies.findIndex(({ type }) => type === OpCode.error);
+  const failedIndex = bodies.findIndex(({ type }) => type === OpCode.error);
   const steps = bodies.map((body, i) => {
-    if (failedAt === -1 || body.type === OpCode.error) return applyOne(tree, header, body);
-    const error = i < failedAt ? ErrorCode.OK : ErrorCode.RuntimeInconsistency;
+    if (failedIndex === -1 || body.type === OpCode.error) return applyOne(tree, header, body);
+    const error = i < failedIndex ? ErrorCode.OK : ErrorCode.RuntimeInconsistency;
     return { type: OpCode.error, error, path: '', stat: null, steps: NO_STEPS };
   });
   const firstError = steps.find((step) => step.error !== ErrorCode.OK)?.error ?? ErrorCode.OK;
@@ -177,10 +177,10 @@ function create(
   const path = pathOrNull ?? '';
   const node = tree.createNode(path, data, acl, newStat(header.zxid, header.time, owner), parentCVersion);
   // a plain create answers with the path alone
-  return done(type, path, type === OpCode.create ? null : tree.stat(node));
+  return okResult(type, path, type === OpCode.create ? null : tree.stat(node));
 }
 
-const done = (type: number, path: string, stat: Stat | null = null): TxnResult => ({
+const okResult = (type: number, path: string, stat: Stat | null = null): TxnResult => ({
   type,
   error: ErrorCode.OK,
   path,

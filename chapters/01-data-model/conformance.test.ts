@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import type { Stat } from '#05-jute/records/data.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import {
   createNode,
@@ -17,7 +17,7 @@ import {
   setDataRequest,
   statOf,
 } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const zeroStat = {
@@ -35,7 +35,7 @@ const zeroStat = {
 };
 
 describeServers('a new tree', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('holds /zookeeper with quota and config, whose stats are all zero', async () => {
     using session = await openSession(running.port);
@@ -73,7 +73,7 @@ describeServers('a new tree', (server) => {
   });
 
   test('the root counts twice among the nodes', async () => {
-    expect(await fourLetterWord(running.port, 'srvr')).toContain('Node count: 5\n');
+    expect(await sendFourLetterWord(running.port, 'srvr')).toContain('Node count: 5\n');
     using session = await openSession(running.port);
     expect(await session.ok('getAllChildrenNumber', { path: '/' })).toEqual({ totalNumber: 3 });
     proves('DT-10');
@@ -81,7 +81,7 @@ describeServers('a new tree', (server) => {
 });
 
 describeServers('the stat of a node', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('create sets everything from its transaction', async () => {
     using session = await openSession(running.port);
@@ -191,7 +191,7 @@ describeServers('the stat of a node', (server) => {
 });
 
 describeServers('sequential nodes', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const sequential = (session: RawSession, path: string) =>
     createNode(session, path, { flags: CreateMode.persistentSequential });
 
@@ -222,7 +222,7 @@ describeServers('sequential nodes', (server) => {
     const paths: string[] = [];
     for (let i = 0; i < 20; i++) {
       for (const session of [one, two])
-        paths.push(session.answer('create', await session.reply()).response?.path ?? '');
+        paths.push(session.decodeReply('create', await session.reply()).response?.path ?? '');
     }
     const expected = Array.from({ length: 40 }, (_, i) => `/both/n${String(i).padStart(10, '0')}`);
     expect(paths.sort()).toEqual(expected);
@@ -231,7 +231,7 @@ describeServers('sequential nodes', (server) => {
 });
 
 describeServers('what create, setData and delete refuse', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   const refusals: {
     what: string;
@@ -359,7 +359,7 @@ describeServers('what create, setData and delete refuse', (server) => {
 });
 
 describeServers('paths', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   // What is wrong with the name of the node itself, below a parent that is there.
   const bad: { path: string; rows: string[] }[] = [

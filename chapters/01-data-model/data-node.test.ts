@@ -20,7 +20,7 @@ test.each(['/', '/payout'])('the children of %s keep the order in which they cam
   const prefix = path === '/' ? path : `${path}/`;
   const reached = { 'the only one': 0, 'the first': 0, 'the last': 0, 'one between': 0 };
   for (let i = 0; i < 2000; i++) {
-    if (expected.length === 0 || (expected.length < 5 && random.chance(0.5))) {
+    if (expected.length === 0 || (expected.length < 5 && random.withProbability(0.5))) {
       const child = nodeAt(`${prefix}n${i}`);
       parent.addChild(child);
       expected.push(child);
@@ -88,7 +88,7 @@ test('what a node adds to the digest of its tree is the same, however it lies in
       const digest = new TreeDigest();
       const node = new DataNode(bufferOf(data), 1, stat);
       node.path = '/payout';
-      digest.added(node);
+      digest.onNodeAdded(node);
       expect(digest.of(node)).toBe(nodeDigest('/payout', data, stat));
     }),
   );

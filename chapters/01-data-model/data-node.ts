@@ -11,8 +11,8 @@
  */
 import type { Buffer } from 'node:buffer';
 import { updateCrc32 } from '#01-data-model/digest/crc32.js';
-import { noteMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
-import { copyBytes, MAX_SLAB_DATA_BYTES, NodeMemory, unshared } from '#01-data-model/memory/slab.js';
+import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
+import { copyBytes, MAX_SLAB_DATA_BYTES, Slab, toUnpooledBuffer } from '#01-data-model/memory/slab.js';
 import { lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
@@ -38,7 +38,7 @@ const CVERSION = 36;
 const AVERSION = 40;
 const EPHEMERAL_OWNER = 44;
 const PZXID = 52;
-const NUMBERS_BYTES = 60;
+const STAT_BYTES = 60;
 
 /** Up to this length, data is copied and checksummed in place, which is faster than making a view of it. */
 export const SHORT_DATA_BYTES = 256;
@@ -50,7 +50,7 @@ const TWO_POW_32 = 0x1_0000_0000;
  * the record's slab and offset: a reference to the node would keep a discarded tree alive. The size is a power of two.
  */
 const CACHED_VIEWS = 256;
-const cachedSlabs: (NodeMemory | null)[] = Array.from({ length: CACHED_VIEWS }, () => null);
+const cachedSlabs: (Slab | null)[] = Array.from({ length: CACHED_VIEWS }, () => null);
 const cachedOffsets = new Int32Array(CACHED_VIEWS);
 const cachedViews: (Buffer | null)[] = Array.from({ length: CACHED_VIEWS }, () => null);
 
@@ -62,11 +62,11 @@ export class DataNode implements StatPersisted {
   /** Where it is in its tree; empty until it is put into one. */
   path = '';
 
-  private memory: NodeMemory;
+  private slab: Slab;
   /** Where in the memory its numbers begin. */
-  private at: number;
+  private recordOffset: number;
   /** The data, or only its length if the data is in the slab. */
-  private held: Buffer | number | null;
+  private dataOrLength: Buffer | number | null;
 
   /** Most nodes are leaves, and have none. */
   private childList: ChildList | null = null;
@@ -79,11 +79,11 @@ export class DataNode implements StatPersisted {
    */
   constructor(data: Buffer | null, aclId: number, stat: StatPersisted | null, slabDataBytes = slabBytesOf(data)) {
     this.aclId = aclId;
-    this.held = slabDataBytes === NOT_IN_SLAB ? outsideSlab(data) : slabDataBytes;
-    const recordBytes = NUMBERS_BYTES + Math.max(slabDataBytes, 0);
-    this.memory = NodeMemory.withRoom(recordBytes);
-    this.at = this.memory.take(recordBytes);
-    if (data !== null && slabDataBytes !== NOT_IN_SLAB) this.memory.bytes.set(data, this.at + NUMBERS_BYTES);
+    this.dataOrLength = slabDataBytes === NOT_IN_SLAB ? outsideSlab(data) : slabDataBytes;
+    const recordBytes = STAT_BYTES + Math.max(slabDataBytes, 0);
+    this.slab = Slab.withCapacity(recordBytes);
+    this.recordOffset = this.slab.allocate(recordBytes);
+    if (data !== null && slabDataBytes !== NOT_IN_SLAB) this.slab.bytes.set(data, this.recordOffset + STAT_BYTES);
     if (stat === null) return;
     this.czxid = stat.czxid;
     this.mzxid = stat.mzxid;
@@ -102,87 +102,88 @@ export class DataNode implements StatPersisted {
    * @param start where in `source` its data begin
    */
   static fromSnapshot(source: DataView, start: number, dataBytes: number): DataNode {
-    const aclAt = start + dataBytes;
-    const aclId = source.getInt32(aclAt) * TWO_POW_32 + source.getUint32(aclAt + 4);
+    const aclOffset = start + dataBytes;
+    const aclId = source.getInt32(aclOffset) * TWO_POW_32 + source.getUint32(aclOffset + 4);
     const node = new DataNode(null, aclId, null, dataBytes);
-    copyBytes(source, start, node.memory.view, node.at + NUMBERS_BYTES, dataBytes);
-    copyBytes(source, aclAt + 8, node.memory.view, node.at, NUMBERS_BYTES);
+    copyBytes(source, start, node.slab.view, node.recordOffset + STAT_BYTES, dataBytes);
+    copyBytes(source, aclOffset + 8, node.slab.view, node.recordOffset, STAT_BYTES);
     return node;
   }
 
   get data(): Buffer | null {
-    const { held, memory, at } = this;
-    if (typeof held !== 'number') return held;
-    const place = placeOf(at);
-    if (cachedSlabs[place] === memory && cachedOffsets[place] === at) return cachedViews[place] as Buffer;
-    const data = memory.bytes.subarray(at + NUMBERS_BYTES, at + NUMBERS_BYTES + held);
-    cachedSlabs[place] = memory;
-    cachedOffsets[place] = at;
-    cachedViews[place] = data;
+    const { dataOrLength, slab, recordOffset } = this;
+    if (typeof dataOrLength !== 'number') return dataOrLength;
+    const cacheIndex = cacheIndexOf(recordOffset);
+    if (cachedSlabs[cacheIndex] === slab && cachedOffsets[cacheIndex] === recordOffset)
+      return cachedViews[cacheIndex] as Buffer;
+    const data = slab.bytes.subarray(recordOffset + STAT_BYTES, recordOffset + STAT_BYTES + dataOrLength);
+    cachedSlabs[cacheIndex] = slab;
+    cachedOffsets[cacheIndex] = recordOffset;
+    cachedViews[cacheIndex] = data;
     return data;
   }
 
   set data(data: Buffer | null) {
     const dataBytes = slabBytesOf(data);
     if (data === null || dataBytes === NOT_IN_SLAB) {
-      this.memory.release(this.recordBytes - NUMBERS_BYTES);
-      this.held = outsideSlab(data);
+      this.slab.release(this.recordBytes - STAT_BYTES);
+      this.dataOrLength = outsideSlab(data);
       return;
     }
-    this.moveRecord(NUMBERS_BYTES + dataBytes, NUMBERS_BYTES);
-    this.memory.bytes.set(data, this.at + NUMBERS_BYTES);
-    this.held = dataBytes;
+    this.moveRecord(STAT_BYTES + dataBytes, STAT_BYTES);
+    this.slab.bytes.set(data, this.recordOffset + STAT_BYTES);
+    this.dataOrLength = dataBytes;
   }
 
   get dataLength(): number {
-    const { held } = this;
-    return typeof held === 'number' ? held : (held?.length ?? 0);
+    const { dataOrLength } = this;
+    return typeof dataOrLength === 'number' ? dataOrLength : (dataOrLength?.length ?? 0);
   }
 
   /** How many bytes of its slab the node occupies. */
   get recordBytes(): number {
-    return typeof this.held === 'number' ? NUMBERS_BYTES + this.held : NUMBERS_BYTES;
+    return typeof this.dataOrLength === 'number' ? STAT_BYTES + this.dataOrLength : STAT_BYTES;
   }
 
   /** Marks the record as garbage, because the node has left its tree. The node stays readable. */
   release(): void {
-    this.memory.release(this.recordBytes);
+    this.slab.release(this.recordBytes);
   }
 
   /** Moves the record to the current slab if its own slab is mostly garbage. */
-  leaveSparseSlab(): void {
-    if (this.memory.isSparse) this.moveRecord(this.recordBytes, this.recordBytes);
+  relocateIfSparse(): void {
+    if (this.slab.isSparse) this.moveRecord(this.recordBytes, this.recordBytes);
   }
 
-  /** Allocates a new record, and copies the first `keptBytes` of the old one into it. */
-  private moveRecord(recordBytes: number, keptBytes: number): void {
-    const { memory, at } = this;
+  /** Allocates a new record, and copies the first `bytesToCopy` of the old one into it. */
+  private moveRecord(recordBytes: number, bytesToCopy: number): void {
+    const { slab, recordOffset } = this;
     this.release();
-    this.memory = NodeMemory.withRoom(recordBytes);
-    this.at = this.memory.take(recordBytes);
-    copyBytes(memory.view, at, this.memory.view, this.at, keptBytes);
+    this.slab = Slab.withCapacity(recordBytes);
+    this.recordOffset = this.slab.allocate(recordBytes);
+    copyBytes(slab.view, recordOffset, this.slab.view, this.recordOffset, bytesToCopy);
   }
 
   /**
    * Goes on with a CRC-32 by the data.
    * @returns null when they are not short: whoever has many sums to make of long data remembers them
    */
-  sumShortData(crc: number): number | null {
-    if (typeof this.held !== 'number' || this.held > SHORT_DATA_BYTES) return null;
-    const start = this.at + NUMBERS_BYTES;
-    return updateCrc32(crc, this.memory.bytes, start, start + this.held);
+  checksumShortData(crc: number): number | null {
+    if (typeof this.dataOrLength !== 'number' || this.dataOrLength > SHORT_DATA_BYTES) return null;
+    const start = this.recordOffset + STAT_BYTES;
+    return updateCrc32(crc, this.slab.bytes, start, start + this.dataOrLength);
   }
 
   /** The same by the numbers, in the order that digests have: the pzxid comes third. */
-  sumNumbers(crc: number): number {
-    const { at, memory } = this;
-    const ofFirst = updateCrc32(crc, memory.bytes, at, at + CTIME);
-    const ofPzxid = updateCrc32(ofFirst, memory.bytes, at + PZXID, at + NUMBERS_BYTES);
-    return updateCrc32(ofPzxid, memory.bytes, at + CTIME, at + PZXID);
+  checksumStat(crc: number): number {
+    const { recordOffset, slab } = this;
+    const crcAfterZxids = updateCrc32(crc, slab.bytes, recordOffset, recordOffset + CTIME);
+    const crcAfterPzxid = updateCrc32(crcAfterZxids, slab.bytes, recordOffset + PZXID, recordOffset + STAT_BYTES);
+    return updateCrc32(crcAfterPzxid, slab.bytes, recordOffset + CTIME, recordOffset + PZXID);
   }
 
   get czxid(): Zxid {
-    return this.memory.view.getBigInt64(this.at + CZXID) as Zxid;
+    return this.slab.view.getBigInt64(this.recordOffset + CZXID) as Zxid;
   }
 
   set czxid(value: Zxid) {
@@ -190,7 +191,7 @@ export class DataNode implements StatPersisted {
   }
 
   get mzxid(): Zxid {
-    return this.memory.view.getBigInt64(this.at + MZXID) as Zxid;
+    return this.slab.view.getBigInt64(this.recordOffset + MZXID) as Zxid;
   }
 
   set mzxid(value: Zxid) {
@@ -198,7 +199,7 @@ export class DataNode implements StatPersisted {
   }
 
   get ctime(): number {
-    return this.timeAt(CTIME);
+    return this.getTime(CTIME);
   }
 
   set ctime(timeMs: number) {
@@ -206,7 +207,7 @@ export class DataNode implements StatPersisted {
   }
 
   get mtime(): number {
-    return this.timeAt(MTIME);
+    return this.getTime(MTIME);
   }
 
   set mtime(timeMs: number) {
@@ -214,32 +215,32 @@ export class DataNode implements StatPersisted {
   }
 
   get version(): number {
-    return this.memory.view.getInt32(this.at + VERSION);
+    return this.slab.view.getInt32(this.recordOffset + VERSION);
   }
 
   set version(value: number) {
-    this.memory.view.setInt32(this.at + VERSION, value);
+    this.slab.view.setInt32(this.recordOffset + VERSION, value);
   }
 
   /** Creates of children only. Clients see creates plus deletes: `DataTree.stat`. */
   get cversion(): number {
-    return this.memory.view.getInt32(this.at + CVERSION);
+    return this.slab.view.getInt32(this.recordOffset + CVERSION);
   }
 
   set cversion(value: number) {
-    this.memory.view.setInt32(this.at + CVERSION, value);
+    this.slab.view.setInt32(this.recordOffset + CVERSION, value);
   }
 
   get aversion(): number {
-    return this.memory.view.getInt32(this.at + AVERSION);
+    return this.slab.view.getInt32(this.recordOffset + AVERSION);
   }
 
   set aversion(value: number) {
-    this.memory.view.setInt32(this.at + AVERSION, value);
+    this.slab.view.setInt32(this.recordOffset + AVERSION, value);
   }
 
   get ephemeralOwner(): SessionId {
-    return this.memory.view.getBigInt64(this.at + EPHEMERAL_OWNER) as SessionId;
+    return this.slab.view.getBigInt64(this.recordOffset + EPHEMERAL_OWNER) as SessionId;
   }
 
   set ephemeralOwner(value: SessionId) {
@@ -247,7 +248,7 @@ export class DataNode implements StatPersisted {
   }
 
   get pzxid(): Zxid {
-    return this.memory.view.getBigInt64(this.at + PZXID) as Zxid;
+    return this.slab.view.getBigInt64(this.recordOffset + PZXID) as Zxid;
   }
 
   set pzxid(value: Zxid) {
@@ -279,7 +280,7 @@ export class DataNode implements StatPersisted {
   encodedChildren(encode: (names: string[]) => Buffer): Buffer {
     const list = this.childList;
     if (list === null) return encode([]);
-    list.encoded ??= unshared(encode(this.children));
+    list.encoded ??= toUnpooledBuffer(encode(this.children));
     return list.encoded;
   }
 
@@ -316,25 +317,25 @@ export class DataNode implements StatPersisted {
   }
 
   private setLong(offset: number, value: bigint): void {
-    const { view } = this.memory;
-    view.setInt32(this.at + offset, upperInt(value));
-    view.setInt32(this.at + offset + 4, lowerInt(value));
+    const { view } = this.slab;
+    view.setInt32(this.recordOffset + offset, upperInt(value));
+    view.setInt32(this.recordOffset + offset + 4, lowerInt(value));
   }
 
-  private timeAt(offset: number): number {
-    const { view } = this.memory;
-    return view.getInt32(this.at + offset) * TWO_POW_32 + view.getUint32(this.at + offset + 4);
+  private getTime(offset: number): number {
+    const { view } = this.slab;
+    return view.getInt32(this.recordOffset + offset) * TWO_POW_32 + view.getUint32(this.recordOffset + offset + 4);
   }
 
   private setTime(offset: number, timeMs: number): void {
-    const { view } = this.memory;
-    view.setInt32(this.at + offset, Math.floor(timeMs / TWO_POW_32));
-    view.setInt32(this.at + offset + 4, timeMs | 0);
+    const { view } = this.slab;
+    view.setInt32(this.recordOffset + offset, Math.floor(timeMs / TWO_POW_32));
+    view.setInt32(this.recordOffset + offset + 4, timeMs | 0);
   }
 }
 
 /** The numbers take more than 32 bytes, so neighbours have places of their own. */
-const placeOf = (at: number): number => (at >>> 5) & (CACHED_VIEWS - 1);
+const cacheIndexOf = (recordOffset: number): number => (recordOffset >>> 5) & (CACHED_VIEWS - 1);
 
 const NOT_IN_SLAB = -1;
 
@@ -343,8 +344,8 @@ const slabBytesOf = (data: Buffer | null): number =>
 
 function outsideSlab(data: Buffer | null): Buffer | null {
   if (data === null) return null;
-  noteMemoryGrowth(data.length);
-  return unshared(data);
+  reportMemoryGrowth(data.length);
+  return toUnpooledBuffer(data);
 }
 
 /** The numbers of a node that the transaction `zxid` creates. */

@@ -86,13 +86,13 @@ export class DataTree extends NodeStore {
     parentCVersion: number,
   ): DataNode {
     const parent = this.require(parentPath(path));
-    this.noteChildCreated(parent, parentCVersion, stat.czxid);
+    this.updateParentOnCreate(parent, parentCVersion, stat.czxid);
     const existing = this.get(path);
     if (existing) {
       this.replaceAcl(existing, acl);
       throw KeeperException.of(ErrorCode.NodeExists);
     }
-    const node = new DataNode(data, this.acls.use(acl), stat);
+    const node = new DataNode(data, this.acls.acquire(acl), stat);
     this.insert(path, node, parent);
     this.listener?.nodeCreated(path, stat.czxid, acl, this.acl(parent));
     return node;
@@ -160,17 +160,17 @@ export class DataTree extends NodeStore {
    */
   killSession(owner: SessionId, paths: readonly string[] | null, zxid: Zxid): string[] {
     const owned = [...this.ephemerals(owner)];
-    const named = new Set(paths ?? owned);
-    const left = owned.filter((path) => !named.has(path));
-    for (const path of [...named, ...left]) this.deleteIfThere(path, zxid);
-    return left;
+    const listed = new Set(paths ?? owned);
+    const unlisted = owned.filter((path) => !listed.has(path));
+    for (const path of [...listed, ...unlisted]) this.deleteIfExists(path, zxid);
+    return unlisted;
   }
 
   /**
    * Only forwards: a replayed older create must not turn a parent's numbers back.
    * @lab 01.2 helper
    */
-  private noteChildCreated(parent: DataNode, parentCVersion: number, zxid: Zxid): void {
+  private updateParentOnCreate(parent: DataNode, parentCVersion: number, zxid: Zxid): void {
     const cversion = parentCVersion === -1 ? parent.cversion + 1 : parentCVersion;
     if (cversion <= parent.cversion) return;
     parent.cversion = cversion;
@@ -178,7 +178,7 @@ export class DataTree extends NodeStore {
   }
 
   /** @lab 01.5 helper */
-  private deleteIfThere(path: string, zxid: Zxid): void {
+  private deleteIfExists(path: string, zxid: Zxid): void {
     try {
       this.deleteNode(path, zxid);
     } catch (error) {

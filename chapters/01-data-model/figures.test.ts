@@ -11,15 +11,15 @@ import { create } from '#12-request-processors/operations/create.js';
 import { exists } from '#12-request-processors/operations/reads.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { createRequest } from '#testing/clients/requests.js';
-import { newFinal, newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
-import { chapterText, signed } from '#testing/harness/chapter-text.node.js';
+import { newFinalProcessor, newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
+import { chapterText, formatSigned } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
 async function start(config: Partial<ServerConfig> = {}): Promise<{ zoo: SimulatedServer; w1: ZooKeeper }> {
-  const zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK, config });
+  const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK, config });
   await zoo.settle(zoo.start());
   return { zoo, w1: await zoo.settle(zoo.connect('w1')) };
 }
@@ -29,19 +29,19 @@ test('which paths are taken', () => {
   const codesOf = (path: string): number[] => {
     const state = newState();
     const client = new TestRequester();
-    const final = newFinal(state);
-    const session = state.open[0] as Session;
+    const final = newFinalProcessor(state);
+    const session = state.openSessions[0] as Session;
     const write = newRequest(session, create, createRequest(path), { requester: client });
     client.order.add(write);
     new PrepRequestProcessor(state, zxid(0n), final).process(write);
-    final.read(newRequest(session, exists, { path, watch: false }, { requester: client }));
+    final.processRead(newRequest(session, exists, { path, watch: false }, { requester: client }));
     return client.replies.map(({ error }) => error);
   };
   for (const [paths = '', ...cells] of TEXT.table('| path | create | exists | why |')) {
     for (const path of paths === 'the empty path' ? [''] : paths.slice(1, -1).split('`, `')) {
       const codes = codesOf(path).map((code, index) => {
         const name = cells[index]?.includes(' ') ? ` ${errorCodeName(code)}` : '';
-        return code === 0 ? 'ok' : `${signed(code)}${name}`;
+        return code === 0 ? 'ok' : `${formatSigned(code)}${name}`;
       });
       expect(cells.slice(0, 2), path).toEqual(codes);
     }
@@ -54,10 +54,10 @@ test('the Stat after each step, and the numbers of sequential nodes', async () =
   const statOf = async (path: string): Promise<Stat> => (await zoo.settle(w1.exists(path))) as Stat;
   const [root, reserved] = [await statOf('/'), await statOf('/zookeeper')];
   expect(TEXT.prose).toContain(
-    `It is ${signed(root.cversion)}, on Apache's server and on ours, and that of \`/zookeeper\` is ${signed(reserved.cversion)}.`,
+    `It is ${formatSigned(root.cversion)}, on Apache's server and on ours, and that of \`/zookeeper\` is ${formatSigned(reserved.cversion)}.`,
   );
 
-  expect(TEXT.answerTo('What is the cversion of the root?')).toBe(signed(root.cversion));
+  expect(TEXT.answerTo('What is the cversion of the root?')).toBe(formatSigned(root.cversion));
 
   const before = new Map<string, string[]>();
   /** The numbers of a node; bold where they have changed. */
@@ -120,10 +120,10 @@ test('two workers add to the same number, a hundred times', async () => {
     const counts: Record<string, number> = {};
     for (let seed = 0; seed < 100; seed++) {
       // Without the frames of a figure, which take most of the time.
-      const zoo = new SimulatedServer({ seed, network: { ...CALM_NETWORK, ...twoUpdates.network } });
+      const zoo = new SimulatedServer({ seed, network: { ...IDEAL_NETWORK, ...twoUpdates.network } });
       const connect = (name: string): Promise<ZooKeeper> => zoo.connect(name);
-      const stage = { zoo, connect, choice: () => version, wait: () => Promise.resolve(), say() {} };
-      const sum = (await zoo.settle(twoUpdates.play(stage))).replace('/payout/done is ', '');
+      const stage = { zoo, connect, choice: () => version, wait: () => Promise.resolve(), narrate() {} };
+      const sum = (await zoo.settle(twoUpdates.run(stage))).replace('/payout/done is ', '');
       counts[sum] = (counts[sum] ?? 0) + 1;
     }
     return counts;
@@ -192,7 +192,7 @@ test('a quota', async () => {
     const from = zoo.transcript.entries.length;
     const answer = await zoo.settle(w1.create(path, 'x'.repeat(size))).then(
       () => 'ok',
-      (error: KeeperException) => `${signed(error.code)} ${errorCodeName(error.code)}`,
+      (error: KeeperException) => `${formatSigned(error.code)} ${errorCodeName(error.code)}`,
     );
     const logged = zoo.transcript.entries.slice(from).filter(({ kind }) => kind === 'log');
     const lines = logged.map(({ text }) => `, and a line in the log: \`${text.replace('log warn: ', '')}\``);

@@ -98,7 +98,7 @@ test.each([1, 2, 3])('random creates, setData calls and deletes (seed %i)', (see
     const path = `/n${random.integer(2 ** (1 + random.integer(12)))}`;
     const data = dataOf(`${i}`, random.integer(2 ** (1 + random.integer(13))));
     if (!work.tree.get(path)) work.create(path, data);
-    else if (random.chance(0.3)) work.delete(path);
+    else if (random.withProbability(0.3)) work.delete(path);
     else work.setData(path, data);
     if (i % 5000 === 0) work.check();
   }

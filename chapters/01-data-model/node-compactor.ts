@@ -1,5 +1,5 @@
 /**
- * Keeps the slabs of a tree (`NodeMemory`) proportional to its live data. Every setData and every delete leaves a dead
+ * Keeps the slabs of a tree (`Slab`) proportional to its live data. Every setData and every delete leaves a dead
  * record in a slab, and one live node is enough to keep the whole slab in memory.
  *
  * The compactor cycles through the tree and moves each node that it finds in a sparse slab. The writes that create the
@@ -9,7 +9,7 @@
  * live bytes, plus twice the garbage of one cycle, which is `GARBAGE_BYTES_PER_VISIT` per node.
  */
 import type { DataNode } from '#01-data-model/data-node.js';
-import type { PathMap, Walk } from '#01-data-model/path-map.js';
+import type { Cursor, PathMap } from '#01-data-model/path-map.js';
 
 /** About half of the smallest record, so the walk advances faster than a workload of creates and deletes extends it. */
 const GARBAGE_BYTES_PER_VISIT = 32;
@@ -18,7 +18,7 @@ const GARBAGE_BYTES_PER_STEP = GARBAGE_BYTES_PER_VISIT * VISITS_PER_STEP;
 
 export class NodeCompactor {
   private readonly nodes: PathMap<DataNode>;
-  private walk: Walk | null = null;
+  private cursor: Cursor | null = null;
   private garbageBytes = 0;
 
   constructor(nodes: PathMap<DataNode>) {
@@ -26,12 +26,12 @@ export class NodeCompactor {
   }
 
   /** Call this before a node's data is replaced. */
-  replacing(node: DataNode): void {
+  beforeDataReplaced(node: DataNode): void {
     this.addGarbage(node.recordBytes);
   }
 
   /** Call this after a node has been removed from the map. */
-  removed(node: DataNode): void {
+  onNodeRemoved(node: DataNode): void {
     node.release();
     this.addGarbage(node.recordBytes);
   }
@@ -44,15 +44,15 @@ export class NodeCompactor {
   }
 
   private step(): void {
-    this.walk ??= this.nodes.beginWalk();
+    this.cursor ??= this.nodes.openCursor();
     for (let visits = 0; visits < VISITS_PER_STEP; visits++) {
-      const node = this.nodes.next(this.walk);
+      const node = this.nodes.next(this.cursor);
       if (node === undefined) {
-        this.nodes.endWalk(this.walk);
-        this.walk = null;
+        this.nodes.closeCursor(this.cursor);
+        this.cursor = null;
         return;
       }
-      node.leaveSparseSlab();
+      node.relocateIfSparse();
     }
   }
 }

@@ -13,9 +13,9 @@
 // biome-ignore lint/style/noRestrictedGlobals: the same in every run is what it must not be
 const SEED = crypto.getRandomValues(new Int32Array(1))[0] as number;
 const SLASH = '/'.charCodeAt(0);
-const ROOT_HASH = mixed(next(SEED, SLASH));
+const ROOT_HASH = finalizeHash(hashStep(SEED, SLASH));
 
-interface Look {
+interface ParsedPath {
   path: string;
   hash: number;
   parentLength: number;
@@ -24,12 +24,12 @@ interface Look {
   parent: string | null;
 }
 
-const last: Look = { path: '/', hash: ROOT_HASH, parentLength: 0, parentHash: ROOT_HASH, parent: '/' };
+const last: ParsedPath = { path: '/', hash: ROOT_HASH, parentLength: 0, parentHash: ROOT_HASH, parent: '/' };
 
 /** @param path a valid path, or one that at least holds a `/` */
 export function parentPath(path: string): string {
-  if (path !== last.path) look(path);
-  last.parent ??= last.parentLength === 0 ? '/' : start(path, last.parentLength, last.parentHash);
+  if (path !== last.path) parsePath(path);
+  last.parent ??= last.parentLength === 0 ? '/' : internPrefix(path, last.parentLength, last.parentHash);
   return last.parent;
 }
 
@@ -42,12 +42,12 @@ export function nodeName(path: string): string {
 export function pathHash(path: string): number {
   if (path === last.path) return last.hash;
   if (path === last.parent) return last.parentHash;
-  look(path);
+  parsePath(path);
   return last.hash;
 }
 
 /** What the hash is before the last slash is the hash of the parent. */
-function look(path: string): void {
+function parsePath(path: string): void {
   let hash = SEED;
   let parentLength = 0;
   let parentHash = 0;
@@ -57,12 +57,12 @@ function look(path: string): void {
       parentLength = i;
       parentHash = hash;
     }
-    hash = next(hash, unit);
+    hash = hashStep(hash, unit);
   }
   last.path = path;
-  last.hash = mixed(hash);
+  last.hash = finalizeHash(hash);
   last.parentLength = parentLength;
-  last.parentHash = parentLength === 0 ? ROOT_HASH : mixed(parentHash);
+  last.parentHash = parentLength === 0 ? ROOT_HASH : finalizeHash(parentHash);
   last.parent = null;
 }
 
@@ -70,13 +70,13 @@ function look(path: string): void {
  * One step of FNV-1a, and then the upper bits go into the lower ones. Without that, a character would meet seven bits of the
  * seed only, and paths could be prepared that have one hash whatever the other bits are.
  */
-function next(hash: number, unit: number): number {
+function hashStep(hash: number, unit: number): number {
   const product = Math.imul(hash ^ unit, 0x01000193);
   return product ^ (product >>> 15);
 }
 
 /** The lower bits name the place in a map: let the upper ones have a say in them. */
-function mixed(hash: number): number {
+function finalizeHash(hash: number): number {
   const half = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
   return half ^ (half >>> 13);
 }
@@ -85,24 +85,24 @@ function mixed(hash: number): number {
  * The first characters of a path: the same string as last time, if it is still known. Many nodes have one parent, and one
  * string is compared, and found in a map, several times as fast as a piece of another one.
  */
-function start(path: string, length: number, hash: number): string {
-  const place = hash & (KNOWN_PATHS - 1);
-  const candidate = known[place] as string;
-  if (candidate.length === length && beginsWith(path, candidate)) return candidate;
+function internPrefix(path: string, length: number, hash: number): string {
+  const slot = hash & (INTERN_TABLE_SIZE - 1);
+  const candidate = internedPaths[slot] as string;
+  if (candidate.length === length && hasPrefix(path, candidate)) return candidate;
   // Joined, since the slice alone would be a view of the whole path, and keep it in memory.
-  const made = [path.slice(0, 1), path.slice(1, length)].join('');
-  if (length <= LONGEST_KNOWN) known[place] = made;
-  return made;
+  const prefix = [path.slice(0, 1), path.slice(1, length)].join('');
+  if (length <= MAX_INTERNED_LENGTH) internedPaths[slot] = prefix;
+  return prefix;
 }
 
 /** What `startsWith` does, without a call for the few characters of most paths. */
-function beginsWith(path: string, start: string): boolean {
-  for (let i = start.length - 1; i >= 0; i--) if (path.charCodeAt(i) !== start.charCodeAt(i)) return false;
+function hasPrefix(path: string, prefix: string): boolean {
+  for (let i = prefix.length - 1; i >= 0; i--) if (path.charCodeAt(i) !== prefix.charCodeAt(i)) return false;
   return true;
 }
 
 /** A power of two. */
-const KNOWN_PATHS = 1024;
+const INTERN_TABLE_SIZE = 1024;
 /** Clients choose the paths: they must not fill the memory with them. */
-const LONGEST_KNOWN = 1024;
-const known: string[] = Array.from({ length: KNOWN_PATHS }, () => '/');
+const MAX_INTERNED_LENGTH = 1024;
+const internedPaths: string[] = Array.from({ length: INTERN_TABLE_SIZE }, () => '/');

@@ -27,7 +27,7 @@ import { OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acl
 const NO_PATHS: ReadonlySet<string> = new Set();
 
 /** Goes through all nodes. They may come and go meanwhile. */
-export interface NodeWalk {
+export interface NodeCursor {
   /** @returns undefined when there are no more */
   next(): DataNode | undefined;
   /** To be called when nobody goes on. */
@@ -61,7 +61,7 @@ export class NodeStore {
 
   private readonly nodes = new PathMap<DataNode>();
   private readonly compactor = new NodeCompactor(this.nodes);
-  private readonly ephemeralsOf = new Map<SessionId, Set<string>>();
+  private readonly ephemeralsBySession = new Map<SessionId, Set<string>>();
   /** Containers and nodes with a time to live: those that a server deletes on its own. */
   private readonly selfDeleting = new Set<string>();
   private dataSizeBytes = 0;
@@ -95,12 +95,12 @@ export class NodeStore {
   }
 
   /** The same nodes, for those who go through millions. */
-  walk(): NodeWalk {
+  walk(): NodeCursor {
     const { nodes } = this;
-    const walk = nodes.beginWalk();
+    const walk = nodes.openCursor();
     // The root has two names.
     nodes.next(walk);
-    return { next: () => nodes.next(walk), end: () => nodes.endWalk(walk) };
+    return { next: () => nodes.next(walk), end: () => nodes.closeCursor(walk) };
   }
 
   /** The list that protects a node; null is open to all. */
@@ -109,7 +109,7 @@ export class NodeStore {
   }
 
   /** The same as clients are shown it: the open list is spelled out. */
-  shownAcl(node: DataNode): ACL[] {
+  effectiveAcl(node: DataNode): ACL[] {
     return this.acl(node) ?? [...OPEN_ACL_UNSAFE];
   }
 
@@ -128,17 +128,17 @@ export class NodeStore {
   }
 
   ephemerals(owner: SessionId): ReadonlySet<string> {
-    return this.ephemeralsOf.get(owner) ?? NO_PATHS;
+    return this.ephemeralsBySession.get(owner) ?? NO_PATHS;
   }
 
   /** Sessions that own at least one ephemeral node. */
   ephemeralOwners(): IterableIterator<SessionId> {
-    return this.ephemeralsOf.keys();
+    return this.ephemeralsBySession.keys();
   }
 
   get ephemeralCount(): number {
     let count = 0;
-    for (const paths of this.ephemeralsOf.values()) count += paths.size;
+    for (const paths of this.ephemeralsBySession.values()) count += paths.size;
     return count;
   }
 
@@ -150,19 +150,19 @@ export class NodeStore {
   /** All nodes below a path. */
   countDescendants(path: string): number {
     let count = 0;
-    const waiting = [path];
-    for (let at = waiting.pop(); at !== undefined; at = waiting.pop()) {
-      const node = this.nodes.get(at);
+    const stack = [path];
+    for (let current = stack.pop(); current !== undefined; current = stack.pop()) {
+      const node = this.nodes.get(current);
       if (!node) continue;
       count += node.childCount;
-      const prefix = at === '/' ? '/' : `${at}/`;
-      for (const name of node.children) waiting.push(prefix + name);
+      const prefix = current === '/' ? '/' : `${current}/`;
+      for (const name of node.children) stack.push(prefix + name);
     }
     return count;
   }
 
   /** Notifies the observers that the node at this path, if there is one, is about to change. */
-  announceChange(path: string): void {
+  notifyBeforeChange(path: string): void {
     const node = this.nodes.get(path);
     if (node !== undefined) for (const observer of this.observers) observer.beforeChange(node);
   }
@@ -170,22 +170,22 @@ export class NodeStore {
   /** A node has other data or other numbers than it had: its digest is another one. */
   markChanged(path: string): void {
     const node = this.nodes.get(path);
-    if (node !== undefined) this.digest?.changed(node);
+    if (node !== undefined) this.digest?.onNodeChanged(node);
   }
 
   /** A node's digest after the last transaction, as the one who decided it has computed it. */
-  giveDigest(path: string, digest: number): void {
+  setPrecalculatedDigest(path: string, digest: number): void {
     const node = this.nodes.get(path);
-    if (node !== undefined) this.digest?.give(node, digest);
+    if (node !== undefined) this.digest?.setPrecalculated(node, digest);
   }
 
   /** How much of a quota is used: not a change of the tree's history, and not in its digest. */
-  setUsage(path: string, data: Buffer): void {
+  setQuotaUsage(path: string, data: Buffer): void {
     const node = this.nodes.get(path);
     if (node === undefined) return;
-    if (this.observers.size > 0) this.announceChange(path);
+    if (this.observers.size > 0) this.notifyBeforeChange(path);
     this.dataSizeBytes += data.length - dataBytes(node.data);
-    this.compactor.replacing(node);
+    this.compactor.beforeDataReplaced(node);
     node.data = data;
   }
 
@@ -199,8 +199,8 @@ export class NodeStore {
     if (this.nodes.has(path)) throw KeeperException.of(ErrorCode.NodeExists);
     // Apache's fuzzy snapshots can refer to an ACL that is missing from their table, and such a node denies all access.
     // Adding that ACL to the table keeps it so in the snapshots that are written from this tree.
-    if (this.acls.has(node.aclId)) this.acls.useId(node.aclId);
-    else node.aclId = this.acls.use(this.acls.list(node.aclId));
+    if (this.acls.has(node.aclId)) this.acls.addUsage(node.aclId);
+    else node.aclId = this.acls.acquire(this.acls.list(node.aclId));
     if (path === '/') this.putRoot(node);
     else this.put(path, node, this.require(parentPath(path)));
   }
@@ -209,7 +209,7 @@ export class NodeStore {
   createReservedNodes(): void {
     for (const path of RESERVED_PATHS) {
       if (this.nodes.has(path)) continue;
-      const aclId = path === CONFIG_PATH ? this.acls.use([...READ_ACL_UNSAFE]) : OPEN_UNSAFE_ACL_ID;
+      const aclId = path === CONFIG_PATH ? this.acls.acquire([...READ_ACL_UNSAFE]) : OPEN_UNSAFE_ACL_ID;
       const node = new DataNode(Buffer.alloc(0), aclId, newStat(NO_ZXID, 0, NO_SESSION));
       // Its list was set once, and that is how Apache's servers count it.
       if (path === CONFIG_PATH) node.aversion = -1;
@@ -239,13 +239,13 @@ export class NodeStore {
   protected replaceData(path: string, node: DataNode, data: Buffer | null): void {
     const bytesDiff = dataBytes(data) - dataBytes(node.data);
     this.dataSizeBytes += bytesDiff;
-    this.compactor.replacing(node);
+    this.compactor.beforeDataReplaced(node);
     node.data = data;
     this.quotas.dataChanged(path, bytesDiff);
   }
 
   protected replaceAcl(node: DataNode, acl: ACL[] | null): void {
-    const aclId = this.acls.use(acl);
+    const aclId = this.acls.acquire(acl);
     for (const observer of this.observers) observer.beforeAclChange(node, aclId);
     this.acls.release(node.aclId);
     node.aclId = aclId;
@@ -257,7 +257,7 @@ export class NodeStore {
     this.nodes.set('', root);
     this.nodes.set('/', root);
     root.path = '/';
-    this.digest?.added(root);
+    this.digest?.onNodeAdded(root);
     this.dataSizeBytes += sizeBytesOf('/', root.data);
   }
 
@@ -266,7 +266,7 @@ export class NodeStore {
     node.path = path;
     parent.addChild(node);
     this.nodes.set(path, node);
-    this.digest?.added(node);
+    this.digest?.onNodeAdded(node);
     this.dataSizeBytes += sizeBytesOf(path, node.data);
     if (node.ephemeralOwner !== NO_SESSION) this.index(path, node.ephemeralOwner);
   }
@@ -275,22 +275,22 @@ export class NodeStore {
     const kind = this.kind(owner);
     if (kind === 'container' || kind === 'ttl') this.selfDeleting.add(path);
     if (kind !== 'ephemeral') return;
-    const paths = this.ephemeralsOf.get(owner);
+    const paths = this.ephemeralsBySession.get(owner);
     if (paths) paths.add(path);
-    else this.ephemeralsOf.set(owner, new Set([path]));
+    else this.ephemeralsBySession.set(owner, new Set([path]));
   }
 
   private unindex(path: string, owner: SessionId): void {
     if (owner === NO_SESSION) return;
     this.selfDeleting.delete(path);
-    const paths = this.ephemeralsOf.get(owner);
-    if (paths?.delete(path) && paths.size === 0) this.ephemeralsOf.delete(owner);
+    const paths = this.ephemeralsBySession.get(owner);
+    if (paths?.delete(path) && paths.size === 0) this.ephemeralsBySession.delete(owner);
   }
 
   private drop(path: string, node: DataNode): void {
     this.nodes.delete(path);
-    this.compactor.removed(node);
-    this.digest?.removed(node);
+    this.compactor.onNodeRemoved(node);
+    this.digest?.onNodeRemoved(node);
     this.dataSizeBytes -= sizeBytesOf(path, node.data);
     this.unindex(path, node.ephemeralOwner);
     this.quotas.nodeDeleted(path, dataBytes(node.data));
@@ -298,14 +298,14 @@ export class NodeStore {
   }
 
   private dropDescendants(deletedPath: string, deleted: DataNode): void {
-    const waiting: [string, DataNode][] = [[deletedPath, deleted]];
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    const stack: [string, DataNode][] = [[deletedPath, deleted]];
+    for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
       const [parent, { children }] = next;
       for (const name of children) {
         const path = `${parent}/${name}`;
         const child = this.require(path);
         this.drop(path, child);
-        waiting.push([path, child]);
+        stack.push([path, child]);
       }
     }
   }

@@ -84,7 +84,7 @@ test('a large one is moved to a new table while others use it', () => {
   ] as const) {
     for (let step = 0; step < steps; step++) {
       const path = pathOf(random.integer(50_000));
-      if (random.chance(chanceOfDelete)) {
+      if (random.withProbability(chanceOfDelete)) {
         if (ours.delete(path) !== model.delete(path)) throw new Error(`${path} was there in one of them`);
       } else {
         const value = { step };
@@ -118,7 +118,7 @@ test('paths of one hash are told apart', () => {
 
 test('what comes and goes all day leaves nothing behind', () => {
   const map = new PathMap<object>();
-  const sizes = (): number[] => ['paths', 'valuesByNumber', 'slots'].map((name) => Reflect.get(map, name).length);
+  const sizes = (): number[] => ['paths', 'valuesByIndex', 'slots'].map((name) => Reflect.get(map, name).length);
   const emptySizes = sizes();
   for (let i = 0; i < 10_000; i++) {
     map.set('/locks/payout', {});

@@ -4,51 +4,51 @@
  * @apache PathTrie
  */
 export class PathTrie {
-  private readonly root: TrieNode = { isMember: false, children: new Map() };
+  private readonly root: TrieNode = { isTerminal: false, children: new Map() };
 
   add(path: string): void {
     let node = this.root;
-    for (const name of namesOf(path)) {
-      const child: TrieNode = node.children.get(name) ?? { isMember: false, children: new Map() };
+    for (const name of splitPath(path)) {
+      const child: TrieNode = node.children.get(name) ?? { isTerminal: false, children: new Map() };
       node.children.set(name, child);
       node = child;
     }
-    node.isMember = true;
+    node.isTerminal = true;
   }
 
   delete(path: string): void {
     let node = this.root;
     // Below it there is nothing but this path.
     let branch = { from: this.root, name: '' };
-    for (const name of namesOf(path)) {
+    for (const name of splitPath(path)) {
       const child = node.children.get(name);
       if (!child) return;
-      if (node === this.root || node.isMember || node.children.size > 1) branch = { from: node, name };
+      if (node === this.root || node.isTerminal || node.children.size > 1) branch = { from: node, name };
       node = child;
     }
-    node.isMember = false;
+    node.isTerminal = false;
     if (node.children.size === 0) branch.from.children.delete(branch.name);
   }
 
   /** @returns the longest member that is the path, or lies above it */
   longestPrefix(path: string): string | null {
     let node: TrieNode | undefined = this.root;
-    let foundLength = 0;
+    let matchLength = 0;
     for (let start = 1; start <= path.length; ) {
       const slash = path.indexOf('/', start);
       const end = slash < 0 ? path.length : slash;
       node = node.children.get(path.slice(start, end));
       if (!node) break;
-      if (node.isMember) foundLength = end;
+      if (node.isTerminal) matchLength = end;
       start = end + 1;
     }
-    return foundLength === 0 ? null : path.slice(0, foundLength);
+    return matchLength === 0 ? null : path.slice(0, matchLength);
   }
 }
 
 interface TrieNode {
-  isMember: boolean;
+  isTerminal: boolean;
   readonly children: Map<string, TrieNode>;
 }
 
-const namesOf = (path: string): string[] => path.slice(1).split('/');
+const splitPath = (path: string): string[] => path.slice(1).split('/');

@@ -11,7 +11,7 @@ import {
   setData,
   setDataRequest,
 } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const QUOTA_EXCEEDED = -125;
@@ -33,7 +33,7 @@ async function usage(session: RawSession, path: string): Promise<string> {
 }
 
 describeServers('what a quota counts', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('the node itself and all below, nodes and bytes of data', async () => {
     using session = await openSession(running.port);
@@ -90,7 +90,7 @@ describeServers('what a quota counts', (server) => {
 });
 
 describeServers('enforceQuota=true', (server) => {
-  const running = startedOnce(server, { config: { enforceQuota: 'true' } });
+  const running = useSharedServer(server, { config: { enforceQuota: 'true' } });
 
   test('a hard limit of nodes: no create beyond it', async () => {
     using session = await openSession(running.port);
@@ -156,7 +156,7 @@ describeServers('enforceQuota=true', (server) => {
 });
 
 describeServers('without enforceQuota', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('no limit holds', async () => {
     using session = await openSession(running.port);

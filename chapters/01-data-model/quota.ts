@@ -18,19 +18,19 @@ import {
   formatQuota,
   parseQuota,
   QUOTA_PATH,
-  type QuotaNumbers,
+  type StatsTrack,
   UNLIMITED,
 } from '#06-network-protocol/znode/stats-track.js';
 
-const BELOW_QUOTA_PATH = `${QUOTA_PATH}/`;
-const LIMITS = 'zookeeper_limits';
-const STATS = 'zookeeper_stats';
+const QUOTA_PATH_PREFIX = `${QUOTA_PATH}/`;
+const LIMIT_NODE = 'zookeeper_limits';
+const STAT_NODE = 'zookeeper_stats';
 
 /** What quotas need of the tree. */
 export interface QuotaNodes {
   get(path: string): { readonly data: Buffer | null; readonly children: Iterable<string> } | undefined;
   /** Changes the data of a node, and nothing else of it: no version, no event. */
-  setUsage(path: string, data: Buffer): void;
+  setQuotaUsage(path: string, data: Buffer): void;
 }
 
 export class Quotas {
@@ -49,93 +49,93 @@ export class Quotas {
    * @throws {KeeperException} QuotaExceeded
    */
   check(path: string, countDiff: number, bytesDiff: number, warn: (message: string) => void): void {
-    const prefix = this.nearestLimited(path);
-    const limits = prefix === null ? null : this.read(prefix, LIMITS);
-    const used = prefix === null ? null : this.read(prefix, STATS);
-    if (prefix === null || !limits || !used) return;
-    const judge = (what: string, now: number, diff: number, hard: number, soft: number): void => {
+    const prefix = this.findQuotaPrefix(path);
+    const limits = prefix === null ? null : this.read(prefix, LIMIT_NODE);
+    const usage = prefix === null ? null : this.read(prefix, STAT_NODE);
+    if (prefix === null || !limits || !usage) return;
+    const checkLimit = (unit: string, current: number, diff: number, hard: number, soft: number): void => {
       if (diff === 0) return;
-      if (hard > -1 && now + diff > hard) throw KeeperException.of(ErrorCode.QuotaExceeded);
-      if (hard === -1 && soft > -1 && now <= soft && now + diff > soft) {
-        warn(`${prefix} goes beyond its quota of ${soft} ${what}: with ${path} it has ${now + diff}`);
+      if (hard > -1 && current + diff > hard) throw KeeperException.of(ErrorCode.QuotaExceeded);
+      if (hard === -1 && soft > -1 && current <= soft && current + diff > soft) {
+        warn(`${prefix} goes beyond its quota of ${soft} ${unit}: with ${path} it has ${current + diff}`);
       }
     };
-    judge('nodes', used.count, countDiff, limits.countHardLimit, limits.count);
-    judge('bytes', used.bytes, bytesDiff, limits.byteHardLimit, limits.bytes);
+    checkLimit('nodes', usage.count, countDiff, limits.countHardLimit, limits.count);
+    checkLimit('bytes', usage.bytes, bytesDiff, limits.byteHardLimit, limits.bytes);
   }
 
   /** A node was created, with so many bytes of data. */
   nodeCreated(path: string, dataBytes: number): void {
-    const limited = limitedBy(path, LIMITS);
+    const limited = quotaTargetOf(path, LIMIT_NODE);
     if (limited !== null) this.limited.add(limited);
-    const counted = limitedBy(path, STATS);
+    const counted = quotaTargetOf(path, STAT_NODE);
     if (counted !== null) this.recount(counted);
-    this.changed(path, 1, dataBytes);
+    this.updateUsage(path, 1, dataBytes);
   }
 
   /** A node was deleted, with so many bytes of data. */
   nodeDeleted(path: string, dataBytes: number): void {
-    const limited = limitedBy(path, LIMITS);
+    const limited = quotaTargetOf(path, LIMIT_NODE);
     if (limited !== null) this.limited.delete(limited);
-    this.changed(path, -1, -dataBytes);
+    this.updateUsage(path, -1, -dataBytes);
   }
 
   dataChanged(path: string, bytesDiff: number): void {
-    this.changed(path, 0, bytesDiff);
+    this.updateUsage(path, 0, bytesDiff);
   }
 
   /** Finds the limits that a snapshot has brought, and counts what they limit. */
   restore(): void {
-    const waiting = [QUOTA_PATH];
-    for (let at = waiting.pop(); at !== undefined; at = waiting.pop()) {
-      const limited = limitedBy(at, LIMITS);
+    const stack = [QUOTA_PATH];
+    for (let nodePath = stack.pop(); nodePath !== undefined; nodePath = stack.pop()) {
+      const limited = quotaTargetOf(nodePath, LIMIT_NODE);
       if (limited !== null) {
         this.limited.add(limited);
         this.recount(limited);
       }
-      for (const name of this.nodes.get(at)?.children ?? []) waiting.push(`${at}/${name}`);
+      for (const name of this.nodes.get(nodePath)?.children ?? []) stack.push(`${nodePath}/${name}`);
     }
   }
 
-  private changed(path: string, countDiff: number, bytesDiff: number): void {
-    const prefix = this.nearestLimited(path);
-    const used = prefix === null ? null : this.read(prefix, STATS);
-    if (prefix === null || !used) return;
-    this.write(prefix, { ...used, count: used.count + countDiff, bytes: used.bytes + bytesDiff });
+  private updateUsage(path: string, countDiff: number, bytesDiff: number): void {
+    const prefix = this.findQuotaPrefix(path);
+    const usage = prefix === null ? null : this.read(prefix, STAT_NODE);
+    if (prefix === null || !usage) return;
+    this.write(prefix, { ...usage, count: usage.count + countDiff, bytes: usage.bytes + bytesDiff });
   }
 
   /** The root can't be limited. */
-  private nearestLimited(path: string): string | null {
+  private findQuotaPrefix(path: string): string | null {
     return this.limited.longestPrefix(path);
   }
 
   private recount(prefix: string): void {
     let count = 0;
     let bytes = 0;
-    const waiting = [prefix];
-    for (let at = waiting.pop(); at !== undefined; at = waiting.pop()) {
-      const node = this.nodes.get(at);
+    const stack = [prefix];
+    for (let nodePath = stack.pop(); nodePath !== undefined; nodePath = stack.pop()) {
+      const node = this.nodes.get(nodePath);
       if (!node) continue;
       count++;
       bytes += node.data?.length ?? 0;
-      for (const name of node.children) waiting.push(`${at}/${name}`);
+      for (const name of node.children) stack.push(`${nodePath}/${name}`);
     }
     this.write(prefix, { ...UNLIMITED, count, bytes });
   }
 
-  private read(prefix: string, name: string): QuotaNumbers | null {
+  private read(prefix: string, name: string): StatsTrack | null {
     const node = this.nodes.get(`${QUOTA_PATH}${prefix}/${name}`);
     return node ? parseQuota(node.data?.toString('utf8') ?? '') : null;
   }
 
-  private write(prefix: string, used: QuotaNumbers): void {
-    this.nodes.setUsage(`${QUOTA_PATH}${prefix}/${STATS}`, Buffer.from(formatQuota(used), 'utf8'));
+  private write(prefix: string, usage: StatsTrack): void {
+    this.nodes.setQuotaUsage(`${QUOTA_PATH}${prefix}/${STAT_NODE}`, Buffer.from(formatQuota(usage), 'utf8'));
   }
 }
 
 /** The path that a node below /zookeeper/quota is about, when it has this name. */
-function limitedBy(path: string, name: string): string | null {
-  if (!path.startsWith(BELOW_QUOTA_PATH) || nodeName(path) !== name) return null;
+function quotaTargetOf(path: string, name: string): string | null {
+  if (!path.startsWith(QUOTA_PATH_PREFIX) || nodeName(path) !== name) return null;
   const limited = parentPath(path).slice(QUOTA_PATH.length);
   return limited === '' ? null : limited;
 }

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { EventType, KeeperState } from '#06-network-protocol/event-types.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import {
   createNode,
@@ -18,7 +18,7 @@ import {
   setData,
   setDataRequest,
 } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const { NodeCreated, NodeDeleted, NodeDataChanged, NodeChildrenChanged } = EventType;
@@ -36,7 +36,7 @@ type Event = [type: number, path: string | null];
 
 /** What a session was told since it was last asked, in order. */
 async function told(session: RawSession): Promise<Event[]> {
-  return (await session.notificationsSoFar()).map(({ type, path }) => [type, path]);
+  return (await session.drainNotifications()).map(({ type, path }) => [type, path]);
 }
 
 const watchData = (session: RawSession, path: string) => session.ok('getData', { path, watch: true });
@@ -46,7 +46,7 @@ const watchChildren2 = (session: RawSession, path: string) => session.ok('getChi
 const addWatch = (session: RawSession, path: string, mode: number) => session.ok('addWatch', { path, mode });
 
 describeServers('a standard watch', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   type Act = (session: RawSession, path: string) => Promise<unknown>;
   const makeIt: Act = (session, path) => createNode(session, path);
@@ -318,7 +318,7 @@ describeServers('a standard watch', (server) => {
 });
 
 describeServers('addWatch', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('persistent: every change of the node and of its children, again and again', async () => {
     using watcher = await openSession(running.port);
@@ -410,7 +410,7 @@ describeServers('addWatch', (server) => {
 });
 
 describeServers('checkWatches and removeWatches', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const kinds = [CHILDREN, DATA, ANY];
   const found = async (session: RawSession, path: string): Promise<number[]> => {
     const types: number[] = [];
@@ -458,7 +458,7 @@ describeServers('checkWatches and removeWatches', (server) => {
 
   test('wchs counts the data watches, with their connections and paths', async () => {
     using session = await openSession(running.port);
-    const before = await fourLetterWord(running.port, 'wchs');
+    const before = await sendFourLetterWord(running.port, 'wchs');
     expect(before).toMatch(/^\d+ connections watching \d+ paths\nTotal watches:\d+\n$/);
     await createNode(session, '/counted');
     await watchData(session, '/counted');
@@ -466,7 +466,7 @@ describeServers('checkWatches and removeWatches', (server) => {
     await watchChildren(session, '/counted');
     using other = await openSession(running.port);
     await watchData(other, '/counted');
-    const [connections, paths, total] = numbersIn(await fourLetterWord(running.port, 'wchs'));
+    const [connections, paths, total] = numbersIn(await sendFourLetterWord(running.port, 'wchs'));
     const [connectionsBefore = 0, pathsBefore = 0, totalBefore = 0] = numbersIn(before);
     expect([connections, paths, total]).toEqual([connectionsBefore + 2, pathsBefore + 2, totalBefore + 3]);
     proves('FL-13');
@@ -476,7 +476,7 @@ describeServers('checkWatches and removeWatches', (server) => {
 });
 
 describeServers('setWatches', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const none = { dataWatches: [], existWatches: [], childWatches: [] };
 
   /** A tree of a node each that stayed, changed and went since a zxid. */
@@ -545,7 +545,7 @@ describeServers('setWatches', (server) => {
     });
     const dataWatches = ['/z/changed', '/z/gone'];
     expect((await watcher.call('setWatches', { ...none, relativeZxid, dataWatches })).err).toBe(0);
-    const events = await watcher.notificationsSoFar();
+    const events = await watcher.drainNotifications();
     expect(events.map(({ header }) => header.zxid)).toEqual(events.map(() => -1n));
     const paths = server.name === 'zoowalk' ? ['/z/gone'] : ['/z/changed', '/z/gone'];
     expect(events.map(({ path }) => path)).toEqual(paths);

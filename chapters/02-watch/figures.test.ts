@@ -5,7 +5,7 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 type Act = (client: ZooKeeper) => Promise<unknown>;
@@ -16,7 +16,7 @@ const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six'];
 const watch = (): void => {};
 
 async function start(seed: number): Promise<SimulatedServer> {
-  const zoo = new SimulatedServer({ seed, network: CALM_NETWORK });
+  const zoo = new SimulatedServer({ seed, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
   return zoo;
 }
@@ -78,13 +78,13 @@ test('which change wakes which watch', async () => {
 
 /** How the play ends; without the frames of a figure, which take most of the time. */
 function outcome(seed: number, kind: string): Promise<string> {
-  const zoo = new SimulatedServer({ seed, network: { ...CALM_NETWORK, ...watchAndReadAgain.network } });
-  const play = watchAndReadAgain.play({
+  const zoo = new SimulatedServer({ seed, network: { ...IDEAL_NETWORK, ...watchAndReadAgain.network } });
+  const play = watchAndReadAgain.run({
     zoo,
     choice: () => kind,
     connect: (name) => zoo.connect(name),
     wait: (durationMs) => new Promise((resolve) => void zoo.simulation.schedule(durationMs, resolve)),
-    say() {},
+    narrate() {},
   });
   return zoo.settle(play);
 }

@@ -15,42 +15,44 @@ import { zxid } from '#06-network-protocol/ids.js';
 const UNKNOWN_ZXID = zxid(-1n);
 
 /** SetWatches knows one-shot watches only. */
-export type LostWatches = SetWatches & Partial<SetWatches2>;
+export type SetWatchesRequest = SetWatches & Partial<SetWatches2>;
 
 /**
  * Persistent watches are only set again: what they missed is lost, and their clients know that.
  * @throws {KeeperException} MarshallingError: a list, or a path in one, is null; the paths before it are done
  */
-export function setWatches(tree: DataTree, watches: TreeWatches, lost: LostWatches, watcher: Watcher): void {
-  const seen = lost.relativeZxid;
-  const tell = (type: EventType, path: string): void => {
+export function setWatches(tree: DataTree, watches: TreeWatches, request: SetWatchesRequest, watcher: Watcher): void {
+  const relativeZxid = request.relativeZxid;
+  const notify = (type: EventType, path: string): void => {
     const node = tree.get(path);
     watcher.process(type, path, UNKNOWN_ZXID, node ? tree.acl(node) : null);
   };
-  for (const path of strings(lost.dataWatches)) {
+  for (const path of requirePaths(request.dataWatches)) {
     const node = tree.get(path);
-    if (!node) tell(EventType.NodeDeleted, path);
-    else if (node.mzxid > seen) tell(EventType.NodeDataChanged, path);
+    if (!node) notify(EventType.NodeDeleted, path);
+    else if (node.mzxid > relativeZxid) notify(EventType.NodeDataChanged, path);
     else watches.data.add(path, watcher);
   }
-  for (const path of strings(lost.existWatches)) {
-    if (tree.get(path)) tell(EventType.NodeCreated, path);
+  for (const path of requirePaths(request.existWatches)) {
+    if (tree.get(path)) notify(EventType.NodeCreated, path);
     else watches.data.add(path, watcher);
   }
-  for (const path of strings(lost.childWatches)) {
+  for (const path of requirePaths(request.childWatches)) {
     const node = tree.get(path);
-    if (!node) tell(EventType.NodeDeleted, path);
-    else if (node.pzxid > seen) tell(EventType.NodeChildrenChanged, path);
+    if (!node) notify(EventType.NodeDeleted, path);
+    else if (node.pzxid > relativeZxid) notify(EventType.NodeChildrenChanged, path);
     else watches.children.add(path, watcher);
   }
-  for (const path of strings(given(lost.persistentWatches))) watches.addPersistent(path, watcher);
-  for (const path of strings(given(lost.persistentRecursiveWatches))) watches.addRecursive(path, watcher);
+  for (const path of requirePaths(emptyIfAbsent(request.persistentWatches))) watches.addPersistent(path, watcher);
+  for (const path of requirePaths(emptyIfAbsent(request.persistentRecursiveWatches)))
+    watches.addRecursive(path, watcher);
 }
 
 /** What the request does not know has no paths. */
-const given = <T>(paths: readonly T[] | null | undefined): readonly T[] | null => (paths === undefined ? [] : paths);
+const emptyIfAbsent = <T>(paths: readonly T[] | null | undefined): readonly T[] | null =>
+  paths === undefined ? [] : paths;
 
-function* strings(paths: readonly (string | null)[] | null): Iterable<string> {
+function* requirePaths(paths: readonly (string | null)[] | null): Iterable<string> {
   if (paths === null) throw KeeperException.of(ErrorCode.MarshallingError);
   for (const path of paths) {
     if (path === null) throw KeeperException.of(ErrorCode.MarshallingError);

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { type LostWatches, setWatches } from '#02-watch/set-watches.js';
+import { type SetWatchesRequest, setWatches } from '#02-watch/set-watches.js';
 import { TreeWatches, WatcherType } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
@@ -45,12 +45,12 @@ describe('which change wakes which watch', () => {
     watches.data.add('/a', watcher);
     create('/a/c');
     tree.setAcl('/a', list('x'), 1);
-    expect(watcher.told()).toEqual([]);
+    expect(watcher.drainEvents()).toEqual([]);
     setData('/a');
-    expect(watcher.told()).toEqual(['NodeDataChanged /a']);
+    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
     watches.data.add('/a/b', watcher);
     remove('/a/b');
-    expect(watcher.told()).toEqual(['NodeDeleted /a/b']);
+    expect(watcher.drainEvents()).toEqual(['NodeDeleted /a/b']);
     proves('WM-1', 'WM-2', 'WM-3');
   });
 
@@ -65,7 +65,7 @@ describe('which change wakes which watch', () => {
   test('a data watch where there is no node: its creation', () => {
     watches.data.add('/a/new', watcher);
     create('/a/new');
-    expect(watcher.told()).toEqual(['NodeCreated /a/new']);
+    expect(watcher.drainEvents()).toEqual(['NodeCreated /a/new']);
     proves('WM-2');
   });
 
@@ -73,23 +73,23 @@ describe('which change wakes which watch', () => {
     for (const change of [() => create('/a/c'), () => remove('/a/c'), () => create('/a/d')]) {
       watches.children.add('/a', watcher);
       change();
-      expect(watcher.told()).toEqual(['NodeChildrenChanged /a']);
+      expect(watcher.drainEvents()).toEqual(['NodeChildrenChanged /a']);
     }
     watches.children.add('/a', watcher);
     setData('/a');
     setData('/a/b');
     create('/a/b/c');
-    expect(watcher.told()).toEqual([]);
+    expect(watcher.drainEvents()).toEqual([]);
     watches.children.add('/a/b/c', watcher);
     remove('/a/b/c');
-    expect(watcher.told()).toEqual(['NodeDeleted /a/b/c']);
+    expect(watcher.drainEvents()).toEqual(['NodeDeleted /a/b/c']);
     proves('WM-1', 'WM-2');
   });
 
   test('a child watch of the root', () => {
     watches.children.add('/', watcher);
     create('/z');
-    expect(watcher.told()).toEqual(['NodeChildrenChanged /']);
+    expect(watcher.drainEvents()).toEqual(['NodeChildrenChanged /']);
   });
 
   test('both at a node that is deleted: told once; and its parent apart from that', () => {
@@ -97,7 +97,7 @@ describe('which change wakes which watch', () => {
     watches.children.add('/a/b', watcher);
     watches.children.add('/a', watcher);
     remove('/a/b');
-    expect(watcher.told()).toEqual(['NodeDeleted /a/b', 'NodeChildrenChanged /a']);
+    expect(watcher.drainEvents()).toEqual(['NodeDeleted /a/b', 'NodeChildrenChanged /a']);
     expect([watches.data.watchCount, watches.children.watchCount]).toEqual([0, 0]);
     proves('WM-2');
   });
@@ -110,7 +110,7 @@ describe('which change wakes which watch', () => {
     setData('/a/b');
     remove('/a/b');
     remove('/a');
-    expect(watcher.told()).toEqual([
+    expect(watcher.drainEvents()).toEqual([
       'NodeDataChanged /a',
       'NodeChildrenChanged /a',
       'NodeChildrenChanged /a',
@@ -129,7 +129,7 @@ describe('which change wakes which watch', () => {
     remove('/a');
     create('/a');
     create('/ab');
-    expect(watcher.told()).toEqual([
+    expect(watcher.drainEvents()).toEqual([
       'NodeDataChanged /a',
       'NodeCreated /a/b/c',
       'NodeDeleted /a/b/c',
@@ -144,7 +144,7 @@ describe('which change wakes which watch', () => {
     watches.addRecursive('/a', watcher);
     watches.children.add('/a/b', watcher);
     remove('/a/b');
-    expect(watcher.told()).toEqual(['NodeDeleted /a/b']);
+    expect(watcher.drainEvents()).toEqual(['NodeDeleted /a/b']);
   });
 });
 
@@ -198,14 +198,14 @@ describe('asking for watches by their kind', () => {
 });
 
 describe('a client that comes back', () => {
-  const lost = (seen: bigint, given: Partial<LostWatches>): LostWatches => ({
+  const lost = (seen: bigint, given: Partial<SetWatchesRequest>): SetWatchesRequest => ({
     relativeZxid: zxid(seen),
     dataWatches: [],
     existWatches: [],
     childWatches: [],
     ...given,
   });
-  const comesBack = (seen: bigint, given: Partial<LostWatches>) =>
+  const comesBack = (seen: bigint, given: Partial<SetWatchesRequest>) =>
     setWatches(tree, watches, lost(seen, given), watcher);
 
   test('is told what it missed, and watches the rest', () => {
@@ -217,16 +217,16 @@ describe('a client that comes back', () => {
     create('/new');
     const paths = ['/same', '/changed', '/gone', '/new', '/never'];
     comesBack(seen, { dataWatches: paths });
-    expect(watcher.told()).toEqual([
+    expect(watcher.drainEvents()).toEqual([
       'NodeDataChanged /changed',
       'NodeDeleted /gone',
       'NodeDataChanged /new',
       'NodeDeleted /never',
     ]);
     comesBack(seen, { existWatches: paths });
-    expect(watcher.told()).toEqual(['NodeCreated /same', 'NodeCreated /changed', 'NodeCreated /new']);
+    expect(watcher.drainEvents()).toEqual(['NodeCreated /same', 'NodeCreated /changed', 'NodeCreated /new']);
     comesBack(seen, { childWatches: paths });
-    expect(watcher.told()).toEqual([
+    expect(watcher.drainEvents()).toEqual([
       'NodeChildrenChanged /changed',
       'NodeDeleted /gone',
       'NodeChildrenChanged /new',
@@ -242,9 +242,9 @@ describe('a client that comes back', () => {
     create('/a/b');
     setData('/a');
     comesBack(lastZxid, { dataWatches: ['/a'], childWatches: ['/a'] });
-    expect(watcher.told()).toEqual([]);
+    expect(watcher.drainEvents()).toEqual([]);
     comesBack(lastZxid - 1n, { dataWatches: ['/a'] });
-    expect(watcher.told()).toEqual(['NodeDataChanged /a']);
+    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
   });
 
   test('is told with the list of the node, and without a zxid', () => {
@@ -261,22 +261,22 @@ describe('a client that comes back', () => {
     create('/a');
     setData('/a');
     comesBack(0n, { persistentWatches: ['/a'], persistentRecursiveWatches: ['/b'] });
-    expect(watcher.told()).toEqual([]);
+    expect(watcher.drainEvents()).toEqual([]);
     create('/b');
     create('/b/c');
     create('/a/d');
-    expect(watcher.told()).toEqual(['NodeCreated /b', 'NodeCreated /b/c', 'NodeChildrenChanged /a']);
+    expect(watcher.drainEvents()).toEqual(['NodeCreated /b', 'NodeCreated /b/c', 'NodeChildrenChanged /a']);
     proves('WE-5');
   });
 
   test('has to send a path where a path should be, and a list where a list should be', () => {
-    const given: Partial<LostWatches>[] = [
+    const given: Partial<SetWatchesRequest>[] = [
       { dataWatches: [null] },
       { childWatches: null },
       { persistentWatches: null },
     ];
     for (const wrong of given) expect(() => comesBack(0n, wrong)).toThrow('MarshallingError');
-    expect(watcher.told()).toEqual([]);
+    expect(watcher.drainEvents()).toEqual([]);
     expect([watches.data.watchCount, watches.children.watchCount]).toEqual([0, 0]);
   });
 });

@@ -27,7 +27,7 @@ describe('a standard watch', () => {
     expect(counts(manager)).toEqual([1, 1, 1]);
     expect([...change(manager, '/a')]).toEqual([watcher]);
     expect([...change(manager, '/a')]).toEqual([]);
-    expect(watcher.told()).toEqual(['NodeDataChanged /a']);
+    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
     expect(counts(manager)).toEqual([0, 0, 0]);
     proves('WM-4');
   });
@@ -37,17 +37,17 @@ describe('a standard watch', () => {
     const watcher = new WatchRecorder();
     manager.add('/a', watcher);
     for (const path of ['/', '/a/b', '/ab', '/b']) change(manager, path);
-    expect(watcher.told()).toEqual([]);
+    expect(watcher.drainEvents()).toEqual([]);
   });
 
   test('may be set again by who is told: that is for the next event', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
-    watcher.whenTold = () => manager.add('/a', watcher);
+    watcher.onEvent = () => manager.add('/a', watcher);
     manager.add('/a', watcher);
     change(manager, '/a');
     change(manager, '/a');
-    expect(watcher.told()).toEqual(['NodeDataChanged /a', 'NodeDataChanged /a']);
+    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a', 'NodeDataChanged /a']);
   });
 });
 
@@ -56,7 +56,7 @@ test('watchers are told in the order in which they came, with the zxid and the l
   const told: string[] = [];
   const watchers = ['a', 'b', 'c'].map((name) => new WatchRecorder(name));
   for (const watcher of watchers) {
-    watcher.whenTold = () => told.push(watcher.name);
+    watcher.onEvent = () => told.push(watcher.name);
     manager.add('/x', watcher);
   }
   const acl = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
@@ -71,7 +71,7 @@ test('those who know already are not told, but their standard watches are gone t
   manager.add('/a', knowing);
   manager.add('/a', other);
   manager.trigger('/a', NodeDeleted, zxid(1n), null, new Set([knowing]));
-  expect([knowing.told(), other.told()]).toEqual([[], ['NodeDeleted /a']]);
+  expect([knowing.drainEvents(), other.drainEvents()]).toEqual([[], ['NodeDeleted /a']]);
   expect(manager.watchCount).toBe(0);
 });
 
@@ -81,7 +81,7 @@ test('a persistent watch stays', () => {
   manager.add('/a', watcher, persistent);
   for (let i = 0; i < 3; i++) change(manager, '/a');
   change(manager, '/a/b');
-  expect(watcher.told()).toEqual(new Array(3).fill('NodeDataChanged /a'));
+  expect(watcher.drainEvents()).toEqual(new Array(3).fill('NodeDataChanged /a'));
   expect(manager.watchCount).toBe(1);
   proves('WM-4');
 });
@@ -92,7 +92,7 @@ describe('a recursive watch', () => {
     const watcher = new WatchRecorder();
     manager.add('/a', watcher, recursive);
     for (const path of ['/a', '/a/b', '/a/b/c/d', '/', '/ab', '/b/a']) change(manager, path);
-    expect(watcher.told()).toEqual(['NodeDataChanged /a', 'NodeDataChanged /a/b', 'NodeDataChanged /a/b/c/d']);
+    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a', 'NodeDataChanged /a/b', 'NodeDataChanged /a/b/c/d']);
     proves('WM-4');
   });
 
@@ -101,7 +101,7 @@ describe('a recursive watch', () => {
     const watcher = new WatchRecorder();
     manager.add('/', watcher, recursive);
     for (const path of ['/', '/a', '/a/b']) change(manager, path);
-    expect(watcher.told()).toHaveLength(3);
+    expect(watcher.drainEvents()).toHaveLength(3);
   });
 
   test('beside others of the same watcher: one event is told once', () => {
@@ -112,7 +112,7 @@ describe('a recursive watch', () => {
     manager.add('/a', watcher, persistent);
     manager.add('/a', watcher, standard);
     change(manager, '/a');
-    expect(watcher.told()).toEqual(['NodeDataChanged /a']);
+    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
     expect(manager.contains('/a', watcher, standard)).toBe(false);
     expect(manager.contains('/a', watcher, persistent)).toBe(true);
     proves('WM-4', 'WM-5');
@@ -137,7 +137,7 @@ describe('removing', () => {
     expect(manager.remove('/a', watcher, recursive)).toBe(true);
     expect(manager.remove('/a', watcher, recursive)).toBe(false);
     change(manager, '/a/b');
-    expect(watcher.told()).toEqual([]);
+    expect(watcher.drainEvents()).toEqual([]);
     expect(manager.contains('/a', watcher, standard | persistent)).toBe(true);
     expect(manager.remove('/a', watcher)).toBe(true);
     expect(counts(manager)).toEqual([0, 0, 0]);
@@ -160,7 +160,7 @@ describe('removing', () => {
     manager.removeWatcher(gone);
     expect(counts(manager)).toEqual([1, 1, 1]);
     for (const path of ['/a', '/a/b', '/c', '/a/b/c']) change(manager, path);
-    expect([gone.told(), stays.told()]).toEqual([[], ['NodeDataChanged /a']]);
+    expect([gone.drainEvents(), stays.drainEvents()]).toEqual([[], ['NodeDataChanged /a']]);
   });
 
   test('a connection while an event is told keeps the tables in order', () => {
@@ -170,11 +170,11 @@ describe('removing', () => {
       manager.add('/a', watcher);
       manager.add('/b', watcher, persistent);
     }
-    first.whenTold = () => manager.removeWatcher(second);
+    first.onEvent = () => manager.removeWatcher(second);
     change(manager, '/a');
     expect(counts(manager)).toEqual([1, 1, 1]);
     change(manager, '/b');
-    expect(first.told()).toEqual(['NodeDataChanged /a', 'NodeDataChanged /b']);
+    expect(first.drainEvents()).toEqual(['NodeDataChanged /a', 'NodeDataChanged /b']);
   });
 });
 
@@ -219,7 +219,7 @@ test('whatever is done, watchers hear what one would expect from a list of (path
           list = list.filter((each) => each.mode !== standard || each.at !== at);
           change(manager, at);
         }
-        for (const each of watchers) expect(each.told().length).toBe(expected.has(each) ? 1 : 0);
+        for (const each of watchers) expect(each.drainEvents().length).toBe(expected.has(each) ? 1 : 0);
         expect(manager.watchCount).toBe(
           new Set(list.map((each) => `${each.at} ${watchers.indexOf(each.watcher)}`)).size,
         );

@@ -33,7 +33,7 @@ export interface Watcher {
 export const WatchMode = { standard: 1, persistent: 2, recursive: 4 } as const;
 
 const ANY_MODE = WatchMode.standard | WatchMode.persistent | WatchMode.recursive;
-const NOBODY: ReadonlySet<Watcher> = new Set();
+const NO_WATCHERS: ReadonlySet<Watcher> = new Set();
 
 /**
  * One set of watches.
@@ -42,9 +42,9 @@ const NOBODY: ReadonlySet<Watcher> = new Set();
  */
 export class WatchManager {
   /** What each watcher holds at a path: bits of `WatchMode`, never 0. No path where nobody holds anything. */
-  private readonly modesAt = new PathMap<Map<Watcher, number>>();
+  private readonly watchTable = new PathMap<Map<Watcher, number>>();
   /** The same the other way round, to find all that a connection leaves behind. A set may be empty. */
-  private readonly pathsOf = new Map<Watcher, Set<string>>();
+  private readonly pathsByWatcher = new Map<Watcher, Set<string>>();
   /** How many recursive watches there are: while it is 0, an event need not look at the paths above. */
   private recursiveCount = 0;
 
@@ -56,8 +56,8 @@ export class WatchManager {
    * @lab 02.1
    */
   add(path: string, watcher: Watcher, mode: number = WatchMode.standard): void {
-    const held = this.modesOf(path, watcher);
-    if ((held & mode) === 0) this.setModes(path, watcher, held, held | mode);
+    const currentModes = this.modesOf(path, watcher);
+    if ((currentModes & mode) === 0) this.setModes(path, watcher, currentModes, currentModes | mode);
   }
 
   /**
@@ -78,9 +78,9 @@ export class WatchManager {
    * @lab 02.2
    */
   remove(path: string, watcher: Watcher, modes: number = ANY_MODE): boolean {
-    const held = this.modesOf(path, watcher);
-    if ((held & modes) === 0) return false;
-    this.setModes(path, watcher, held, held & ~modes);
+    const currentModes = this.modesOf(path, watcher);
+    if ((currentModes & modes) === 0) return false;
+    this.setModes(path, watcher, currentModes, currentModes & ~modes);
     return true;
   }
 
@@ -91,8 +91,8 @@ export class WatchManager {
    * @lab 02.2
    */
   removeWatcher(watcher: Watcher): void {
-    for (const path of this.pathsOf.get(watcher) ?? []) this.remove(path, watcher);
-    this.pathsOf.delete(watcher);
+    for (const path of this.pathsByWatcher.get(watcher) ?? []) this.remove(path, watcher);
+    this.pathsByWatcher.delete(watcher);
   }
 
   /**
@@ -103,11 +103,11 @@ export class WatchManager {
    * @lab 02.3
    */
   watchersOf(path: string): Set<Watcher> {
-    const watchers = new Set(this.modesAt.get(path)?.keys());
+    const watchers = new Set(this.watchTable.get(path)?.keys());
     if (this.recursiveCount === 0) return watchers;
-    for (let above = path; above !== '/'; ) {
-      above = parentPath(above);
-      for (const [watcher, modes] of this.modesAt.get(above) ?? []) {
+    for (let ancestor = path; ancestor !== '/'; ) {
+      ancestor = parentPath(ancestor);
+      for (const [watcher, modes] of this.watchTable.get(ancestor) ?? []) {
         if (recursiveBit(modes) === 1) watchers.add(watcher);
       }
     }
@@ -118,7 +118,7 @@ export class WatchManager {
    * Something happened at a path: tells everyone who hears of it, in the order of `watchersOf`, and takes away the one-shot
    * watches at this path. A watcher may set a watch again while it is told: that is for the next event. Called for each
    * change of the tree: when nobody can be meant, it costs next to nothing.
-   * @param alreadyTold these know of it. They are not told twice, but their one-shot watches go all the same
+   * @param suppress these know of it. They are not told twice, but their one-shot watches go all the same
    * @returns those who hear of it, told now or before
    * @apache server.watch.WatchManager#triggerWatch
    * @lab 02.4
@@ -128,47 +128,47 @@ export class WatchManager {
     type: EventType,
     zxid: Zxid,
     acl: readonly ACL[] | null,
-    alreadyTold: ReadonlySet<Watcher> = NOBODY,
+    suppress: ReadonlySet<Watcher> = NO_WATCHERS,
   ): ReadonlySet<Watcher> {
-    if (this.isEmpty || (this.recursiveCount === 0 && !this.modesAt.has(path))) return NOBODY;
+    if (this.isEmpty || (this.recursiveCount === 0 && !this.watchTable.has(path))) return NO_WATCHERS;
     const watchers = this.watchersOf(path);
     for (const watcher of watchers) {
       this.remove(path, watcher, WatchMode.standard);
-      if (!alreadyTold.has(watcher)) watcher.process(type, path, zxid, acl);
+      if (!suppress.has(watcher)) watcher.process(type, path, zxid, acl);
     }
     return watchers;
   }
 
   get isEmpty(): boolean {
-    return this.modesAt.size === 0;
+    return this.watchTable.size === 0;
   }
 
   /** Watches, one for each watcher at each path. */
   get watchCount(): number {
     let count = 0;
-    for (const paths of this.pathsOf.values()) count += paths.size;
+    for (const paths of this.pathsByWatcher.values()) count += paths.size;
     return count;
   }
 
   get pathCount(): number {
-    return this.modesAt.size;
+    return this.watchTable.size;
   }
 
   /** Those who watch anything. */
   get watcherCount(): number {
     let count = 0;
-    for (const paths of this.pathsOf.values()) if (paths.size > 0) count++;
+    for (const paths of this.pathsByWatcher.values()) if (paths.size > 0) count++;
     return count;
   }
 
   /** The paths that are watched, each with those who watch it: for people. */
   entries(): Iterable<[path: string, watchers: ReadonlyMap<Watcher, number>]> {
-    return this.modesAt;
+    return this.watchTable;
   }
 
   /** @lab 02.1 helper */
   private modesOf(path: string, watcher: Watcher): number {
-    return this.modesAt.get(path)?.get(watcher) ?? 0;
+    return this.watchTable.get(path)?.get(watcher) ?? 0;
   }
 
   /**
@@ -177,27 +177,27 @@ export class WatchManager {
    */
   private setModes(path: string, watcher: Watcher, before: number, after: number): void {
     this.recursiveCount += recursiveBit(after) - recursiveBit(before);
-    if (before === 0) this.enter(path, watcher, after);
-    else if (after === 0) this.leave(path, watcher);
-    else this.modesAt.get(path)?.set(watcher, after);
+    if (before === 0) this.addEntry(path, watcher, after);
+    else if (after === 0) this.removeEntry(path, watcher);
+    else this.watchTable.get(path)?.set(watcher, after);
   }
 
   /** @lab 02.1 helper */
-  private enter(path: string, watcher: Watcher, modes: number): void {
-    const watchers = this.modesAt.get(path);
+  private addEntry(path: string, watcher: Watcher, modes: number): void {
+    const watchers = this.watchTable.get(path);
     if (watchers) watchers.set(watcher, modes);
-    else this.modesAt.set(path, new Map([[watcher, modes]]));
-    const paths = this.pathsOf.get(watcher);
+    else this.watchTable.set(path, new Map([[watcher, modes]]));
+    const paths = this.pathsByWatcher.get(watcher);
     if (paths) paths.add(path);
-    else this.pathsOf.set(watcher, new Set([path]));
+    else this.pathsByWatcher.set(watcher, new Set([path]));
   }
 
   /** @lab 02.1 helper */
-  private leave(path: string, watcher: Watcher): void {
-    const watchers = this.modesAt.get(path);
-    if (watchers?.delete(watcher) && watchers.size === 0) this.modesAt.delete(path);
+  private removeEntry(path: string, watcher: Watcher): void {
+    const watchers = this.watchTable.get(path);
+    if (watchers?.delete(watcher) && watchers.size === 0) this.watchTable.delete(path);
     // The set stays as long as the connection: who was told mostly watches again at once.
-    this.pathsOf.get(watcher)?.delete(path);
+    this.pathsByWatcher.get(watcher)?.delete(path);
   }
 }
 
@@ -285,8 +285,8 @@ export class TreeWatches implements TreeListener {
    * @lab 02.5
    */
   nodeDeleted(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
-    const told = this.data.trigger(path, EventType.NodeDeleted, zxid, acl);
-    this.children.trigger(path, EventType.NodeDeleted, zxid, acl, told);
+    const notified = this.data.trigger(path, EventType.NodeDeleted, zxid, acl);
+    this.children.trigger(path, EventType.NodeDeleted, zxid, acl, notified);
     this.children.trigger(parentPath(path), EventType.NodeChildrenChanged, zxid, parentAcl);
   }
 

@@ -10,12 +10,12 @@
 import { Buffer } from 'node:buffer';
 import {
   type AuthProvider,
-  type Caller,
+  type AuthResult,
   type DigestAlgorithm,
   digestProvider,
   ipIdentity,
   ipProvider,
-  type Proved,
+  type PeerInfo,
   SUPER_SCHEME,
   worldProvider,
   x509Provider,
@@ -68,7 +68,7 @@ export class AccessControl {
   }
 
   /** Whether the client may ask for anything at all; it may always prove who it is. */
-  isLetIn(identities: Identities): boolean {
+  meetsAuthRequirement(identities: Identities): boolean {
     const { requiredSchemes } = this;
     return requiredSchemes === null || identities.some(({ scheme }) => requiredSchemes.includes(scheme ?? ''));
   }
@@ -80,42 +80,44 @@ export class AccessControl {
    *
    * A list that is null or empty protects nothing. Who has an identity of the scheme `super` may do everything, and so may
    * everybody on a server that skips the checks.
-   * @param needed one or several bits of `Perms`; one of them is enough
+   * @param requiredPerms one or several bits of `Perms`; one of them is enough
    * @lab 03.1
    */
-  permits(acl: readonly ACL[] | null, needed: number, identities: Identities): boolean {
+  permits(acl: readonly ACL[] | null, requiredPerms: number, identities: Identities): boolean {
     if (acl === null || acl.length === 0 || this.skipsChecks) return true;
     for (const { perms, id } of acl) {
-      if ((perms & needed) !== 0 && (isAnyone(id) || this.isOneOf(identities, id))) return true;
+      if ((perms & requiredPerms) !== 0 && (isAnyone(id) || this.matchesAnyIdentity(identities, id))) return true;
     }
     return identities.some(({ scheme }) => scheme === SUPER_SCHEME);
   }
 
   /** @lab 03.1 helper */
-  private isOneOf(identities: Identities, { scheme, id: aclId }: Id): boolean {
+  private matchesAnyIdentity(identities: Identities, { scheme, id: aclId }: Id): boolean {
     const provider = this.providers.get(scheme ?? '');
     if (!provider) return false;
-    return identities.some(({ scheme: proved, id }) => proved === scheme && provider.matches(id ?? '', aclId ?? ''));
+    return identities.some(
+      ({ scheme: identityScheme, id }) => identityScheme === scheme && provider.matches(id ?? '', aclId ?? ''),
+    );
   }
 
   /** @throws {KeeperException} NoAuth */
-  check(acl: readonly ACL[] | null, needed: number, identities: Identities): void {
-    if (!this.permits(acl, needed, identities)) throw KeeperException.of(ErrorCode.NoAuth);
+  check(acl: readonly ACL[] | null, requiredPerms: number, identities: Identities): void {
+    if (!this.permits(acl, requiredPerms, identities)) throw KeeperException.of(ErrorCode.NoAuth);
   }
 
   /**
    * What an entry means in a list that a client sends. `auth` stands for who the client is: an entry for each of its identities
-   * that it had to prove (`isProof`), with the permissions of this one. Its id means nothing. Any other entry means itself, if
+   * that it had to prove (`isAuthenticated`), with the permissions of this one. Its id means nothing. Any other entry means itself, if
    * somebody could ever be named so: this server knows the scheme, and the scheme the id (`isValid`).
    * @throws {KeeperException} InvalidACL: it means nobody. MarshallingError: this server knows the scheme, but the id is null
    * @lab 03.2
    */
-  meaningOf(entry: ACL, identities: Identities): ACL[] {
+  expandEntry(entry: ACL, identities: Identities): ACL[] {
     const { scheme, id } = entry.id;
     if (scheme === 'auth') {
-      const proved = identities.filter((identity) => this.providers.get(identity.scheme ?? '')?.isProof);
-      if (proved.length === 0) throw KeeperException.of(ErrorCode.InvalidACL);
-      return proved.map((identity) => ({ perms: entry.perms, id: identity }));
+      const authenticated = identities.filter((identity) => this.providers.get(identity.scheme ?? '')?.isAuthenticated);
+      if (authenticated.length === 0) throw KeeperException.of(ErrorCode.InvalidACL);
+      return authenticated.map((identity) => ({ perms: entry.perms, id: identity }));
     }
     const provider = this.providers.get(scheme ?? '');
     if (provider && id === null) throw KeeperException.of(ErrorCode.MarshallingError);
@@ -128,25 +130,25 @@ export class AccessControl {
    * twice. Two entries are the same if permissions, scheme and id are.
    *
    * Nothing comes from the parent, so a list in which there is nobody is a mistake. And a few bytes can mean many: `auth` stands
-   * for all identities of a client. So all that the entries mean is counted, also what comes twice, and `limit` is asked before
+   * for all identities of a client. So all that the entries mean is counted, also what comes twice, and `enforceSizeLimit` is asked before
    * it is kept.
-   * @throws {KeeperException} InvalidACL: there is nobody in it, or an entry means nobody, or it is too long; see `meaningOf`
+   * @throws {KeeperException} InvalidACL: there is nobody in it, or an entry means nobody, or it is too long; see `expandEntry`
    * @lab 03.3
    */
   normalize(acl: readonly ACL[] | null, identities: Identities): ACL[] {
     if (acl?.length === 1 && isOpen(acl[0] as ACL)) return OPEN;
-    const kept = new Map<string, ACL>();
+    const uniqueEntries = new Map<string, ACL>();
     let bytes = 0;
     for (const entry of acl ?? []) {
-      for (const meant of this.meaningOf(entry, identities)) {
-        bytes += storedBytes(meant);
-        this.limit(bytes);
-        const key = `${meant.perms} ${meant.id.scheme}:${meant.id.id}`;
-        if (!kept.has(key)) kept.set(key, meant);
+      for (const expanded of this.expandEntry(entry, identities)) {
+        bytes += serializedBytes(expanded);
+        this.enforceSizeLimit(bytes);
+        const key = `${expanded.perms} ${expanded.id.scheme}:${expanded.id.id}`;
+        if (!uniqueEntries.has(key)) uniqueEntries.set(key, expanded);
       }
     }
-    if (kept.size === 0) throw KeeperException.of(ErrorCode.InvalidACL);
-    return [...kept.values()];
+    if (uniqueEntries.size === 0) throw KeeperException.of(ErrorCode.InvalidACL);
+    return [...uniqueEntries.values()];
   }
 
   /**
@@ -156,13 +158,13 @@ export class AccessControl {
   checkLength(lists: Iterable<readonly ACL[]>): void {
     let bytes = 0;
     for (const acl of lists) {
-      for (const entry of acl) bytes += storedBytes(entry);
-      this.limit(bytes);
+      for (const entry of acl) bytes += serializedBytes(entry);
+      this.enforceSizeLimit(bytes);
     }
   }
 
   /** @throws {KeeperException} InvalidACL: so many bytes are too many for the log */
-  private limit(bytes: number): void {
+  private enforceSizeLimit(bytes: number): void {
     if (bytes > this.maxBytes) throw KeeperException.of(ErrorCode.InvalidACL);
   }
 
@@ -172,7 +174,7 @@ export class AccessControl {
    * @param acl as the node has it, never null
    * @lab 03.4
    */
-  shownTo(acl: readonly ACL[], identities: Identities): readonly ACL[] {
+  redactFor(acl: readonly ACL[], identities: Identities): readonly ACL[] {
     if (this.permits(acl, Perms.admin, identities)) return acl;
     return acl.map((entry) => {
       const { scheme, id } = entry.id;
@@ -181,16 +183,16 @@ export class AccessControl {
   }
 
   /** Who somebody is before he says anything: his address, and the name in his certificate if he has shown one. */
-  identitiesOf(caller: Caller): Identities {
-    const proved = this.authenticate('x509', null, caller);
-    return [ipIdentity(caller.remote.host), ...(proved instanceof Promise ? [] : (proved ?? []))];
+  identitiesOf(peer: PeerInfo): Identities {
+    const authenticated = this.authenticate('x509', null, peer);
+    return [ipIdentity(peer.remote.host), ...(authenticated instanceof Promise ? [] : (authenticated ?? []))];
   }
 
   /**
    * @returns what the client has proved; null when it proved nothing, or the scheme is unknown
    */
-  authenticate(scheme: string, auth: Buffer | null, caller: Caller): Proved | Promise<Proved> {
-    return this.providers.get(scheme)?.authenticate(auth, caller) ?? null;
+  authenticate(scheme: string, auth: Buffer | null, peer: PeerInfo): AuthResult | Promise<AuthResult> {
+    return this.providers.get(scheme)?.authenticate(auth, peer) ?? null;
   }
 
   /** The name behind an identity; empty when its scheme has none. */
@@ -208,7 +210,7 @@ const providersOf = (settings: AccessSettings): AuthProvider[] => [
 ];
 
 /** By which schemes a client of such a server can be somebody. */
-export const schemesToProve = (settings: AccessSettings): string[] =>
+export const authenticationSchemes = (settings: AccessSettings): string[] =>
   providersOf(settings)
     .map(({ scheme }) => scheme)
     .filter((scheme) => scheme !== worldProvider.scheme);
@@ -220,5 +222,5 @@ const isOpen = ({ perms, id }: ACL): boolean => perms === Perms.all && isAnyone(
 
 const isAnyone = ({ scheme, id }: Id): boolean => scheme === 'world' && id === 'anyone';
 
-const storedBytes = ({ id }: ACL): number =>
+const serializedBytes = ({ id }: ACL): number =>
   12 + Buffer.byteLength(id.scheme ?? '', 'utf8') + Buffer.byteLength(id.id ?? '', 'utf8');

@@ -7,7 +7,7 @@
  *
  * @apache server.ReferenceCountedACLCache
  */
-import { noteMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
+import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
@@ -18,7 +18,7 @@ interface Entry {
   readonly id: number;
   readonly acl: ACL[];
   readonly key: string;
-  nodes: number;
+  refCount: number;
 }
 
 export class AclCache {
@@ -29,30 +29,30 @@ export class AclCache {
   private lastUsed: Entry | null = null;
 
   /** The number of a list, for one node more. Null is the open list. */
-  use(acl: ACL[] | null): number {
+  acquire(acl: ACL[] | null): number {
     if (acl === null) return OPEN_UNSAFE_ACL_ID;
     const entry = this.lastUsed?.acl === acl ? this.lastUsed : this.entryOf(acl);
     this.lastUsed = entry;
-    entry.nodes++;
+    entry.refCount++;
     return entry.id;
   }
 
   /** One node more with this number, as when loading a snapshot. */
-  useId(id: number): void {
+  addUsage(id: number): void {
     const entry = this.byId.get(id);
-    if (entry) entry.nodes++;
+    if (entry) entry.refCount++;
     else if (id > this.lastId) this.lastId = id;
   }
 
   /** One node less. */
   release(id: number): void {
     const entry = this.byId.get(id);
-    if (entry && --entry.nodes <= 0) this.drop(entry);
+    if (entry && --entry.refCount <= 0) this.drop(entry);
   }
 
   /** Null is the open list. A number without a list gives nobody anything. */
   list(id: number): ACL[] | null {
-    return id === OPEN_UNSAFE_ACL_ID ? null : (this.byId.get(id)?.acl ?? NOBODY);
+    return id === OPEN_UNSAFE_ACL_ID ? null : (this.byId.get(id)?.acl ?? DENY_ALL);
   }
 
   has(id: number): boolean {
@@ -73,7 +73,7 @@ export class AclCache {
   /** Forgets lists that no node uses: a snapshot may hold some. */
   purgeUnused(): void {
     for (const entry of this.byId.values()) {
-      if (entry.nodes === 0) this.drop(entry);
+      if (entry.refCount === 0) this.drop(entry);
     }
   }
 
@@ -83,8 +83,8 @@ export class AclCache {
   }
 
   private add(id: number, acl: ACL[], key: string): Entry {
-    noteMemoryGrowth(4 * key.length);
-    const entry: Entry = { id, acl, key, nodes: 0 };
+    reportMemoryGrowth(4 * key.length);
+    const entry: Entry = { id, acl, key, refCount: 0 };
     this.byId.set(id, entry);
     this.byKey.set(key, entry);
     return entry;
@@ -98,7 +98,7 @@ export class AclCache {
   }
 }
 
-const NOBODY: ACL[] = [{ perms: 0, id: { ...ANYONE_ID_UNSAFE } }];
+const DENY_ALL: ACL[] = [{ perms: 0, id: { ...ANYONE_ID_UNSAFE } }];
 
 /** Different for different lists, whatever characters an identity is made of. */
 function keyOf(acl: readonly ACL[]): string {

@@ -21,17 +21,17 @@ export class AclIndex {
 
   /** @returns every entry that matches one of the identities, and possibly others */
   candidates(identities: Identities): ACL[] {
-    const found = new Set<ACL | undefined>([this.entries.get('world')?.get('anyone')]);
+    const matches = new Set<ACL | undefined>([this.entries.get('world')?.get('anyone')]);
     const unindexed = new Set<ReadonlyMap<string, ACL>>();
     for (const identity of identities) {
-      const ofScheme = this.entries.get(identity.scheme ?? '');
-      if (ofScheme === undefined) continue;
+      const schemeEntries = this.entries.get(identity.scheme ?? '');
+      if (schemeEntries === undefined) continue;
       const keys = this.keysFor(identity);
-      if (keys === null) unindexed.add(ofScheme);
-      else for (const key of keys) found.add(ofScheme.get(key));
+      if (keys === null) unindexed.add(schemeEntries);
+      else for (const key of keys) matches.add(schemeEntries.get(key));
     }
-    for (const ofScheme of unindexed) for (const entry of ofScheme.values()) found.add(entry);
-    return [...found].filter((entry) => entry !== undefined);
+    for (const schemeEntries of unindexed) for (const entry of schemeEntries.values()) matches.add(entry);
+    return [...matches].filter((entry) => entry !== undefined);
   }
 
   private add(entry: ACL): void {
@@ -39,10 +39,10 @@ export class AclIndex {
     const key = scheme === ipProvider.scheme ? networkBits(id) : id;
     if (key === null) return;
     if (scheme === ipProvider.scheme) this.prefixLengths.add(key.length);
-    const ofScheme = this.entries.get(scheme) ?? new Map<string, ACL>();
-    this.entries.set(scheme, ofScheme);
-    const earlier = ofScheme.get(key);
-    ofScheme.set(key, earlier ? { id: earlier.id, perms: earlier.perms | entry.perms } : entry);
+    const schemeEntries = this.entries.get(scheme) ?? new Map<string, ACL>();
+    this.entries.set(scheme, schemeEntries);
+    const existing = schemeEntries.get(key);
+    schemeEntries.set(key, existing ? { id: existing.id, perms: existing.perms | entry.perms } : entry);
   }
 
   /** @returns null if any entry of the identity's scheme may match */

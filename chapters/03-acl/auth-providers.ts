@@ -15,22 +15,22 @@ import { DerError } from '#security/tls/der.js';
 import { isX500Name, subjectOf } from '#security/tls/x500-name.js';
 
 /** Who has connected, as far as the connection shows it. */
-export interface Caller extends Pick<Connection, 'peerCertificate'> {
+export interface PeerInfo extends Pick<Connection, 'peerCertificate'> {
   readonly remote: { readonly host: string };
 }
 
 /** Who somebody is; null when nothing is proved. */
-export type Proved = readonly Id[] | null;
+export type AuthResult = readonly Id[] | null;
 
 export interface AuthProvider {
   readonly scheme: string;
   /** Whether the client had to prove it: only such identities stand for `auth:` in an ACL. */
-  readonly isProof: boolean;
+  readonly isAuthenticated: boolean;
   /**
    * What a client has proved with an auth packet, or by the way in which it has connected.
    * @returns null when it proves nothing; a promise only where somebody else has to be asked
    */
-  authenticate(auth: Buffer | null, caller: Caller): Proved | Promise<Proved>;
+  authenticate(auth: Buffer | null, peer: PeerInfo): AuthResult | Promise<AuthResult>;
   /** Whether an ACL may name it. */
   isValid(aclId: string): boolean;
   matches(id: string, aclId: string): boolean;
@@ -43,7 +43,7 @@ export interface AuthProvider {
 /** Everybody: no proof is needed, and none is taken. */
 export const worldProvider: AuthProvider = {
   scheme: 'world',
-  isProof: false,
+  isAuthenticated: false,
   authenticate: () => null,
   isValid: (aclId) => aclId === 'anyone',
   matches: (_id, aclId) => aclId === 'anyone',
@@ -53,7 +53,7 @@ export const worldProvider: AuthProvider = {
 /** Every connection has its address as an identity, asked or not. */
 export const ipProvider: AuthProvider = {
   scheme: 'ip',
-  isProof: false,
+  isAuthenticated: false,
   authenticate: (_auth, { remote }) => [ipIdentity(remote.host)],
   isValid: isNetwork,
   matches: isInNetwork,
@@ -93,10 +93,10 @@ export const DIGEST_ALGORITHMS: Readonly<Record<DigestAlgorithm, (bytes: Uint8Ar
 export function digestProvider(superDigest: string, algorithm: DigestAlgorithm = 'SHA1'): AuthProvider {
   return {
     scheme: 'digest',
-    isProof: true,
+    isAuthenticated: true,
     authenticate(auth) {
       if (auth === null) return null;
-      const id = digestOf(auth.toString('utf8'), algorithm);
+      const id = generateDigest(auth.toString('utf8'), algorithm);
       const identity = { scheme: 'digest', id };
       return id === superDigest ? [{ scheme: SUPER_SCHEME, id: '' }, identity] : [identity];
     },
@@ -108,7 +108,7 @@ export function digestProvider(superDigest: string, algorithm: DigestAlgorithm =
 }
 
 /** @param userAndPassword `user:password` */
-export function digestOf(userAndPassword: string, algorithm: DigestAlgorithm = 'SHA1'): string {
+export function generateDigest(userAndPassword: string, algorithm: DigestAlgorithm = 'SHA1'): string {
   const hash = DIGEST_ALGORITHMS[algorithm](Buffer.from(userAndPassword, 'utf8'));
   return `${userName(userAndPassword)}:${Buffer.from(hash).toString('base64')}`;
 }
@@ -124,9 +124,9 @@ const userName = (id: string): string => id.split(':', 1)[0] ?? '';
 export function x509Provider(superUser: string): AuthProvider {
   return {
     scheme: 'x509',
-    isProof: true,
+    isAuthenticated: true,
     authenticate(_auth, { peerCertificate }) {
-      const id = peerCertificate ? nameIn(peerCertificate) : null;
+      const id = peerCertificate ? certificateSubject(peerCertificate) : null;
       if (id === null) return null;
       const identity = { scheme: 'x509', id };
       return superUser !== '' && id === superUser ? [{ scheme: SUPER_SCHEME, id }, identity] : [identity];
@@ -139,7 +139,7 @@ export function x509Provider(superUser: string): AuthProvider {
 }
 
 /** Null: it has a form that only whoever made it understands. */
-function nameIn(certificate: Buffer): string | null {
+function certificateSubject(certificate: Buffer): string | null {
   try {
     return subjectOf(certificate);
   } catch (error) {
@@ -157,7 +157,7 @@ function nameIn(certificate: Buffer): string | null {
 export function saslProvider(anyUserName: string): AuthProvider {
   return {
     scheme: SASL_SCHEME,
-    isProof: true,
+    isAuthenticated: true,
     authenticate: () => null,
     isValid: (aclId) => /^[^@]*$|^[^/@]*(\/[^/@]*)?@[^/@]*$/.test(aclId),
     matches: (id, aclId) => id === 'super' || id === aclId || (anyUserName !== '' && aclId === anyUserName),

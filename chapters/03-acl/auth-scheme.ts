@@ -6,8 +6,8 @@
  */
 import { Buffer } from 'node:buffer';
 import type { World } from '#00-introduction/world.js';
-import { type AuthProvider, type Caller, ipIdentity, SUPER_SCHEME } from '#03-acl/auth-providers.js';
-import { inWords } from '#runtime/option-validation.js';
+import { type AuthProvider, ipIdentity, type PeerInfo, SUPER_SCHEME } from '#03-acl/auth-providers.js';
+import { describeValue } from '#runtime/option-validation.js';
 
 /**
  * A way to say who somebody is, for `startServer({ authSchemes })`, or as the default export of a module that zoo.cfg names:
@@ -47,39 +47,41 @@ export interface AuthClient {
 }
 
 /** Those of every server, and those that mean something else. */
-const TAKEN: readonly string[] = ['world', 'auth', 'ip', 'digest', 'x509', 'sasl', SUPER_SCHEME];
+const RESERVED_SCHEMES: readonly string[] = ['world', 'auth', 'ip', 'digest', 'x509', 'sasl', SUPER_SCHEME];
 
 /** @returns what keeps it from being a scheme, in words; null when nothing does */
-export function findWrongScheme(given: unknown): string | null {
-  if (typeof given !== 'object' || given === null) return `a scheme has to be an object, not ${inWords(given)}`;
-  const { scheme, authenticate, isValid, matches } = given as Partial<Record<keyof AuthScheme, unknown>>;
+export function validateAuthScheme(candidate: unknown): string | null {
+  if (typeof candidate !== 'object' || candidate === null)
+    return `a scheme has to be an object, not ${describeValue(candidate)}`;
+  const { scheme, authenticate, isValid, matches } = candidate as Partial<Record<keyof AuthScheme, unknown>>;
   if (typeof scheme !== 'string' || !/^[^\s:,\p{Cc}]+$/u.test(scheme)) {
     return 'its scheme must be a name without spaces, colons and commas';
   }
-  if (TAKEN.includes(scheme)) return `the scheme ${scheme} is there already; choose another name`;
-  if (typeof authenticate !== 'function') return `authenticate must be a function, not ${inWords(authenticate)}`;
+  if (RESERVED_SCHEMES.includes(scheme)) return `the scheme ${scheme} is there already; choose another name`;
+  if (typeof authenticate !== 'function') return `authenticate must be a function, not ${describeValue(authenticate)}`;
   for (const [name, value] of Object.entries({ isValid, matches })) {
-    if (value !== undefined && typeof value !== 'function') return `${name} must be a function, not ${inWords(value)}`;
+    if (value !== undefined && typeof value !== 'function')
+      return `${name} must be a function, not ${describeValue(value)}`;
   }
   return null;
 }
 
 /** A mistake in `matches` may show thousands of times in a second. */
-const REPORT_PAUSE_MS = 1000;
+const ERROR_LOG_INTERVAL_MS = 1000;
 
 /** What the server makes of it. */
-export function ownProvider(own: AuthScheme, { log, clock }: Pick<World, 'log' | 'clock'>): AuthProvider {
-  const { scheme } = own;
+export function createCustomProvider(custom: AuthScheme, { log, clock }: Pick<World, 'log' | 'clock'>): AuthProvider {
+  const { scheme } = custom;
   let nextReportMs = Number.NEGATIVE_INFINITY;
-  const ask = (name: 'isValid' | 'matches', answer: () => unknown): boolean => {
+  const callSafely = (name: 'isValid' | 'matches', callback: () => unknown): boolean => {
     try {
-      const is = answer();
-      if (typeof is === 'boolean') return is;
-      throw new TypeError(`it has to return true or false, not ${inWords(is)}`);
+      const result = callback();
+      if (typeof result === 'boolean') return result;
+      throw new TypeError(`it has to return true or false, not ${describeValue(result)}`);
     } catch (error) {
       const nowMs = clock.monotonicMs();
       if (nowMs >= nextReportMs) {
-        nextReportMs = nowMs + REPORT_PAUSE_MS;
+        nextReportMs = nowMs + ERROR_LOG_INTERVAL_MS;
         log.error(`${name} of the scheme "${scheme}" has failed, which counts as a no`, error);
       }
       return false;
@@ -87,37 +89,37 @@ export function ownProvider(own: AuthScheme, { log, clock }: Pick<World, 'log' |
   };
   return {
     scheme,
-    isProof: true,
-    async authenticate(auth, caller) {
+    isAuthenticated: true,
+    async authenticate(auth, peer) {
       let ids: unknown;
       try {
-        ids = await own.authenticate(auth ?? Buffer.alloc(0), clientOf(caller));
+        ids = await custom.authenticate(auth ?? Buffer.alloc(0), toAuthClient(peer));
       } catch (error) {
-        log.error(`authenticate of the scheme "${scheme}" has failed, and its client is refused`, placeOf(error));
+        log.error(`authenticate of the scheme "${scheme}" has failed, and its client is refused`, redactedStack(error));
         return null;
       }
       const list: unknown[] = ids === null || ids === undefined ? [] : Array.isArray(ids) ? ids : [ids];
       if (!list.every((id) => typeof id === 'string' && id !== '')) {
-        log.error(`authenticate of the scheme "${scheme}" has to return ids or null, not ${inWords(ids)}`);
+        log.error(`authenticate of the scheme "${scheme}" has to return ids or null, not ${describeValue(ids)}`);
         return null;
       }
       return list.length === 0 ? null : list.map((id) => ({ scheme, id: id as string }));
     },
-    isValid: (aclId) => ask('isValid', () => (own.isValid ? own.isValid(aclId) : aclId !== '')),
-    matches: (id, aclId) => ask('matches', () => (own.matches ? own.matches(id, aclId) : id === aclId)),
-    matchingIds: (id) => (own.matches ? null : [id]),
+    isValid: (aclId) => callSafely('isValid', () => (custom.isValid ? custom.isValid(aclId) : aclId !== '')),
+    matches: (id, aclId) => callSafely('matches', () => (custom.matches ? custom.matches(id, aclId) : id === aclId)),
+    matchingIds: (id) => (custom.matches ? null : [id]),
     userName: (id) => id,
   };
 }
 
-const clientOf = ({ remote, peerCertificate }: Caller): AuthClient => ({
+const toAuthClient = ({ remote, peerCertificate }: PeerInfo): AuthClient => ({
   address: ipIdentity(remote.host).id ?? '',
   certificate: peerCertificate ?? null,
 });
 
 /** What went wrong and where, without the message of the error: it may quote the credentials. */
-function placeOf(error: unknown): string {
-  if (!(error instanceof Error)) return `${inWords(error)} was thrown`;
+function redactedStack(error: unknown): string {
+  if (!(error instanceof Error)) return `${describeValue(error)} was thrown`;
   const { name, message, stack = '' } = error;
   const start = stack.indexOf(message);
   return start < 0 ? name : name + stack.slice(start + message.length);

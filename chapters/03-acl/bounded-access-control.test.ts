@@ -18,7 +18,7 @@ const INVALID_ACL = KeeperException.of(ErrorCode.InvalidACL);
 /** A custom scheme that cannot be indexed. */
 const prefixProvider = (): AuthProvider => ({
   scheme: 'prefix',
-  isProof: true,
+  isAuthenticated: true,
   authenticate: () => null,
   isValid: () => true,
   matches: (id, aclId) => id.startsWith(aclId),
@@ -117,7 +117,7 @@ describe('a new ACL', () => {
   });
 
   test('expands a repeated auth entry once', () => {
-    using meaningOf = vi.spyOn(access, 'meaningOf');
+    using meaningOf = vi.spyOn(access, 'expandEntry');
     const repeated = listOf(1000, () => auth(Perms.all));
     expect(access.normalize(repeated, listOf(5, user))).toHaveLength(5);
     expect(meaningOf.mock.calls.length).toBe(1);
@@ -131,7 +131,13 @@ describe('a new ACL', () => {
       type: OpCode.create,
       record: createRequest(`/n${i}`, { acl: [auth(Perms.all)] }),
     }));
-    const context = { state, session: state.open[0] ?? expect.unreachable(), identities, zxid: zxid(1n), timeMs: 0 };
+    const context = {
+      state,
+      session: state.openSessions[0] ?? expect.unreachable(),
+      identities,
+      zxid: zxid(1n),
+      timeMs: 0,
+    };
     expect(() => multi.prepare(context, steps)).toThrow(INVALID_ACL);
     expect(normalize.mock.calls.length).toBeLessThan(40);
   });

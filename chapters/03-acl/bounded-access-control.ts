@@ -39,13 +39,14 @@ export class BoundedAccessControl extends AccessControl {
     this.indexedProviders = new Map(providers.map((provider) => [provider.scheme, provider]));
   }
 
-  override permits(acl: readonly ACL[] | null, needed: number, identities: Identities): boolean {
+  override permits(acl: readonly ACL[] | null, requiredPerms: number, identities: Identities): boolean {
     if (acl === null || (isCheapToScan(acl) && identities.length <= MAX_SCANNED_IDENTITIES)) {
-      return super.permits(acl, needed, identities);
+      return super.permits(acl, requiredPerms, identities);
     }
     const { byPerms } = this.decisionsFor(acl, identities);
-    const isPermitted = byPerms.get(needed) ?? super.permits(this.narrow(acl, identities), needed, identities);
-    byPerms.set(needed, isPermitted);
+    const isPermitted =
+      byPerms.get(requiredPerms) ?? super.permits(this.narrow(acl, identities), requiredPerms, identities);
+    byPerms.set(requiredPerms, isPermitted);
     return isPermitted;
   }
 

@@ -4,13 +4,13 @@
  */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { digestOf } from '#03-acl/auth-providers.js';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode, createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const READ = 1;
@@ -33,7 +33,7 @@ const aclOf = async (session: RawSession, path: string): Promise<ACL[] | null> =
   (await session.ok('getACL', { path })).acl;
 
 describeServers('the digest scheme', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('what a user created with auth is open to him, and to nobody else', async () => {
     using w1 = await openSession(running.port);
@@ -42,7 +42,7 @@ describeServers('the digest scheme', (server) => {
     await createNode(w1, '/private', { acl: [auth], data: 'x' });
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(NO_AUTH);
     expect((await w1.ok('getData', { path: '/private', watch: false })).data?.toString()).toBe('x');
-    expect(await aclOf(w1, '/private')).toEqual([digest(ALL, digestOf('w1:secret'))]);
+    expect(await aclOf(w1, '/private')).toEqual([digest(ALL, generateDigest('w1:secret'))]);
     expect((await prove(w2, 'digest', 'w1:wrong')).err, 'a wrong password proves another identity').toBe(0);
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(NO_AUTH);
     expect((await prove(w2, 'digest', 'w1:secret')).err).toBe(0);
@@ -54,7 +54,7 @@ describeServers('the digest scheme', (server) => {
     using session = await openSession(running.port);
     await prove(session, 'digest', 'jürgen:pässwörd:with:colons');
     await createNode(session, '/umlauts', { acl: [auth] });
-    expect(await aclOf(session, '/umlauts')).toEqual([digest(ALL, digestOf('jürgen:pässwörd:with:colons'))]);
+    expect(await aclOf(session, '/umlauts')).toEqual([digest(ALL, generateDigest('jürgen:pässwörd:with:colons'))]);
     proves('AL-02');
   });
 
@@ -63,7 +63,10 @@ describeServers('the digest scheme', (server) => {
     await prove(session, 'digest', 'a:1');
     await prove(session, 'digest', 'b:2');
     await createNode(session, '/two', { acl: [auth] });
-    expect(await aclOf(session, '/two')).toEqual([digest(ALL, digestOf('a:1')), digest(ALL, digestOf('b:2'))]);
+    expect(await aclOf(session, '/two')).toEqual([
+      digest(ALL, generateDigest('a:1')),
+      digest(ALL, generateDigest('b:2')),
+    ]);
     using other = await openSession(running.port);
     await prove(other, 'digest', 'b:2');
     expect((await other.call('getData', { path: '/two', watch: false })).err).toBe(0);
@@ -72,7 +75,7 @@ describeServers('the digest scheme', (server) => {
 
   test('who may read but not administer sees no hashes', async () => {
     using session = await openSession(running.port);
-    const entries = [digest(ALL, digestOf('boss:1')), world(READ)];
+    const entries = [digest(ALL, generateDigest('boss:1')), world(READ)];
     await createNode(session, '/masked', { acl: entries });
     expect(await aclOf(session, '/masked')).toEqual([digest(ALL, 'boss:x'), world(READ)]);
     await prove(session, 'digest', 'boss:1');
@@ -82,7 +85,7 @@ describeServers('the digest scheme', (server) => {
 
   test('requests that were sent before the proof do not have its rights', async () => {
     using session = await openSession(running.port);
-    await createNode(session, '/late', { acl: [digest(ALL, digestOf('late:1'))] });
+    await createNode(session, '/late', { acl: [digest(ALL, generateDigest('late:1'))] });
     session.send('setData', setDataRequest('/late', 'x'));
     session.send('auth', { type: 0, scheme: 'digest', auth: Buffer.from('late:1') });
     session.send('setData', setDataRequest('/late', 'y'));
@@ -101,7 +104,7 @@ describeServers('the digest scheme', (server) => {
 });
 
 describeServers('an auth packet that proves nothing', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   for (const scheme of ['world', 'kerberos', '']) {
     test(`scheme "${scheme}": −115, and the connection ends`, async () => {
@@ -123,7 +126,7 @@ describeServers('an auth packet that proves nothing', (server) => {
 });
 
 describeServers('the ip scheme', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const cases: [id: string, expected: number][] = [
     ['127.0.0.1', 0],
     ['127.0.0.2', NO_AUTH],
@@ -154,7 +157,7 @@ describeServers('the ip scheme', (server) => {
 });
 
 describeServers('lists', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const invalid: [what: string, acl: ACL[] | null][] = [
     ['no list', null],
     ['an empty list', []],
@@ -204,7 +207,7 @@ describeServers('lists', (server) => {
 });
 
 describeServers('what each operation needs', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const node = '/needs/node';
   const operations: {
     name: string;
@@ -269,7 +272,7 @@ describeServers('what each operation needs', (server) => {
     test(`${name} needs ${needs === 0 ? 'nothing' : `${needs} of the ${of}`}`, async () => {
       using session = await openSession(running.port);
       await prove(session, 'digest', 'owner:1');
-      const owner = digest(ALL, digestOf('owner:1'));
+      const owner = digest(ALL, generateDigest('owner:1'));
       using anyone = await openSession(running.port);
       for (const bit of bits) {
         const list = (kind: 'node' | 'parent') => [owner, world(of === kind ? bit : ALL)];
@@ -315,14 +318,14 @@ describeServers('what each operation needs', (server) => {
 });
 
 describeServers('the super user', (server) => {
-  const superDigest = digestOf('super:admin');
-  const running = startedOnce(server, {
+  const superDigest = generateDigest('super:admin');
+  const running = useSharedServer(server, {
     properties: { 'zookeeper.DigestAuthenticationProvider.superDigest': superDigest },
   });
 
   test('may do everything', async () => {
     using session = await openSession(running.port);
-    await createNode(session, '/locked', { acl: [digest(READ, digestOf('nobody:1'))] });
+    await createNode(session, '/locked', { acl: [digest(READ, generateDigest('nobody:1'))] });
     expect((await session.call('setData', setDataRequest('/locked', 'x'))).err).toBe(NO_AUTH);
     await prove(session, 'digest', 'super:wrong');
     expect((await session.call('setData', setDataRequest('/locked', 'x'))).err).toBe(NO_AUTH);
@@ -334,18 +337,18 @@ describeServers('the super user', (server) => {
 });
 
 describeServers('skipACL=yes', (server) => {
-  const running = startedOnce(server, { config: { skipACL: 'yes' } });
+  const running = useSharedServer(server, { config: { skipACL: 'yes' } });
 
   test('nobody is refused anything', async () => {
     using session = await openSession(running.port);
-    await createNode(session, '/unlocked', { acl: [digest(READ, digestOf('nobody:1'))] });
+    await createNode(session, '/unlocked', { acl: [digest(READ, generateDigest('nobody:1'))] });
     expect((await session.call('setData', setDataRequest('/unlocked', 'x'))).err).toBe(0);
     proves('AL-04');
   });
 });
 
 describeServers('passwords that are hashed in another way', (server) => {
-  const running = startedOnce(server, {
+  const running = useSharedServer(server, {
     properties: { 'zookeeper.DigestAuthenticationProvider.digestAlg': 'SHA3-256' },
   });
 
@@ -353,17 +356,19 @@ describeServers('passwords that are hashed in another way', (server) => {
     using session = await openSession(running.port);
     await prove(session, 'digest', 'w1:secret');
     await createNode(session, '/hashed', { acl: [auth] });
-    expect(await aclOf(session, '/hashed')).toEqual([digest(ALL, digestOf('w1:secret', 'SHA3-256'))]);
+    expect(await aclOf(session, '/hashed')).toEqual([digest(ALL, generateDigest('w1:secret', 'SHA3-256'))]);
     proves('AL-02');
   });
 });
 
 describeServers('a server without the digest scheme', (server) => {
-  const running = startedOnce(server, { properties: { 'zookeeper.DigestAuthenticationProvider.enabled': 'false' } });
+  const running = useSharedServer(server, {
+    properties: { 'zookeeper.DigestAuthenticationProvider.enabled': 'false' },
+  });
 
   test('takes neither such a proof nor such an entry', async () => {
     using session = await openSession(running.port);
-    const request = createRequest('/by-digest', { acl: [digest(ALL, digestOf('w1:secret'))] });
+    const request = createRequest('/by-digest', { acl: [digest(ALL, generateDigest('w1:secret'))] });
     expect((await session.call('create', request)).err).toBe(INVALID_ACL);
     expect((await prove(session, 'digest', 'w1:secret')).err).toBe(-115);
     proves('AL-12');
@@ -371,7 +376,7 @@ describeServers('a server without the digest scheme', (server) => {
 });
 
 describeServers('a server that wants to know who asks', (server) => {
-  const running = startedOnce(server, {
+  const running = useSharedServer(server, {
     properties: { 'zookeeper.enforce.auth.enabled': 'true', 'zookeeper.enforce.auth.schemes': 'digest' },
   });
 

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type AuthScheme, ownProvider } from '#03-acl/auth-scheme.js';
+import { type AuthScheme, createCustomProvider } from '#03-acl/auth-scheme.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, Perms } from '#06-network-protocol/znode/acls.js';
@@ -117,10 +117,10 @@ describe('a scheme of one’s own', () => {
 
   test('that fails at thousands of entries fills no log', () => {
     const clock = new ManualClock();
-    const provider = ownProvider({ ...badges, isValid: () => 'yes' as never }, { log, clock });
+    const provider = createCustomProvider({ ...badges, isValid: () => 'yes' as never }, { log, clock });
     for (let i = 0; i < 1000; i++) expect(provider.matches('alice', 'broken')).toBe(false);
     expect(logged).toHaveLength(1);
-    clock.pass(1000);
+    clock.advance(1000);
     expect(provider.isValid('alice')).toBe(false);
     expect(logged[1]).toContain('it has to return true or false, not a string');
   });

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { digestOf } from '#03-acl/auth-providers.js';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -22,7 +22,7 @@ import { openSession, type RawSession } from '#testing/clients/raw-session.node.
 import { createNode, createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#testing/clients/requests.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
-import { describeServers, type ServerUnderTest, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, type ServerUnderTest, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 // -------------------------------------------------------------------------------------------- the operations
@@ -131,7 +131,7 @@ async function loggedInBySasl(port: number, username: string, password: string):
   return session;
 }
 
-const digest = (userAndPassword: string): Id => ({ scheme: 'digest', id: digestOf(userAndPassword) });
+const digest = (userAndPassword: string): Id => ({ scheme: 'digest', id: generateDigest(userAndPassword) });
 const NOBODY: ACL = { perms: Perms.all, id: digest('nobody:here') };
 
 interface Scheme {
@@ -215,7 +215,7 @@ const expected = (operations: Readonly<Record<string, Operation>>): Table =>
 
 describeServers('every operation', (server) => {
   const operations = operationsOf(server);
-  const running = startedOnce(server, {
+  const running = useSharedServer(server, {
     config: {
       forceSync: 'no',
       extendedTypesEnabled: 'true',
@@ -224,7 +224,7 @@ describeServers('every operation', (server) => {
       'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider',
       'ssl.keyStore.location': store('zoo1.pem', zoo1.key + zoo1.cert),
       'ssl.trustStore.location': store('ca.pem', authority.cert),
-      'DigestAuthenticationProvider.superDigest': digestOf('super:admin'),
+      'DigestAuthenticationProvider.superDigest': generateDigest('super:admin'),
     },
     properties: {
       'zookeeper.serverCnxnFactory': 'org.apache.zookeeper.server.NettyServerCnxnFactory',

@@ -1,7 +1,7 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { Buffer } from 'node:buffer';
 import { afterEach, expect, test } from 'vitest';
-import { digestOf } from '#03-acl/auth-providers.js';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { AuthPacket } from '#05-jute/records/proto.js';
@@ -11,10 +11,10 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { settings } from '#07-standalone-startup/config/server-settings.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
-import { entryText } from '#commands/shell/acl-parser.js';
+import { formatAclEntry } from '#commands/shell/acl-parser.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -23,7 +23,7 @@ let zoo: SimulatedServer;
 afterEach(() => zoo.stop());
 
 async function start(superDigest = ''): Promise<void> {
-  zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK, config: { superDigest } });
+  zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK, config: { superDigest } });
   await zoo.settle(zoo.start());
 }
 
@@ -46,9 +46,9 @@ async function tried(request: Promise<unknown>): Promise<string> {
 }
 
 /** An entry a line. */
-const lines = (acl: readonly ACL[]): string[] => acl.map(entryText);
+const lines = (acl: readonly ACL[]): string[] => acl.map(formatAclEntry);
 
-const forAudit: ACL = { perms: Perms.read, id: { scheme: 'digest', id: digestOf('audit:ledger') } };
+const forAudit: ACL = { perms: Perms.read, id: { scheme: 'digest', id: generateDigest('audit:ledger') } };
 
 test('two teams at one node', async () => {
   await start();
@@ -147,7 +147,9 @@ test('who was it', async () => {
   await w1.create('/payout', '', { acl: CREATOR_ALL_ACL });
   await w1.create('/payout/orders', '17 orders');
   await expect(guest.delete('/payout/orders')).rejects.toThrow(KeeperException);
-  await guest.setACL('/payout/orders', [{ perms: Perms.all, id: { scheme: 'digest', id: digestOf('guest:mine') } }]);
+  await guest.setACL('/payout/orders', [
+    { perms: Perms.all, id: { scheme: 'digest', id: generateDigest('guest:mine') } },
+  ]);
   await expect(w1.setData('/payout/orders', '18 orders')).rejects.toThrow(KeeperException);
   const ofClients = told.flatMap((entry) => / AUDIT (session=.*)\n$/.exec(entry)?.[1]?.replaceAll('\t', '  ') ?? []);
   expect(withoutIds(TEXT.fenceAfter('Each write has a line in it'))).toEqual(withoutIds(ofClients));
@@ -172,7 +174,7 @@ test('the limits, and their defaults', () => {
 });
 
 test('the way back', async () => {
-  const superDigest = digestOf('super:way-back');
+  const superDigest = generateDigest('super:way-back');
   expect(TEXT.prose).toContain(`base64 \`\`\` \`\`\`text ${superDigest.slice('super:'.length)} \`\`\``);
   expect(TEXT.prose).toContain(`DigestAuthenticationProvider.superDigest=${superDigest} `);
   await start(superDigest);

@@ -40,7 +40,7 @@ function leadingBits(address: AddressBytes, count: number): string {
 }
 
 /** Whether these are two addresses. What is a name may stand for any address, so it differs from none. */
-export function areDifferent(text: string, other: string): boolean {
+export function areDifferentAddresses(text: string, other: string): boolean {
   const [address, otherAddress] = [parseAddress(text), parseAddress(other)];
   return address !== null && otherAddress !== null && address.join() !== otherAddress.join();
 }
@@ -65,7 +65,7 @@ function parseNetwork(text: string): { address: AddressBytes; bits: number } | n
   if (!address) return null;
   const allBits = address.length * 8;
   if (slash === -1) return { address, bits: allBits };
-  const bits = wholeNumber(text.slice(slash + 1), allBits);
+  const bits = parseDecimal(text.slice(slash + 1), allBits);
   return bits === null ? null : { address, bits };
 }
 
@@ -74,24 +74,25 @@ function parseAddress(text: string): AddressBytes | null {
 }
 
 function parseIpv4(text: string): AddressBytes | null {
-  const parts = text.split('.').map((part) => wholeNumber(part, 255));
-  return parts.length === 4 && allThere(parts) ? parts : null;
+  const parts = text.split('.').map((part) => parseDecimal(part, 255));
+  return parts.length === 4 && hasNoNulls(parts) ? parts : null;
 }
 
 function parseIpv6(text: string): AddressBytes | null {
-  const halves = text.split('::').map((half) => (half === '' ? [] : half.split(':').map(hexGroup)));
+  const halves = text.split('::').map((half) => (half === '' ? [] : half.split(':').map(parseHexGroup)));
   const [first = [], last = []] = halves;
   const groupCount = first.length + last.length;
   if (halves.length > 2 || (halves.length === 1 ? groupCount !== IPV6_GROUPS : groupCount >= IPV6_GROUPS)) return null;
   const groups = [...first, ...new Array<number>(IPV6_GROUPS - groupCount).fill(0), ...last];
-  return allThere(groups) ? groups.flatMap((group) => [group >> 8, group & 0xff]) : null;
+  return hasNoNulls(groups) ? groups.flatMap((group) => [group >> 8, group & 0xff]) : null;
 }
 
-const hexGroup = (text: string): number | null => (/^[0-9a-f]{1,4}$/i.test(text) ? Number.parseInt(text, 16) : null);
+const parseHexGroup = (text: string): number | null =>
+  /^[0-9a-f]{1,4}$/i.test(text) ? Number.parseInt(text, 16) : null;
 
-function wholeNumber(text: string, max: number): number | null {
+function parseDecimal(text: string, max: number): number | null {
   const value = /^\d{1,3}$/.test(text) ? Number(text) : -1;
   return value >= 0 && value <= max ? value : null;
 }
 
-const allThere = (values: readonly (number | null)[]): values is number[] => !values.includes(null);
+const hasNoNulls = (values: readonly (number | null)[]): values is number[] => !values.includes(null);

@@ -10,7 +10,7 @@ import { RealRandom } from '#runtime/node/real-random.node.js';
 import { CLIENT_SERVICE, DigestMd5Client } from '#security/sasl/digest-md5.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode } from '#testing/clients/requests.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { runKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
@@ -61,7 +61,7 @@ async function logIn(session: RawSession, username: string, password: string): P
     session.send('sasl', { token: step });
     const reply = await session.reply();
     if (reply.header.err !== 0) return reply.header.err;
-    step = client.next(session.answer('sasl', reply).response?.token ?? EMPTY);
+    step = client.next(session.decodeReply('sasl', reply).response?.token ?? EMPTY);
   }
   return client.isComplete ? 0 : 1;
 }
@@ -70,7 +70,7 @@ const read = async (session: RawSession, path: string): Promise<number> =>
   (await session.call('getData', { path, watch: false })).err;
 
 describeServers('logging in by SASL', (server) => {
-  const running = startedOnce(server, options);
+  const running = useSharedServer(server, options);
 
   test('makes a client who he is: others have no access to what is his', async () => {
     using bob = await openSession(running.port);
@@ -237,7 +237,7 @@ say(reasons.get())
 });
 
 describeServers('a server that is only for those who log in by SASL', (server) => {
-  const running = startedOnce(server, {
+  const running = useSharedServer(server, {
     ...options,
     properties: {
       ...options.properties,

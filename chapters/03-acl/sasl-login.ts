@@ -24,19 +24,19 @@ export interface SaslSettings extends Pick<AccessSettings, 'enforceAuthEnabled' 
   readonly allowSaslFailedClients: boolean;
 }
 
-export interface SaslAnswer {
+export interface SaslResult {
   /** Null: there is nothing more to say. */
   readonly token: Buffer | null;
   /** Unless it is OK, the connection ends with this answer. */
   readonly error: ErrorCode;
   /** What the client has proved to be with this step. */
-  readonly proved: Identities;
+  readonly authenticatedIds: Identities;
   /** Why it has failed, for the log. */
   readonly failure: SaslError | null;
 }
 
 /** Where nobody can log in. The client is told so; after an error it would come back and try for ever. */
-export const NO_LOGIN: SaslAnswer = { token: null, error: ErrorCode.OK, proved: [], failure: null };
+export const SASL_DISABLED: SaslResult = { token: null, error: ErrorCode.OK, authenticatedIds: [], failure: null };
 
 const NO_USERS = new SaslError('this server has no users');
 
@@ -44,7 +44,7 @@ export class SaslLogin {
   private readonly settings: SaslSettings;
   /** Null: this server has no users. */
   private readonly exchange: DigestMd5Server | null;
-  private hasBegun = false;
+  private hasStarted = false;
 
   constructor(settings: SaslSettings, random: Random) {
     const { saslUsers: users } = settings;
@@ -53,19 +53,19 @@ export class SaslLogin {
   }
 
   /** @param token what the client sends */
-  next(token: Buffer): SaslAnswer {
+  next(token: Buffer): SaslResult {
     if (this.exchange === null) {
       // kazoo does not take the hint, and would ask again without end.
-      const isRepeated = this.hasBegun;
-      this.hasBegun = true;
-      return isRepeated ? { ...NO_LOGIN, error: ErrorCode.AuthFailed, failure: NO_USERS } : NO_LOGIN;
+      const isRepeated = this.hasStarted;
+      this.hasStarted = true;
+      return isRepeated ? { ...SASL_DISABLED, error: ErrorCode.AuthFailed, failure: NO_USERS } : SASL_DISABLED;
     }
     try {
-      const answer = this.exchange.next(token);
-      return { ...NO_LOGIN, token: answer, proved: this.identities(this.exchange.user) };
+      const response = this.exchange.next(token);
+      return { ...SASL_DISABLED, token: response, authenticatedIds: this.identities(this.exchange.user) };
     } catch (error) {
       if (!(error instanceof SaslError)) throw error;
-      return { ...NO_LOGIN, error: this.refusal(), failure: error };
+      return { ...SASL_DISABLED, error: this.failureCode(), failure: error };
     }
   }
 
@@ -75,7 +75,7 @@ export class SaslLogin {
     return this.settings.saslSuperUsers.includes(user) ? [{ scheme: SUPER_SCHEME, id: '' }, identity] : [identity];
   }
 
-  private refusal(): ErrorCode {
+  private failureCode(): ErrorCode {
     const { enforceAuthEnabled, enforceAuthSchemes, allowSaslFailedClients } = this.settings;
     if (enforceAuthEnabled && enforceAuthSchemes.includes(SASL_SCHEME)) return ErrorCode.SessionClosedRequireSaslAuth;
     return allowSaslFailedClients ? ErrorCode.OK : ErrorCode.AuthFailed;

@@ -37,18 +37,18 @@ export class ArchiveError extends Error {
 export class BinaryOutputArchive {
   /** Where the next byte goes; also how many were written. */
   position = 0;
-  private memory: Buffer;
+  private buffer: Buffer;
   private view: DataView;
 
   /** @param capacityBytes first size of the memory; it doubles when needed */
   constructor(capacityBytes = 1024) {
-    this.memory = Buffer.allocUnsafe(capacityBytes);
-    this.view = viewOf(this.memory);
+    this.buffer = Buffer.allocUnsafe(capacityBytes);
+    this.view = viewOf(this.buffer);
   }
 
   /** A view of what was written. Valid until the next write. */
   bytes(): Buffer {
-    return this.memory.subarray(0, this.position);
+    return this.buffer.subarray(0, this.position);
   }
 
   /**
@@ -56,7 +56,7 @@ export class BinaryOutputArchive {
    * each. After the next write it may be another one.
    */
   get writtenTo(): Buffer {
-    return this.memory;
+    return this.buffer;
   }
 
   /** Forgets what was written, keeps the memory. */
@@ -66,18 +66,18 @@ export class BinaryOutputArchive {
 
   /** Gives up the memory (someone else still reads it) and starts with new one. */
   replaceMemory(capacityBytes: number): void {
-    this.memory = Buffer.allocUnsafe(capacityBytes);
-    this.view = viewOf(this.memory);
+    this.buffer = Buffer.allocUnsafe(capacityBytes);
+    this.view = viewOf(this.buffer);
     this.position = 0;
   }
 
   get capacityBytes(): number {
-    return this.memory.length;
+    return this.buffer.length;
   }
 
   writeByte(value: number): void {
-    this.makeRoom(1);
-    this.memory[this.position++] = value;
+    this.ensureCapacity(1);
+    this.buffer[this.position++] = value;
   }
 
   writeBoolean(value: boolean): void {
@@ -85,33 +85,33 @@ export class BinaryOutputArchive {
   }
 
   writeInt(value: number): void {
-    this.makeRoom(4);
+    this.ensureCapacity(4);
     this.view.setInt32(this.position, value);
     this.position += 4;
   }
 
   writeLong(value: bigint): void {
-    this.makeRoom(8);
+    this.ensureCapacity(8);
     this.patchLong(this.position, value);
     this.position += 8;
   }
 
   /** A long that fits a JavaScript number, such as a time in milliseconds. */
   writeLongNumber(value: number): void {
-    this.makeRoom(8);
+    this.ensureCapacity(8);
     this.view.setInt32(this.position, Math.floor(value / TWO_POW_32));
     this.view.setUint32(this.position + 4, value >>> 0);
     this.position += 8;
   }
 
   writeFloat(value: number): void {
-    this.makeRoom(4);
+    this.ensureCapacity(4);
     this.view.setFloat32(this.position, value);
     this.position += 4;
   }
 
   writeDouble(value: number): void {
-    this.makeRoom(8);
+    this.ensureCapacity(8);
     this.view.setFloat64(this.position, value);
     this.position += 8;
   }
@@ -128,9 +128,9 @@ export class BinaryOutputArchive {
       return;
     }
     // The most that it can need: to measure it first takes as long as to write it.
-    this.makeRoom(4 + 3 * value.length);
+    this.ensureCapacity(4 + 3 * value.length);
     const start = this.position + 4;
-    const end = writeJuteString(this.memory, start, value);
+    const end = writeJuteString(this.buffer, start, value);
     this.view.setInt32(this.position, end - start);
     this.position = end;
   }
@@ -151,8 +151,8 @@ export class BinaryOutputArchive {
 
   /** Bytes as they are, without a length. */
   writeRaw(value: Uint8Array): void {
-    this.makeRoom(value.length);
-    this.memory.set(value, this.position);
+    this.ensureCapacity(value.length);
+    this.buffer.set(value, this.position);
     this.position += value.length;
   }
 
@@ -188,12 +188,12 @@ export class BinaryOutputArchive {
    *
    * @lab 04.1
    */
-  private makeRoom(bytes: number): void {
+  private ensureCapacity(bytes: number): void {
     const needed = this.position + bytes;
-    if (needed <= this.memory.length) return;
-    const grown = Buffer.allocUnsafe(Math.max(needed, this.memory.length * 2));
-    this.memory.copy(grown, 0, 0, this.position);
-    this.memory = grown;
+    if (needed <= this.buffer.length) return;
+    const grown = Buffer.allocUnsafe(Math.max(needed, this.buffer.length * 2));
+    this.buffer.copy(grown, 0, 0, this.position);
+    this.buffer = grown;
     this.view = viewOf(grown);
   }
 }
@@ -202,7 +202,7 @@ export class BinaryOutputArchive {
  * Reads what a `BinaryOutputArchive` wrote. Every read is checked against the end of the data, and every length
  * against a limit, because the bytes come from a peer or a disk that may send anything.
  *
- * All that is read goes through `take`, so that a subclass may fetch more bytes there. `skipIfNext` is a short cut for
+ * All that is read goes through `consume`, so that a subclass may fetch more bytes there. `skipIfNext` is a short cut for
  * what is in memory already.
  *
  * @apache jute.BinaryInputArchive
@@ -210,26 +210,26 @@ export class BinaryOutputArchive {
 export class BinaryInputArchive {
   /** The next byte to read. */
   position: number;
-  protected memory: Buffer;
+  protected buffer: Buffer;
   protected end: number;
   private readonly maxElementBytes: number;
   private view: DataView | null = null;
 
   /**
-   * @param memory where the data is; only `start` to `end` is read
+   * @param buffer where the data is; only `start` to `end` is read
    * @param maxElementBytes the longest string or buffer that is believed
    */
-  constructor(memory: Buffer, start = 0, end = memory.length, maxElementBytes = DEFAULT_MAX_ELEMENT_BYTES) {
-    this.memory = memory;
+  constructor(buffer: Buffer, start = 0, end = buffer.length, maxElementBytes = DEFAULT_MAX_ELEMENT_BYTES) {
+    this.buffer = buffer;
     this.position = start;
     this.end = end;
     this.maxElementBytes = maxElementBytes;
   }
 
   /** Reads another piece of memory from now on. */
-  reset(memory: Buffer, start: number, end: number): void {
-    if (memory !== this.memory) this.view = null;
-    this.memory = memory;
+  reset(buffer: Buffer, start: number, end: number): void {
+    if (buffer !== this.buffer) this.view = null;
+    this.buffer = buffer;
     this.position = start;
     this.end = end;
   }
@@ -239,39 +239,39 @@ export class BinaryInputArchive {
   }
 
   readByte(): number {
-    const at = this.take(1);
-    return ((this.memory[at] as number) << 24) >> 24;
+    const offset = this.consume(1);
+    return ((this.buffer[offset] as number) << 24) >> 24;
   }
 
   readBoolean(): boolean {
-    const at = this.take(1);
-    return this.memory[at] !== 0;
+    const offset = this.consume(1);
+    return this.buffer[offset] !== 0;
   }
 
   readInt(): number {
-    const at = this.take(4);
-    return this.memory.readInt32BE(at);
+    const offset = this.consume(4);
+    return this.buffer.readInt32BE(offset);
   }
 
   readLong(): bigint {
-    const at = this.take(8);
-    return this.dataView().getBigInt64(at);
+    const offset = this.consume(8);
+    return this.dataView().getBigInt64(offset);
   }
 
   /** A long that is known to fit a JavaScript number, such as a time in milliseconds. Larger ones lose their last bits. */
   readLongNumber(): number {
-    const at = this.take(8);
-    return this.memory.readInt32BE(at) * TWO_POW_32 + this.memory.readUInt32BE(at + 4);
+    const offset = this.consume(8);
+    return this.buffer.readInt32BE(offset) * TWO_POW_32 + this.buffer.readUInt32BE(offset + 4);
   }
 
   readFloat(): number {
-    const at = this.take(4);
-    return this.dataView().getFloat32(at);
+    const offset = this.consume(4);
+    return this.dataView().getFloat32(offset);
   }
 
   readDouble(): number {
-    const at = this.take(8);
-    return this.dataView().getFloat64(at);
+    const offset = this.consume(8);
+    return this.dataView().getFloat64(offset);
   }
 
   /**
@@ -283,8 +283,8 @@ export class BinaryInputArchive {
   readString(): string | null {
     const length = this.readLength();
     if (length === -1) return null;
-    const start = this.take(length);
-    return readJuteString(this.memory, start, start + length);
+    const start = this.consume(length);
+    return readJuteString(this.buffer, start, start + length);
   }
 
   /**
@@ -296,8 +296,8 @@ export class BinaryInputArchive {
   readBuffer(): Buffer | null {
     const length = this.readLength();
     if (length === -1) return null;
-    const start = this.take(length);
-    return Buffer.from(this.memory.subarray(start, start + length));
+    const start = this.consume(length);
+    return Buffer.from(this.buffer.subarray(start, start + length));
   }
 
   /**
@@ -321,21 +321,21 @@ export class BinaryInputArchive {
    * @returns false when they are not; then nothing has moved
    */
   skipIfNext(expected: Uint8Array): boolean {
-    const { memory, position } = this;
+    const { buffer, position } = this;
     if (expected.length > this.end - position) return false;
-    for (let i = 0; i < expected.length; i++) if (memory[position + i] !== expected[i]) return false;
+    for (let i = 0; i < expected.length; i++) if (buffer[position + i] !== expected[i]) return false;
     this.position = position + expected.length;
     return true;
   }
 
   /**
-   * Moves past the next `bytes` bytes and says where in `memory` they begin. The data ends at `end`; what the memory
+   * Moves past the next `bytes` bytes and says where in `buffer` they begin. The data ends at `end`; what the memory
    * holds behind it belongs to somebody else. A subclass may put other memory in place before it says where they are.
    *
    * @throws {ArchiveError} end-of-data when there are fewer; then nothing has moved
    * @lab 04.3
    */
-  protected take(bytes: number): number {
+  protected consume(bytes: number): number {
     const start = this.position;
     if (bytes > this.end - start) {
       throw new ArchiveError('end-of-data', `${bytes} bytes expected at offset ${start}, ${this.end - start} left`);
@@ -359,7 +359,7 @@ export class BinaryInputArchive {
   }
 
   private dataView(): DataView {
-    this.view ??= new DataView(this.memory.buffer, this.memory.byteOffset, this.memory.byteLength);
+    this.view ??= new DataView(this.buffer.buffer, this.buffer.byteOffset, this.buffer.byteLength);
     return this.view;
   }
 }
@@ -390,57 +390,62 @@ export function juteStringByteLength(value: string): number {
  * @returns where it ends
  * @lab 04.2
  */
-export function writeJuteString(memory: Buffer, start: number, value: string): number {
-  let at = start;
+export function writeJuteString(buffer: Buffer, start: number, value: string): number {
+  let offset = start;
   for (let i = 0; i < value.length; i++) {
     const unit = value.charCodeAt(i);
     if (unit < 0x80) {
-      memory[at++] = unit;
+      buffer[offset++] = unit;
     } else if (unit < 0x800) {
-      memory[at++] = 0xc0 | (unit >> 6);
-      memory[at++] = 0x80 | (unit & 0x3f);
+      buffer[offset++] = 0xc0 | (unit >> 6);
+      buffer[offset++] = 0x80 | (unit & 0x3f);
     } else {
-      memory[at++] = 0xe0 | (unit >> 12);
-      memory[at++] = 0x80 | ((unit >> 6) & 0x3f);
-      memory[at++] = 0x80 | (unit & 0x3f);
+      buffer[offset++] = 0xe0 | (unit >> 12);
+      buffer[offset++] = 0x80 | ((unit >> 6) & 0x3f);
+      buffer[offset++] = 0x80 | (unit & 0x3f);
     }
   }
-  return at;
+  return offset;
 }
 
 /**
  * Reads the bytes of a string. They are taken for plain UTF-8, so a character beyond U+FFFF does not come back: Apache's
  * reader and ours both show U+FFFD twice, once for each half. Other bytes that are not UTF-8 become U+FFFD, too.
  */
-export function readJuteString(memory: Buffer, start: number, end: number): string {
-  for (let at = start; at < end; at++) {
-    if ((memory[at] as number) >= 0x80) return readUtf8(memory, start, end);
+export function readJuteString(buffer: Buffer, start: number, end: number): string {
+  for (let offset = start; offset < end; offset++) {
+    if ((buffer[offset] as number) >= 0x80) return readUtf8(buffer, start, end);
   }
-  return memory.toString('latin1', start, end);
+  return buffer.toString('latin1', start, end);
 }
 
 /** JavaScript's decoder shows half a character as three U+FFFD, one for each byte. Java's shows one. */
-function readUtf8(memory: Buffer, start: number, end: number): string {
+function readUtf8(buffer: Buffer, start: number, end: number): string {
   let text = '';
-  let at = start;
-  for (let half = nextHalf(memory, at, end); half !== -1; half = nextHalf(memory, at, end)) {
-    text += `${memory.toString('utf8', at, half)}\ufffd`;
-    at = half + 2;
-    if (at < end && isContinuation(memory[at])) at++;
+  let offset = start;
+  for (
+    let surrogate = findSurrogate(buffer, offset, end);
+    surrogate !== -1;
+    surrogate = findSurrogate(buffer, offset, end)
+  ) {
+    text += `${buffer.toString('utf8', offset, surrogate)}\ufffd`;
+    offset = surrogate + 2;
+    if (offset < end && isContinuation(buffer[offset])) offset++;
   }
-  return text + memory.toString('utf8', at, end);
+  return text + buffer.toString('utf8', offset, end);
 }
 
 /** Where a code unit from U+D800 to U+DFFF begins: 0xed, then 0xa0 to 0xbf. */
-function nextHalf(memory: Buffer, start: number, end: number): number {
-  for (let at = start; at < end - 1; at++) {
-    if (memory[at] === 0xed && isContinuation(memory[at + 1]) && (memory[at + 1] as number) >= 0xa0) return at;
+function findSurrogate(buffer: Buffer, start: number, end: number): number {
+  for (let offset = start; offset < end - 1; offset++) {
+    if (buffer[offset] === 0xed && isContinuation(buffer[offset + 1]) && (buffer[offset + 1] as number) >= 0xa0)
+      return offset;
   }
   return -1;
 }
 
 const isContinuation = (byte: number | undefined): boolean => ((byte as number) & 0xc0) === 0x80;
 
-function viewOf(memory: Buffer): DataView {
-  return new DataView(memory.buffer, memory.byteOffset, memory.byteLength);
+function viewOf(buffer: Buffer): DataView {
+  return new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
 }

@@ -18,10 +18,10 @@ import { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { createRequest, setDataRequest } from '#testing/clients/requests.js';
-import { chapterText, grouped, signed } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatSigned, formatThousands } from '#testing/harness/chapter-text.node.js';
 import { thrownBy } from '#testing/harness/thrown-by.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -101,7 +101,7 @@ describe('the create of /payout/config', () => {
     const found = Array.from(request, (byte) => {
       parser.push(Buffer.of(byte));
       const bytes = parser.next() ? parser.end - parser.start : 0;
-      parser.holdRest();
+      parser.saveRemainder();
       return bytes;
     });
     const waits = found.filter((bytes) => bytes === 0).length;
@@ -158,7 +158,7 @@ describe('the archive', () => {
   it('does not believe a length or a count', () => {
     const { message } = errorOf(() => new BinaryInputArchive(written((to) => to.writeInt(-2))).readString());
     expect(TEXT.prose).toContain(`both say \`${message}\``);
-    expect(TEXT.prose).toContain(`for what wraps it, ${grouped(DEFAULT_MAX_ELEMENT_BYTES)} in all`);
+    expect(TEXT.prose).toContain(`for what wraps it, ${formatThousands(DEFAULT_MAX_ELEMENT_BYTES)} in all`);
     const archive = new BinaryInputArchive(written((to) => to.writeInt(2_000_000_000)));
     const error = errorOf(() => archive.readVector(() => archive.readInt()));
     expect(TEXT.prose).toContain(`\`${error.message}\``);
@@ -167,7 +167,7 @@ describe('the archive', () => {
 
 it('a buffer that was copied, and one that was not', async () => {
   const simulation = new Simulation({ seed: 7 });
-  Object.assign(simulation.network.conditions, CALM_NETWORK);
+  Object.assign(simulation.network.conditions, IDEAL_NETWORK);
   const { network } = simulation.machine('w1').world;
   const kept: Buffer[] = [];
   const handler = {
@@ -193,12 +193,12 @@ describe('requests that are not as they should be', () => {
     const rows = TEXT.table("| count | Apache's server | ours |");
     const counts = rows.map(([count]) => Number(count?.replace(/,.*| /g, '').replace('−', '-')));
     const errors = await errorsOf(await start(), ...counts.map((count) => changed(body.length - 8, count)));
-    expect(rows.map(([, , ours]) => ours)).toEqual(errors.map(signed));
+    expect(rows.map(([, , ours]) => ours)).toEqual(errors.map(formatSigned));
     const lengths = [-2, 100, 2_097_150, 2_147_483_647];
     const [error, ...others] = new Set(await errorsOf(await start(), ...lengths.map((length) => changed(0, length))));
     expect(others).toEqual([]);
     expect(TEXT.prose).toContain(
-      `A path of length −2, 100 (more than there is), 2 097 150 or 2 147 483 647: ${signed(error as number)} each time`,
+      `A path of length −2, 100 (more than there is), 2 097 150 or 2 147 483 647: ${formatSigned(error as number)} each time`,
     );
   });
 
@@ -210,7 +210,7 @@ describe('requests that are not as they should be', () => {
       requestOf(OpCode.delete, (archive) => SetDataRequest.write(archive, setDataRequest(CONFIG, data))),
     );
     const [error, ...others] = await errorsOf(zoo, ...requests);
-    expect(TEXT.prose).toContain(`both answered \`BadVersion\` (${signed(error as number)})`);
+    expect(TEXT.prose).toContain(`both answered \`BadVersion\` (${formatSigned(error as number)})`);
     expect(others).toEqual([0]);
     expect(zoo.server?.tree.get(CONFIG)).toBeUndefined();
   });
@@ -224,7 +224,7 @@ it('numbers in a log that are text', () => {
 });
 
 async function start(): Promise<SimulatedServer> {
-  const zoo = new SimulatedServer({ seed: 7, network: CALM_NETWORK });
+  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
   return zoo;
 }

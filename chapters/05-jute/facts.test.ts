@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { KEYWORDS, tokenize } from '#05-jute/lexer.js';
 import { parseJute } from '#05-jute/parser.js';
-import { textForm } from '#05-jute/record-format.js';
+import { formatRecord } from '#05-jute/record-format.js';
 import { Stat } from '#05-jute/records/data.js';
 import { CreateRequest } from '#05-jute/records/proto.js';
 import { qualifiedName, type Schema, type Type } from '#05-jute/schema.js';
@@ -65,7 +65,9 @@ describe('the language', () => {
 test('the text of a record has commas, signs before strings and bytes, and braces around what has parts', () => {
   const acl = [{ perms: 31, id: { scheme: 'world', id: null } }];
   const request = { path: '/a,\n%}\r\0', data: Buffer.from([1, 0x7f, 0x80, 0xff]), acl, flags: -1 };
-  expect(textForm(CreateRequest, request)).toBe("'/a%2C%0A%25%7D%0D%00,#17fffffff80ffffffff,v{s{31,s{'world,}}},-1\n");
+  expect(formatRecord(CreateRequest, request)).toBe(
+    "'/a%2C%0A%25%7D%0D%00,#17fffffff80ffffffff,v{s{31,s{'world,}}},-1\n",
+  );
   proves('JU-07');
 });
 

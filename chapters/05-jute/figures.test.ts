@@ -8,7 +8,7 @@ import { compileJute } from '#05-jute/codegen/compile-files.js';
 import * as elements from '#05-jute/elements.js';
 import { JuteError } from '#05-jute/jute-error.js';
 import { type Token, tokenize } from '#05-jute/lexer.js';
-import { textForm } from '#05-jute/record-format.js';
+import { formatRecord } from '#05-jute/record-format.js';
 import { CreateRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { signature } from '#05-jute/signature.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
@@ -169,7 +169,7 @@ describe('the create request of chapter 04', () => {
   });
 
   it('has the text form of the text', () => {
-    expect(TEXT).toContain(`\n${textForm(CreateRequest, request)}`);
+    expect(TEXT).toContain(`\n${formatRecord(CreateRequest, request)}`);
   });
 });
 

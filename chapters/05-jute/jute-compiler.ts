@@ -15,8 +15,8 @@ import {
   type RecordDeclaration,
   type Type,
 } from '#05-jute/schema.js';
-import type { KnownRecords } from '#05-jute/symbol-table.js';
-import { shown, type TokenReader } from '#05-jute/token-reader.js';
+import type { SymbolTable } from '#05-jute/symbol-table.js';
+import { describeToken, type TokenReader } from '#05-jute/token-reader.js';
 
 // ------------------------------------------------------------------------------------ from the grammar to a tree
 
@@ -31,11 +31,11 @@ const PRIMITIVE_TYPES: ReadonlySet<string> = new Set<PrimitiveType>([
   'buffer',
 ]);
 
-const MODULE_FORM = 'A module looks like this: module name { class … }';
-const CLASS_FORM = 'A class looks like this: class Name { type name; … }';
-const FIELD_FORM = 'A field looks like this: type name;';
-const VECTOR_FORM = 'A vector looks like this: vector<type>';
-const MAP_FORM = 'A map looks like this: map<key type, value type>';
+const MODULE_SYNTAX = 'A module looks like this: module name { class … }';
+const CLASS_SYNTAX = 'A class looks like this: class Name { type name; … }';
+const FIELD_SYNTAX = 'A field looks like this: type name;';
+const VECTOR_SYNTAX = 'A vector looks like this: vector<type>';
+const MAP_SYNTAX = 'A map looks like this: map<key type, value type>';
 
 /**
  * Reads modules by recursive descent: one method for each line of the grammar. A method begins at the first token of
@@ -45,23 +45,23 @@ const MAP_FORM = 'A map looks like this: map<key type, value type>';
  */
 export class RecordParser {
   private readonly tokens: TokenReader;
-  private readonly known: KnownRecords;
+  private readonly symbols: SymbolTable;
 
-  /** @param known the records of the files that are included; those that are read here are added */
-  constructor(tokens: TokenReader, known: KnownRecords) {
+  /** @param symbols the records of the files that are included; those that are read here are added */
+  constructor(tokens: TokenReader, symbols: SymbolTable) {
     this.tokens = tokens;
-    this.known = known;
+    this.symbols = symbols;
   }
 
   module(): Module {
-    const comment = this.tokens.take('module', '').commentBefore;
-    const name = this.tokens.takeDottedName(MODULE_FORM);
-    this.tokens.take('{', MODULE_FORM);
+    const comment = this.tokens.expect('module', '').commentBefore;
+    const name = this.tokens.expectDottedName(MODULE_SYNTAX);
+    this.tokens.expect('{', MODULE_SYNTAX);
     const records: RecordDeclaration[] = [];
     do {
       records.push(this.record(name));
     } while (this.tokens.peek().kind === 'class');
-    this.tokens.take('}', 'Close the module, or begin the next class with the word class.');
+    this.tokens.expect('}', 'Close the module, or begin the next class with the word class.');
     return { name, comment, records };
   }
 
@@ -84,35 +84,35 @@ export class RecordParser {
       const types = [...PRIMITIVE_TYPES].join(', ');
       throw this.tokens.unexpected(token, 'a type', `Types are ${types}, vector<…>, map<…, …> and classes.`);
     }
-    this.tokens.take(token.kind, '');
+    this.tokens.expect(token.kind, '');
     return { kind: 'primitive', name: token.kind as PrimitiveType };
   }
 
   /** @lab 05.1 helper */
   private vector(module: string): Type {
-    this.tokens.take('vector', '');
-    this.tokens.take('<', VECTOR_FORM);
+    this.tokens.expect('vector', '');
+    this.tokens.expect('<', VECTOR_SYNTAX);
     const element = this.type(module);
-    this.tokens.take('>', VECTOR_FORM);
+    this.tokens.expect('>', VECTOR_SYNTAX);
     return { kind: 'vector', element };
   }
 
   /** @lab 05.1 helper */
   private map(module: string): Type {
-    this.tokens.take('map', '');
-    this.tokens.take('<', MAP_FORM);
+    this.tokens.expect('map', '');
+    this.tokens.expect('<', MAP_SYNTAX);
     const keyToken = this.tokens.peek();
     const key = this.type(module);
     if (key.kind !== 'primitive' || key.name === 'buffer') {
       throw this.tokens.error(
         keyToken,
-        `found ${shown(keyToken)} as the key of a map, expected a number, a boolean or a ustring: the keys of a map ` +
+        `found ${describeToken(keyToken)} as the key of a map, expected a number, a boolean or a ustring: the keys of a map ` +
           'are written in their order. Use a vector of records that hold a key and a value.',
       );
     }
-    this.tokens.take(',', MAP_FORM);
+    this.tokens.expect(',', MAP_SYNTAX);
     const value = this.type(module);
-    this.tokens.take('>', MAP_FORM);
+    this.tokens.expect('>', MAP_SYNTAX);
     return { kind: 'map', key, value };
   }
 
@@ -120,15 +120,15 @@ export class RecordParser {
    * The name of a record that is known here. With dots it is complete: `org.apache.zookeeper.data.Id`. Without, it is
    * one of this module, never of another. The type holds the very declaration that is known, not a copy.
    * @param module the name of the module that is being read
-   * @throws {JuteError} `known.unknown`, at the first token of the name
+   * @throws {JuteError} `symbols.unknownTypeError`, at the first token of the name
    * @lab 05.2
    */
   recordType(module: string): Type {
     const token = this.tokens.peek();
-    const name = this.tokens.takeDottedName('');
+    const name = this.tokens.expectDottedName('');
     const qualified = name.includes('.') ? name : qualifiedName({ module, name });
-    const record = this.known.get(qualified);
-    if (record === undefined) throw this.known.unknown(qualified, module, token);
+    const record = this.symbols.get(qualified);
+    if (record === undefined) throw this.symbols.unknownTypeError(qualified, module, token);
     return { kind: 'record', record };
   }
 
@@ -142,8 +142,8 @@ export class RecordParser {
   field(module: string): FieldDeclaration {
     const first = this.tokens.peek();
     const type = this.type(module);
-    const { text: name, position } = this.tokens.take('identifier', FIELD_FORM);
-    const end = this.tokens.take(';', `Write ; after the field ${name}.`);
+    const { text: name, position } = this.tokens.expect('identifier', FIELD_SYNTAX);
+    const end = this.tokens.expect(';', `Write ; after the field ${name}.`);
     return { name, position, type, comment: [...first.commentBefore, ...end.commentAfter] };
   }
 
@@ -152,20 +152,20 @@ export class RecordParser {
    * complete: fields of the class itself can't use it. Its comment stands before the word `class`.
    * @param module the name of the module that is being read
    * @returns the declaration, with the place of its name
-   * @throws {JuteError} the name is taken already (`known.refuseTaken`, at the name); it has no field (at the brace); two
+   * @throws {JuteError} the name is taken already (`symbols.checkNotDeclared`, at the name); it has no field (at the brace); two
    *   fields have the same name (at the second name); something is missing
    * @lab 05.3
    */
   record(module: string): RecordDeclaration {
-    const start = this.tokens.take('class', `A module holds at least one class: class Name { type name; … }`);
-    const nameToken = this.tokens.take('identifier', CLASS_FORM);
+    const start = this.tokens.expect('class', `A module holds at least one class: class Name { type name; … }`);
+    const nameToken = this.tokens.expect('identifier', CLASS_SYNTAX);
     const { text: name, position } = nameToken;
-    this.known.refuseTaken(qualifiedName({ module, name }), nameToken);
-    this.tokens.take('{', CLASS_FORM);
+    this.symbols.checkNotDeclared(qualifiedName({ module, name }), nameToken);
+    this.tokens.expect('{', CLASS_SYNTAX);
     const fields = this.fields(module, name);
-    this.tokens.take('}', '');
+    this.tokens.expect('}', '');
     const record = { name, module, path: this.tokens.path, position, comment: start.commentBefore, fields };
-    this.known.add(record);
+    this.symbols.add(record);
     return record;
   }
 
@@ -173,18 +173,18 @@ export class RecordParser {
   private fields(module: string, record: string): FieldDeclaration[] {
     const end = this.tokens.peek();
     if (end.kind === '}') {
-      throw this.tokens.error(end, `class ${record} is empty, expected at least one field. ${CLASS_FORM}`);
+      throw this.tokens.error(end, `class ${record} is empty, expected at least one field. ${CLASS_SYNTAX}`);
     }
     const fields: FieldDeclaration[] = [];
-    const places = new Map<string, number>();
+    const fieldLines = new Map<string, number>();
     do {
       const field = this.field(module);
-      const line = places.get(field.name);
+      const line = fieldLines.get(field.name);
       if (line !== undefined) {
-        const mend = 'Give one of them another name.';
-        throw this.tokens.error(field, `class ${record} has a field ${field.name} already, in line ${line}. ${mend}`);
+        const hint = 'Give one of them another name.';
+        throw this.tokens.error(field, `class ${record} has a field ${field.name} already, in line ${line}. ${hint}`);
       }
-      places.set(field.name, field.position.line);
+      fieldLines.set(field.name, field.position.line);
       fields.push(field);
     } while (this.tokens.peek().kind !== '}');
     return fields;

@@ -62,7 +62,7 @@ class Lexer {
   private readonly tokens: Token[] = [];
   /** Comments since the last token. */
   private comments: Comment[] = [];
-  private at = 0;
+  private offset = 0;
   private line = 1;
   private lineStart = 0;
 
@@ -73,50 +73,50 @@ class Lexer {
   }
 
   run(): Token[] {
-    while (this.at < this.text.length) this.step();
-    this.push('end of file', '', this.here());
+    while (this.offset < this.text.length) this.step();
+    this.push('end of file', '', this.currentPosition());
     return this.tokens;
   }
 
   private step(): void {
-    const character = this.text.charAt(this.at);
-    if (character === ' ' || character === '\t' || character === '\r') this.at++;
+    const character = this.text.charAt(this.offset);
+    if (character === ' ' || character === '\t' || character === '\r') this.offset++;
     else if (character === '\n') this.newLine();
-    else if (this.text.startsWith('//', this.at)) this.lineComment();
-    else if (this.text.startsWith('/*', this.at)) this.blockComment();
+    else if (this.text.startsWith('//', this.offset)) this.lineComment();
+    else if (this.text.startsWith('/*', this.offset)) this.blockComment();
     else if (character === '"') this.string();
     else if (PUNCTUATION.has(character)) {
-      const position = this.here();
-      this.at++;
+      const position = this.currentPosition();
+      this.offset++;
       this.push(character as Punctuation, character, position);
-    } else this.word();
+    } else this.identifierOrKeyword();
   }
 
-  private word(): void {
-    IDENTIFIER.lastIndex = this.at;
+  private identifierOrKeyword(): void {
+    IDENTIFIER.lastIndex = this.offset;
     const text = IDENTIFIER.exec(this.text)?.[0];
-    const position = this.here();
+    const position = this.currentPosition();
     if (text === undefined) {
-      const shown = JSON.stringify(String.fromCodePoint(this.text.codePointAt(this.at) as number));
+      const quotedCharacter = JSON.stringify(String.fromCodePoint(this.text.codePointAt(this.offset) as number));
       throw new JuteError(
         this.path,
         position,
-        `found ${shown}, expected a name, a keyword or one of { } < > ; , . — names are made of the letters A to Z, ` +
+        `found ${quotedCharacter}, expected a name, a keyword or one of { } < > ; , . — names are made of the letters A to Z, ` +
           'digits and _, and begin with a letter. Take the character out, or put it into a comment.',
       );
     }
-    this.at += text.length;
+    this.offset += text.length;
     this.push(isKeyword(text) ? text : 'identifier', text, position);
   }
 
   private string(): void {
-    const position = this.here();
-    const end = this.text.indexOf('"', this.at + 1);
-    const endOfLine = this.text.indexOf('\n', this.at);
+    const position = this.currentPosition();
+    const end = this.text.indexOf('"', this.offset + 1);
+    const endOfLine = this.text.indexOf('\n', this.offset);
     if (end === -1 || (endOfLine !== -1 && endOfLine < end)) {
       throw new JuteError(this.path, position, 'found a string that does not end on its line. Close it with ".');
     }
-    const value = this.text.slice(this.at + 1, end);
+    const value = this.text.slice(this.offset + 1, end);
     if (value === '') {
       throw new JuteError(
         this.path,
@@ -124,40 +124,44 @@ class Lexer {
         'found an empty string, expected the name of a file between the quotes.',
       );
     }
-    this.at = end + 1;
+    this.offset = end + 1;
     this.push('string', value, position);
   }
 
   private lineComment(): void {
-    const end = this.text.indexOf('\n', this.at);
+    const end = this.text.indexOf('\n', this.offset);
     const stop = end === -1 ? this.text.length : end;
-    const line = this.text.slice(this.at + 2, stop).trim();
+    const line = this.text.slice(this.offset + 2, stop).trim();
     this.comments.push({ lines: [line], firstLine: this.line, lastLine: this.line });
-    this.at = stop;
+    this.offset = stop;
   }
 
   private blockComment(): void {
-    const position = this.here();
-    const end = this.text.indexOf('*/', this.at + 2);
+    const position = this.currentPosition();
+    const end = this.text.indexOf('*/', this.offset + 2);
     if (end === -1) {
       throw new JuteError(this.path, position, 'found a comment that does not end. Close it with */.');
     }
-    const lines = this.text.slice(this.at + 2, end).split('\n');
+    const lines = this.text.slice(this.offset + 2, end).split('\n');
     const firstLine = this.line;
-    for (let at = this.text.indexOf('\n', this.at); at !== -1 && at < end; at = this.text.indexOf('\n', at + 1)) {
+    for (
+      let offset = this.text.indexOf('\n', this.offset);
+      offset !== -1 && offset < end;
+      offset = this.text.indexOf('\n', offset + 1)
+    ) {
       this.line++;
-      this.lineStart = at + 1;
+      this.lineStart = offset + 1;
     }
-    this.at = end + 2;
+    this.offset = end + 2;
     // The `/**`, and the `*` that stands before each line, are not part of what it says.
-    const said = lines.map((line) => line.trim().replace(/^\*+\s?/, ''));
-    this.comments.push({ lines: said, firstLine, lastLine: this.line });
+    const stripped = lines.map((line) => line.trim().replace(/^\*+\s?/, ''));
+    this.comments.push({ lines: stripped, firstLine, lastLine: this.line });
   }
 
   private newLine(): void {
-    this.at++;
+    this.offset++;
     this.line++;
-    this.lineStart = this.at;
+    this.lineStart = this.offset;
   }
 
   private push(kind: Token['kind'], text: string, position: Position): void {
@@ -170,22 +174,28 @@ class Lexer {
       previous.commentAfter = linesOf(after);
       comments.splice(0, after.length);
     }
-    this.tokens.push({ kind, text, position, commentBefore: adjoining(comments, position.line), commentAfter: [] });
+    this.tokens.push({
+      kind,
+      text,
+      position,
+      commentBefore: adjacentComments(comments, position.line),
+      commentAfter: [],
+    });
   }
 
-  private here(): Position {
-    return { line: this.line, column: this.at - this.lineStart + 1 };
+  private currentPosition(): Position {
+    return { line: this.line, column: this.offset - this.lineStart + 1 };
   }
 }
 
 /** The last comments of a run, as far up as no empty line is between them and the token on `line`. */
-function adjoining(comments: readonly Comment[], line: number): string[] {
+function adjacentComments(comments: readonly Comment[], line: number): string[] {
   let first = comments.length;
-  let below = line;
+  let nextLine = line;
   for (let i = comments.length - 1; i >= 0; i--) {
     const comment = comments[i] as Comment;
-    if (comment.lastLine < below - 1) break;
-    below = comment.firstLine;
+    if (comment.lastLine < nextLine - 1) break;
+    nextLine = comment.firstLine;
     first = i;
   }
   return linesOf(comments.slice(first));

@@ -75,7 +75,7 @@ function check(files: readonly GeneratedFile[], options: JuteOptions, terminal: 
   let status = 0;
   for (const { name, text } of files) {
     const path = join(options.output, name);
-    const problem = problemWith(path, text);
+    const problem = checkGeneratedFile(path, text);
     if (problem === null) continue;
     terminal.error(`${path} ${problem}. Generate it again: ${options.command}\n`);
     status = 1;
@@ -83,7 +83,7 @@ function check(files: readonly GeneratedFile[], options: JuteOptions, terminal: 
   return status;
 }
 
-function problemWith(path: string, text: string): string | null {
+function checkGeneratedFile(path: string, text: string): string | null {
   if (!existsSync(path)) return 'is missing';
   return readFileSync(path, 'utf8').replaceAll('\r\n', '\n') === text ? null : 'is not what its .jute file says now';
 }
@@ -112,8 +112,8 @@ function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && 'syscall' in error;
 }
 
-const startedAs = process.argv[1];
-if (startedAs !== undefined && import.meta.url === pathToFileURL(resolve(startedAs)).href) {
+const entryPath = process.argv[1];
+if (entryPath !== undefined && import.meta.url === pathToFileURL(resolve(entryPath)).href) {
   process.exitCode = runJute(process.argv.slice(2), {
     out: (text) => process.stdout.write(text),
     error: (text) => process.stderr.write(text),

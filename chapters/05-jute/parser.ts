@@ -4,7 +4,7 @@
  */
 import { RecordParser } from '#05-jute/jute-compiler.js';
 import type { Module, Schema } from '#05-jute/schema.js';
-import { KnownRecords } from '#05-jute/symbol-table.js';
+import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 
 export interface Source {
@@ -28,27 +28,27 @@ export type ResolveInclude = (includedPath: string, fromPath: string) => Source 
  * @apache org.apache.jute.compiler.generated.Rcc
  */
 export function parseJute(source: Source, resolveInclude: ResolveInclude, parsed = new Map<string, Schema>()): Schema {
-  return new FileParser(source, { resolveInclude, parsed, open: [] }).file();
+  return new FileParser(source, { resolveInclude, parsed, includeStack: [] }).file();
 }
 
 interface Context {
   readonly resolveInclude: ResolveInclude;
   readonly parsed: Map<string, Schema>;
   /** The files that are being read: this one is the last, the one that includes it stands before it. */
-  readonly open: readonly string[];
+  readonly includeStack: readonly string[];
 }
 
 class FileParser {
   private readonly context: Context;
   private readonly tokens: TokenReader;
-  private readonly known: KnownRecords;
+  private readonly symbols: SymbolTable;
   private readonly records: RecordParser;
 
   constructor(source: Source, context: Context) {
-    this.context = { ...context, open: [...context.open, source.path] };
+    this.context = { ...context, includeStack: [...context.includeStack, source.path] };
     this.tokens = new TokenReader(source.path, source.text);
-    this.known = new KnownRecords(this.tokens);
-    this.records = new RecordParser(this.tokens, this.known);
+    this.symbols = new SymbolTable(this.tokens);
+    this.records = new RecordParser(this.tokens, this.symbols);
   }
 
   file(): Schema {
@@ -62,8 +62,8 @@ class FileParser {
       } else if (token.kind === 'module') {
         modules.push(this.records.module());
       } else {
-        const mend = 'Classes stand inside a module: module name { class … }';
-        throw this.tokens.unexpected(token, "'include' or 'module'", mend);
+        const hint = 'Classes stand inside a module: module name { class … }';
+        throw this.tokens.unexpected(token, "'include' or 'module'", hint);
       }
     } while (this.tokens.peek().kind !== 'end of file');
     const schema: Schema = { path: this.tokens.path, includes, modules };
@@ -72,19 +72,19 @@ class FileParser {
   }
 
   private include(): Schema {
-    this.tokens.take('include', '');
-    const name = this.tokens.take('string', 'An include looks like this: include "data.jute"');
+    this.tokens.expect('include', '');
+    const name = this.tokens.expect('string', 'An include looks like this: include "data.jute"');
     const source = this.context.resolveInclude(name.text, this.tokens.path);
     if (source === null) {
       throw this.tokens.error(name, `there is no file "${name.text}" to include. The path is relative to this file.`);
     }
-    if (this.context.open.includes(source.path)) {
-      const circle = [...this.context.open, source.path].join(' -> ');
-      const problem = `files include each other in a circle: ${circle}. Move what both need into a third file.`;
+    if (this.context.includeStack.includes(source.path)) {
+      const cycle = [...this.context.includeStack, source.path].join(' -> ');
+      const problem = `files include each other in a circle: ${cycle}. Move what both need into a third file.`;
       throw this.tokens.error(name, problem);
     }
     const included = this.context.parsed.get(source.path) ?? new FileParser(source, this.context).file();
-    this.known.addAll(included, name);
+    this.symbols.addAll(included, name);
     return included;
   }
 }

@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, it } from 'vitest';
 import type { FieldType, RecordType } from '#04-serialization/record-type.js';
-import { textForm } from '#05-jute/record-format.js';
+import { formatRecord } from '#05-jute/record-format.js';
 import { ACL, Stat } from '#05-jute/records/data.js';
 import { CreateRequest, GetChildrenResponse, SetDataRequest, WhoAmIResponse } from '#05-jute/records/proto.js';
 import { TxnHeader } from '#05-jute/records/txn.js';
@@ -14,7 +14,7 @@ import { proves } from '#testing/harness/proves.js';
 /** The text of one value in a record of one field. */
 function textOf(type: FieldType, value: unknown): string {
   const fields = [{ name: 'value', type }];
-  const line = textForm({ name: 'One', fields } as unknown as RecordType<unknown>, { value });
+  const line = formatRecord({ name: 'One', fields } as unknown as RecordType<unknown>, { value });
   expect(line.endsWith('\n')).toBe(true);
   return line.slice(0, -1);
 }
@@ -22,11 +22,11 @@ function textOf(type: FieldType, value: unknown): string {
 describe('the text of a record (JU-07)', () => {
   it('is its fields with commas, and a line feed', () => {
     const header: TxnHeader = { clientId: sessionId(-1n), cxid: 1, zxid: zxid(2n ** 63n - 1n), time: 4, type: -10 };
-    expect(textForm(TxnHeader, header)).toBe('-1,1,9223372036854775807,4,-10\n');
+    expect(formatRecord(TxnHeader, header)).toBe('-1,1,9223372036854775807,4,-10\n');
   });
 
   it('has a record inside it in braces', () => {
-    expect(textForm(ACL, { perms: 31, id: { scheme: 'world', id: 'anyone' } })).toBe("31,s{'world,'anyone}\n");
+    expect(formatRecord(ACL, { perms: 31, id: { scheme: 'world', id: 'anyone' } })).toBe("31,s{'world,'anyone}\n");
   });
 
   it('has the records of a vector in braces', () => {
@@ -34,27 +34,27 @@ describe('the text of a record (JU-07)', () => {
       { authScheme: 'ip', user: '::1' },
       { authScheme: 'digest', user: null },
     ];
-    expect(textForm(WhoAmIResponse, { clientInfo })).toBe("v{s{'ip,'::1},s{'digest,}}\n");
+    expect(formatRecord(WhoAmIResponse, { clientInfo })).toBe("v{s{'ip,'::1},s{'digest,}}\n");
   });
 
   it('shows null and empty alike, except for strings', () => {
-    expect(textForm(CreateRequest, { path: null, data: null, acl: null, flags: 0 })).toBe(',,v{},0\n');
-    expect(textForm(CreateRequest, { path: '', data: Buffer.alloc(0), acl: [], flags: 0 })).toBe("',,v{},0\n");
+    expect(formatRecord(CreateRequest, { path: null, data: null, acl: null, flags: 0 })).toBe(',,v{},0\n');
+    expect(formatRecord(CreateRequest, { path: '', data: Buffer.alloc(0), acl: [], flags: 0 })).toBe("',,v{},0\n");
   });
 
   it('has strings of a vector one by one', () => {
-    expect(textForm(GetChildrenResponse, { children: ['a', null, ''] })).toBe("v{'a,,'}\n");
+    expect(formatRecord(GetChildrenResponse, { children: ['a', null, ''] })).toBe("v{'a,,'}\n");
   });
 
   it('escapes what would be taken for a sign of its own', () => {
     proves('JU-07');
     const path = '\0\n\r,}%{\t é😀';
-    expect(textForm(SetDataRequest, { path, data: null, version: 0 })).toBe("'%00%0A%0D%2C%7D%25{\t é😀,,0\n");
+    expect(formatRecord(SetDataRequest, { path, data: null, version: 0 })).toBe("'%00%0A%0D%2C%7D%25{\t é😀,,0\n");
   });
 
   it('writes bytes without zeros before them, and those above 127 as negative numbers', () => {
     const data = Buffer.from([0x00, 0x0f, 0x10, 0x7f, 0x80, 0xff]);
-    expect(textForm(SetDataRequest, { path: null, data, version: 0 })).toBe(',#0f107fffffff80ffffffff,0\n');
+    expect(formatRecord(SetDataRequest, { path: null, data, version: 0 })).toBe(',#0f107fffffff80ffffffff,0\n');
   });
 
   it('has all of a Stat', () => {
@@ -71,7 +71,7 @@ describe('the text of a record (JU-07)', () => {
       numChildren: 10,
       pzxid: zxid(11n),
     };
-    expect(textForm(Stat, stat)).toBe('1,2,1700000000000,0,5,6,7,72057594037927936,9,10,11\n');
+    expect(formatRecord(Stat, stat)).toBe('1,2,1700000000000,0,5,6,7,72057594037927936,9,10,11\n');
   });
 });
 

@@ -19,36 +19,36 @@ import { compareKeys, type MapKey } from '#05-jute/elements.js';
  * @returns the line, with its line feed
  * @apache org.apache.jute.ToStringOutputArchive
  */
-export function textForm<T>(type: RecordType<T>, record: T): string {
-  return `${fieldsText(type, record)}\n`;
+export function formatRecord<T>(type: RecordType<T>, record: T): string {
+  return `${formatFields(type, record)}\n`;
 }
 
-function fieldsText(type: Pick<RecordType<unknown>, 'fields'>, record: unknown): string {
+function formatFields(type: Pick<RecordType<unknown>, 'fields'>, record: unknown): string {
   const values = record as Readonly<Record<string, unknown>>;
-  return type.fields.map((field) => valueText(field.type, values[field.name])).join(',');
+  return type.fields.map((field) => formatValue(field.type, values[field.name])).join(',');
 }
 
-function valueText(type: FieldType, value: unknown): string {
-  if (typeof type === 'string') return PRIMITIVE_TEXT[type](value as never);
-  if ('record' in type) return `s{${fieldsText(type.record(), value)}}`;
+function formatValue(type: FieldType, value: unknown): string {
+  if (typeof type === 'string') return PRIMITIVE_FORMATTERS[type](value as never);
+  if ('record' in type) return `s{${formatFields(type.record(), value)}}`;
   if ('vector' in type) {
     const elements = (value as readonly unknown[] | null) ?? [];
-    return `v{${elements.map((element) => valueText(type.vector, element)).join(',')}}`;
+    return `v{${elements.map((element) => formatValue(type.vector, element)).join(',')}}`;
   }
   const [keyType, valueType] = type.map;
   const entries = [...(value as ReadonlyMap<MapKey, unknown>)].sort(([a], [b]) => compareKeys(a, b));
-  return `m{${entries.flatMap(([key, mapped]) => [valueText(keyType, key), valueText(valueType, mapped)]).join(',')}}`;
+  return `m{${entries.flatMap(([key, mapped]) => [formatValue(keyType, key), formatValue(valueType, mapped)]).join(',')}}`;
 }
 
-const PRIMITIVE_TEXT: Readonly<Record<PrimitiveType, (value: never) => string>> = {
+const PRIMITIVE_FORMATTERS: Readonly<Record<PrimitiveType, (value: never) => string>> = {
   byte: (value: number) => String(value),
   boolean: (value: boolean) => (value ? 'T' : 'F'),
   int: (value: number) => String(value),
   long: (value: bigint | number) => String(value),
-  float: (value: number) => floatingPointText(Math.fround(value)),
-  double: floatingPointText,
-  ustring: stringText,
-  buffer: bufferText,
+  float: (value: number) => formatFloatingPoint(Math.fround(value)),
+  double: formatFloatingPoint,
+  ustring: formatString,
+  buffer: formatBuffer,
 };
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -60,12 +60,12 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '%': '%25',
 };
 
-function stringText(value: string | null): string {
+function formatString(value: string | null): string {
   if (value === null) return '';
   return `'${value.replace(/[\0\n\r,}%]/g, (character) => ESCAPES[character] as string)}`;
 }
 
-function bufferText(value: Uint8Array | null): string {
+function formatBuffer(value: Uint8Array | null): string {
   if (value === null || value.length === 0) return '';
   return `#${Array.from(value, (byte) => (((byte << 24) >> 24) >>> 0).toString(16)).join('')}`;
 }
@@ -74,7 +74,7 @@ function bufferText(value: Uint8Array | null): string {
  * As Java 19 and later print a double: plain from a thousandth up to ten million, else with an exponent, and never
  * with fewer than two digits.
  */
-function floatingPointText(value: number): string {
+function formatFloatingPoint(value: number): string {
   if (Object.is(value, -0)) return '-0.0';
   const size = Math.abs(value);
   if (!Number.isFinite(value)) return String(value);

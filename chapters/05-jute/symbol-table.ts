@@ -7,7 +7,7 @@ import type { Token } from '#05-jute/lexer.js';
 import { qualifiedName, type RecordDeclaration, type Schema } from '#05-jute/schema.js';
 import type { TokenReader } from '#05-jute/token-reader.js';
 
-export class KnownRecords {
+export class SymbolTable {
   private readonly tokens: TokenReader;
   private readonly byName = new Map<string, RecordDeclaration>();
 
@@ -27,46 +27,46 @@ export class KnownRecords {
 
   /**
    * Adds the records of another file, and of those that it includes.
-   * @param at where it is included
+   * @param token where it is included
    * @throws {JuteError} two records have the same name
    */
-  addAll(schema: Schema, at: Token): void {
-    for (const included of schema.includes) this.addAll(included, at);
+  addAll(schema: Schema, token: Token): void {
+    for (const included of schema.includes) this.addAll(included, token);
     for (const record of schema.modules.flatMap((module) => module.records)) {
-      if (this.get(qualifiedName(record)) !== record) this.refuseTaken(qualifiedName(record), at);
+      if (this.get(qualifiedName(record)) !== record) this.checkNotDeclared(qualifiedName(record), token);
       this.add(record);
     }
   }
 
   /**
-   * @param at the token to blame
+   * @param token the token to blame
    * @throws {JuteError} there is a record of that name already
    */
-  refuseTaken(qualified: string, at: Token): void {
+  checkNotDeclared(qualified: string, token: Token): void {
     const other = this.get(qualified);
     if (other === undefined) return;
-    const where = other.path === this.tokens.path ? 'in this file' : `in ${other.path}`;
-    const mend = 'Take one of them out, or give it another name.';
-    throw this.tokens.error(at, `class ${qualified} is declared already, ${where}. ${mend}`);
+    const location = other.path === this.tokens.path ? 'in this file' : `in ${other.path}`;
+    const hint = 'Take one of them out, or give it another name.';
+    throw this.tokens.error(token, `class ${qualified} is declared already, ${location}. ${hint}`);
   }
 
   /**
    * The error for a type that is no known record, with advice: perhaps it is in another module, or further down.
    * @param module the one that is being read
-   * @param at its first token
+   * @param token its first token
    */
-  unknown(qualified: string, module: string, at: Token): JuteError {
-    return this.tokens.error(at, `type ${qualified} is not known here. ${this.adviceFor(qualified, module)}`);
+  unknownTypeError(qualified: string, module: string, token: Token): JuteError {
+    return this.tokens.error(token, `type ${qualified} is not known here. ${this.hintFor(qualified, module)}`);
   }
 
-  private adviceFor(qualified: string, module: string): string {
+  private hintFor(qualified: string, module: string): string {
     const name = qualified.slice(qualified.lastIndexOf('.') + 1);
-    if (name === this.tokens.openClass() && qualified === qualifiedName({ module, name })) {
+    if (name === this.tokens.currentClassName() && qualified === qualifiedName({ module, name })) {
       return 'A class cannot hold itself: its bytes would never end.';
     }
-    const elsewhere = [...this.byName.keys()].find((known) => known.endsWith(`.${name}`));
+    const elsewhere = [...this.byName.keys()].find((candidate) => candidate.endsWith(`.${name}`));
     if (elsewhere !== undefined) return `Write ${elsewhere}, if that is the one.`;
-    const line = this.tokens.lineOfClassBelow(name);
+    const line = this.tokens.findLaterClassLine(name);
     if (line === null) return `Declare class ${name} above this line, or include the file that does.`;
     return `Class ${name} is declared below, in line ${line}: move it above the class that uses it.`;
   }

@@ -26,31 +26,31 @@ export class TokenReader {
 
   /**
    * Reads the next token, which must be of this kind.
-   * @param mend how the whole thing should look, for the message: `A vector looks like this: vector<type>`
+   * @param hint how the whole thing should look, for the message: `A vector looks like this: vector<type>`
    * @throws {JuteError} it is another one
    */
-  take(kind: Token['kind'], mend: string): Token {
+  expect(kind: Token['kind'], hint: string): Token {
     const token = this.peek();
-    if (token.kind !== kind) throw this.unexpected(token, kind === 'identifier' ? 'a name' : quoted(kind), mend);
+    if (token.kind !== kind) throw this.unexpected(token, kind === 'identifier' ? 'a name' : describeKind(kind), hint);
     if (kind !== 'end of file') this.next++;
     return token;
   }
 
   /** Reads a name, with dots if it has some: `org.apache.zookeeper`. */
-  takeDottedName(mend: string): string {
-    let name = this.take('identifier', mend).text;
+  expectDottedName(hint: string): string {
+    let name = this.expect('identifier', hint).text;
     while (this.peek().kind === '.') {
-      this.take('.', '');
-      name += `.${this.take('identifier', 'A name goes on after a dot: org.apache.zookeeper').text}`;
+      this.expect('.', '');
+      name += `.${this.expect('identifier', 'A name goes on after a dot: org.apache.zookeeper').text}`;
     }
     return name;
   }
 
   /** The error for a token that cannot stand here. @param expected what could: `a type` */
-  unexpected(token: Token, expected: string, mend: string): JuteError {
+  unexpected(token: Token, expected: string, hint: string): JuteError {
     const isReserved = expected === 'a name' && (KEYWORDS as readonly string[]).includes(token.kind);
     const reserved = isReserved ? ` ${token.text} is a word of the language; choose another name.` : '';
-    return this.error(token, `found ${shown(token)}, expected ${expected}. ${mend}${reserved}`.trim());
+    return this.error(token, `found ${describeToken(token)}, expected ${expected}. ${hint}${reserved}`.trim());
   }
 
   /** @param at a token, or what was made of it */
@@ -59,27 +59,27 @@ export class TokenReader {
   }
 
   /** The name of the class that is being read; null before the first one. */
-  openClass(): string | null {
-    const words = this.tokens.slice(0, this.next);
-    const last = words.findLastIndex((token) => token.kind === 'class');
+  currentClassName(): string | null {
+    const consumed = this.tokens.slice(0, this.next);
+    const last = consumed.findLastIndex((token) => token.kind === 'class');
     return last === -1 ? null : (this.tokens[last + 1]?.text ?? null);
   }
 
   /** The line in which a class of that name is declared further down; null when there is none. */
-  lineOfClassBelow(name: string): number | null {
-    const below = this.tokens.findIndex(
+  findLaterClassLine(name: string): number | null {
+    const index = this.tokens.findIndex(
       (token, i) => i >= this.next && token.kind === 'class' && this.tokens[i + 1]?.text === name,
     );
-    return this.tokens[below]?.position.line ?? null;
+    return this.tokens[index]?.position.line ?? null;
   }
 }
 
 /** A token as messages show it. */
-export function shown(token: Token): string {
+export function describeToken(token: Token): string {
   if (token.kind === 'end of file') return 'the end of the file';
   return token.kind === 'string' ? `"${token.text}"` : `'${token.text}'`;
 }
 
-function quoted(kind: Token['kind']): string {
+function describeKind(kind: Token['kind']): string {
   return kind === 'string' ? 'the name of a file in quotes' : `'${kind}'`;
 }

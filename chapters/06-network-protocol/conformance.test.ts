@@ -8,7 +8,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { connectRaw, framed } from '#testing/clients/raw-connection.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
 import {
@@ -19,7 +19,7 @@ import {
   setDataRequest,
   statOf,
 } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { readFacts } from '#testing/harness/facts.node.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -51,12 +51,12 @@ describe('tables of constants', () => {
 });
 
 describeServers('frames', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('a length below zero closes the connection without a reply', async () => {
     using session = await openSession(running.port);
     session.connection.sendBytes(Buffer.from('ffffffff', 'hex'));
-    expect(await session.connection.receiveRest()).toHaveLength(0);
+    expect(await session.connection.receiveRemaining()).toHaveLength(0);
     proves('FR-02');
   });
 
@@ -68,14 +68,14 @@ describeServers('frames', (server) => {
     const { stat } = await session.ok('setData', { path: '/large', data, version: -1 });
     expect(stat.dataLength).toBe(data.length);
     session.connection.sendBytes(framed(Buffer.alloc(0x100000)).subarray(0, 4));
-    expect(await session.connection.receiveRest()).toHaveLength(0);
+    expect(await session.connection.receiveRemaining()).toHaveLength(0);
     proves('FR-01', 'FR-02');
   });
 
   test('a first frame that is too long closes the connection without a reply', async () => {
     using connection = await connectRaw(running.port);
     connection.sendBytes(Buffer.from('00100000', 'hex'));
-    expect(await connection.receiveRest()).toHaveLength(0);
+    expect(await connection.receiveRemaining()).toHaveLength(0);
     proves('FR-02');
   });
 
@@ -90,21 +90,21 @@ describeServers('frames', (server) => {
     for (const bytes of ['', '000000']) {
       using session = await openSession(running.port);
       session.connection.send(Buffer.from(bytes, 'hex'));
-      expect(await session.connection.receiveRest()).toHaveLength(0);
+      expect(await session.connection.receiveRemaining()).toHaveLength(0);
     }
   });
 
   test('in place of a first frame a four-letter word is answered with text', async () => {
-    expect(await fourLetterWord(running.port, 'ruok')).toBe('imok');
-    const srvr = await fourLetterWord(running.port, 'srvr');
+    expect(await sendFourLetterWord(running.port, 'ruok')).toBe('imok');
+    const srvr = await sendFourLetterWord(running.port, 'srvr');
     expect(srvr).toMatch(
       /^Zookeeper version: \S.*\nLatency min\/avg\/max: \d+\/[\d.]+\/\d+\nReceived: \d+\nSent: \d+\nConnections: \d+\nOutstanding: \d+\nZxid: 0x[\da-f]+\nMode: standalone\nNode count: \d+\n$/,
     );
-    const stat = await fourLetterWord(running.port, 'stat');
+    const stat = await sendFourLetterWord(running.port, 'stat');
     expect(stat).toMatch(
       /^Zookeeper version: \S.*\nClients:\n( \/127\.0\.0\.1:\d+\[\d+\]\(queued=\d+,recved=\d+,sent=\d+\)\n)+\nLatency /,
     );
-    const envi = await fourLetterWord(running.port, 'envi');
+    const envi = await sendFourLetterWord(running.port, 'envi');
     expect(envi).toMatch(/^Environment:\nzookeeper\.version=\S/);
     for (const key of ['host.name', 'os.name', 'os.arch', 'os.version', 'user.name', 'user.home', 'user.dir']) {
       expect(envi).toMatch(new RegExp(`^${key}=\\S`, 'm'));
@@ -115,7 +115,7 @@ describeServers('frames', (server) => {
   test("telnet's close ends the connection", async () => {
     using connection = await connectRaw(running.port);
     connection.sendBytes(Buffer.from('fff4fffd', 'hex'));
-    expect(await connection.receiveRest()).toHaveLength(0);
+    expect(await connection.receiveRemaining()).toHaveLength(0);
     proves('FL-18', 'FR-01');
   });
 
@@ -123,25 +123,25 @@ describeServers('frames', (server) => {
     using session = await openSession(running.port);
     session.connection.sendBytes(Buffer.from('ruok'));
     // As a length it is too large.
-    expect(await session.connection.receiveRest()).toHaveLength(0);
+    expect(await session.connection.receiveRemaining()).toHaveLength(0);
     proves('FR-01');
   });
 });
 
 describeServers('four-letter words off the white list', (server) => {
-  const running = startedOnce(server, { config: { '4lw.commands.whitelist': 'srvr' } });
+  const running = useSharedServer(server, { config: { '4lw.commands.whitelist': 'srvr' } });
 
   test('are refused in words', async () => {
-    expect(await fourLetterWord(running.port, 'ruok')).toBe(
+    expect(await sendFourLetterWord(running.port, 'ruok')).toBe(
       'ruok is not executed because it is not in the whitelist.\n',
     );
-    expect(await fourLetterWord(running.port, 'srvr')).toContain('Mode: standalone');
+    expect(await sendFourLetterWord(running.port, 'srvr')).toContain('Mode: standalone');
     proves('CF-20');
   });
 });
 
 describeServers('headers', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('replies come in the order of the requests, however many are under way', async () => {
     using session = await openSession(running.port);
@@ -205,7 +205,7 @@ describeServers('headers', (server) => {
     };
     for (const xid of [-8, 3]) {
       session.send('setWatches', nothing, xid);
-      expect(session.answer('setWatches', await session.reply()).err).toBe(0);
+      expect(session.decodeReply('setWatches', await session.reply()).err).toBe(0);
       expect(session.transcript.at(-1)).toBe(`reply ${xid}`);
     }
     proves('XID-4', 'OP-24');
@@ -230,7 +230,7 @@ describeServers('headers', (server) => {
     expect((await session.reply()).header).toMatchObject({ xid: -4, err: 0 });
     session.sendRaw(OpCode.auth, Buffer.from('00000000 00000005 776f726c64 00000000'.replaceAll(' ', ''), 'hex'), -4);
     expect((await session.reply()).header).toMatchObject({ xid: -4, err: -115 });
-    expect(await session.connection.receiveRest()).toHaveLength(0);
+    expect(await session.connection.receiveRemaining()).toHaveLength(0);
     proves('XID-3', 'OP-23', 'AU-1');
   });
 
@@ -241,7 +241,7 @@ describeServers('headers', (server) => {
       const { header, body } = await session.reply();
       expect(header, `opcode ${type}`).toMatchObject({ xid: 1, err: -6 });
       expect(body.remainingBytes).toBe(0);
-      expect(await session.connection.receiveRest()).toHaveLength(0);
+      expect(await session.connection.receiveRemaining()).toHaveLength(0);
     }
     proves('FR-07', 'OP-01', 'PR-17');
   });
@@ -267,7 +267,7 @@ describeServers('headers', (server) => {
 });
 
 describeServers('operations', (server) => {
-  const running = startedOnce(server, { config: { extendedTypesEnabled: 'true' } });
+  const running = useSharedServer(server, { config: { extendedTypesEnabled: 'true' } });
 
   test('every operation on nodes has its reply', async () => {
     using session = await openSession(running.port);
@@ -353,7 +353,7 @@ describeServers('operations', (server) => {
     }
     using session = await openSession(running.port);
     expect((await session.call('check', { path: '/', version: 0 })).err).toBe(-6);
-    expect(await session.connection.receiveRest()).toHaveLength(0);
+    expect(await session.connection.receiveRemaining()).toHaveLength(0);
     proves('OP-13', 'DV-03');
   });
 
@@ -434,7 +434,7 @@ describeServers('operations', (server) => {
 });
 
 describeServers('nodes with a time to live where they are not enabled', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('are refused with -6', async () => {
     using session = await openSession(running.port);
@@ -445,7 +445,7 @@ describeServers('nodes with a time to live where they are not enabled', (server)
 });
 
 describeServers('multi', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const create = (path: string, flags = 0): MultiStep => ({
     type: OpCode.create,
     record: createRequest(path, { flags }),
@@ -637,7 +637,7 @@ describeServers('multi', (server) => {
     await session.ok('multiRead', steps);
     await createNode(session, '/unwatched/kid');
     await session.ok('setData', setDataRequest('/unwatched', 'x'));
-    expect(await session.notificationsSoFar()).toEqual([]);
+    expect(await session.drainNotifications()).toEqual([]);
     proves('MU-8');
   });
 

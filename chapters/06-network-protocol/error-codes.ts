@@ -55,10 +55,10 @@ export class KeeperException extends Error {
   /** The path it is about, where the thrower knows it. */
   readonly path: string | undefined;
 
-  /** @param why what the code does not say */
-  constructor(code: ErrorCode, path?: string, why?: string) {
-    const what = path === undefined ? errorCodeName(code) : `${errorCodeName(code)} for ${path}`;
-    super(why === undefined ? what : `${what}: ${why}`);
+  /** @param reason what the code does not say */
+  constructor(code: ErrorCode, path?: string, reason?: string) {
+    const summary = path === undefined ? errorCodeName(code) : `${errorCodeName(code)} for ${path}`;
+    super(reason === undefined ? summary : `${summary}: ${reason}`);
     this.code = code;
     this.path = path;
   }

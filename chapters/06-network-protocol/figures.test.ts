@@ -17,15 +17,15 @@ import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { MultiException } from '#10-client-cnxn/client-errors.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK, ORDINARY_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText, grouped, signed } from '#testing/harness/chapter-text.node.js';
+import { DEFAULT_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, formatSigned, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const CONFIG = '/payout/config';
 const LEADER = '/payout/leader';
 const EPHEMERAL = { mode: CreateMode.ephemeral };
 
-async function start(network = CALM_NETWORK): Promise<SimulatedServer> {
+async function start(network = IDEAL_NETWORK): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed: 6, network });
   await zoo.settle(zoo.start());
   return zoo;
@@ -184,9 +184,9 @@ describe('the conversation of two workers', () => {
       parser.push(chunk);
       while (parser.next()) frames.push(String(parser.end - parser.start));
       expect(found?.match(/\d+/g) ?? []).toEqual(frames);
-      expect(where === 'in the copy').toBe(parser.memory !== chunk);
-      parser.holdRest();
-      expect(held).toBe(String(parser.heldBytesCount));
+      expect(where === 'in the copy').toBe(parser.buffer !== chunk);
+      parser.saveRemainder();
+      expect(held).toBe(String(parser.bufferedBytes));
     }
     expect(at).toBe(bytes.length);
   });
@@ -220,7 +220,7 @@ it('the conversation by hand', async () => {
 });
 
 it('a hundred times three frames on the ordinary network', async () => {
-  const zoo = await start(ORDINARY_NETWORK);
+  const zoo = await start(DEFAULT_NETWORK);
   const chunks: number[] = [];
   let writes = 0;
   zoo.simulation.onEvent((event) => {
@@ -252,13 +252,13 @@ describe('answers', () => {
       { op: 'create', path: LEADER },
     ]);
     const error = await zoo.settle(multi.catch((reason: unknown) => reason));
-    const codes = (error as MultiException).results.map(({ code }) => signed(code));
+    const codes = (error as MultiException).results.map(({ code }) => formatSigned(code));
     expect(TEXT.prose).toContain(`the results were ${codes.join(', ').replace(/, (\S+)$/, ' and $1')}.`);
   });
 
   it('what a server that is alone does not serve', async () => {
     const error = await zoo.settle(codeOf(w1.create('/ttl', '', { mode: CreateMode.persistentWithTtl, ttlMs: 1000 })));
-    expect(TEXT.prose).toContain(`createTTL with ${signed(error)} (${errorCodeName(error)}) until`);
+    expect(TEXT.prose).toContain(`createTTL with ${formatSigned(error)} (${errorCodeName(error)}) until`);
   });
 
   it('a node that can be written and not be read', async () => {
@@ -287,11 +287,11 @@ describe('answers', () => {
     ReplyHeader.write(archive, { xid: 1, zxid: NO_ZXID, err: 0 });
     const stat = Stat.read(new BinaryInputArchive(Buffer.alloc(100)));
     GetChildren2Response.write(archive, { children: Array(6000).fill('x'.repeat(193)), stat });
-    expect(TEXT.prose).toContain(`the reply of getChildren was ${grouped(archive.position)} bytes long`);
+    expect(TEXT.prose).toContain(`the reply of getChildren was ${formatThousands(archive.position)} bytes long`);
   });
 
   it('somebody else speaks', async () => {
-    const lengthOf = (hex: string): string => grouped(Buffer.from(hex, 'hex').readInt32BE());
+    const lengthOf = (hex: string): string => formatThousands(Buffer.from(hex, 'hex').readInt32BE());
     expect(TEXT.prose).toContain(`at least \`0x61616161\`, which is ${lengthOf('61616161')} bytes`);
     await answerTo(zoo, Buffer.from('GET / HTTP/1.1\r\n\r\n'));
     const [line] = zoo.transcript.entries.flatMap(

@@ -18,8 +18,8 @@ function parse(chunks: readonly Uint8Array[], parser = new FrameParser(MAX_FRAME
   for (const chunk of chunks) {
     const memory = Buffer.from(chunk);
     parser.push(memory);
-    while (parser.next()) frames.push(Buffer.from(parser.memory.subarray(parser.start, parser.end)));
-    parser.holdRest();
+    while (parser.next()) frames.push(Buffer.from(parser.buffer.subarray(parser.start, parser.end)));
+    parser.saveRemainder();
     memory.fill(0xee);
   }
   return frames;
@@ -64,7 +64,7 @@ describe('frames', () => {
     const chunk = frame(Buffer.from('whole'));
     parser.push(chunk);
     expect(parser.next()).toBe(true);
-    expect(parser.memory).toBe(chunk);
+    expect(parser.buffer).toBe(chunk);
     expect([parser.start, parser.end]).toEqual([4, 9]);
   });
 
@@ -73,13 +73,13 @@ describe('frames', () => {
       fc.property(bodies, chunkLengths, fc.array(fc.integer({ min: 0, max: 3 })), (sent, lengths, stops) => {
         const parser = new FrameParser(MAX_FRAME_BYTES);
         const found: Buffer[] = [];
-        const take = () => found.push(Buffer.from(parser.memory.subarray(parser.start, parser.end)));
+        const take = () => found.push(Buffer.from(parser.buffer.subarray(parser.start, parser.end)));
         let turn = 0;
         for (const chunk of [...cut(Buffer.concat(sent.map(frame)), lengths)]) {
           parser.push(Buffer.from(chunk));
           const most = stops[turn++] ?? Number.POSITIVE_INFINITY;
           for (let i = 0; i < most && parser.next(); i++) take();
-          parser.holdRest();
+          parser.saveRemainder();
         }
         parser.push(Buffer.alloc(0));
         while (parser.next()) take();
@@ -97,8 +97,8 @@ describe('bytes that are held', () => {
     const parser = new FrameParser(LARGE);
     parser.push(bytes);
     expect(parser.next()).toBe(false);
-    parser.holdRest();
-    expect(parser.heldBytesCount).toBe(bytes.length);
+    parser.saveRemainder();
+    expect(parser.bufferedBytes).toBe(bytes.length);
     return parser;
   }
 
@@ -117,10 +117,10 @@ describe('bytes that are held', () => {
     const stream = frame(body);
     const parser = holding(stream.subarray(0, 15_000));
     expect(parse([Buffer.alloc(0)], parser)).toEqual([]);
-    parser.holdRest();
-    expect(parser.heldBytesCount).toBe(15_000);
+    parser.saveRemainder();
+    expect(parser.bufferedBytes).toBe(15_000);
     expect(parse([stream.subarray(15_000)], parser)).toEqual([body]);
-    expect(parser.heldBytesCount).toBe(0);
+    expect(parser.bufferedBytes).toBe(0);
   });
 
   test('may be whole frames, and come out with an empty push', () => {
@@ -128,8 +128,8 @@ describe('bytes that are held', () => {
     const parser = new FrameParser(LARGE);
     parser.push(Buffer.concat(sent.map(frame)));
     expect(parser.next()).toBe(true);
-    parser.holdRest();
-    expect(parser.heldBytesCount).toBe(LARGE + 9 + 8);
+    parser.saveRemainder();
+    expect(parser.bufferedBytes).toBe(LARGE + 9 + 8);
     expect(parse([Buffer.alloc(0)], parser)).toEqual(sent.slice(1));
     expect(parse([frame(sent[2] as Buffer)], parser)).toEqual([sent[2]]);
   });

@@ -11,8 +11,8 @@ import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/
 import { MultiHeader } from '#05-jute/records/proto.js';
 
 const LENGTH_BYTES = 4;
-const KEPT_CAPACITY_BYTES = 4096;
-const NOTHING: Buffer = Buffer.alloc(0);
+const MAX_RETAINED_BYTES = 4096;
+const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 
 /** A length that no well-behaved peer sends. The connection can't be read any further. */
 export class FrameLengthError extends Error {
@@ -29,23 +29,23 @@ export class FrameLengthError extends Error {
  *
  *     parser.push(chunk);
  *     while (parser.next()) handle(parser.memory, parser.start, parser.end);
- *     parser.holdRest();
+ *     parser.saveRemainder();
  *
  * Invariants: a frame that lies whole in one chunk is not copied; what is held between two chunks is less than one
  * frame, unless the caller stopped early, and then at most a chunk more.
  */
 export class FrameParser {
-  /** Where the frame is that `next` found: `start` to `end` of `memory`, without its length. */
-  memory: Buffer = NOTHING;
+  /** Where the frame is that `next` found: `start` to `end` of `buffer`, without its length. */
+  buffer: Buffer = EMPTY_BUFFER;
   start = 0;
   end = 0;
 
   private readonly maxFrameBytes: number;
-  /** The next byte that was not looked at, and the end of the bytes, in `memory`. */
-  private at = 0;
+  /** The next byte that was not looked at, and the end of the bytes, in `buffer`. */
+  private position = 0;
   private limit = 0;
-  private held: Buffer = NOTHING;
-  private heldBytes = 0;
+  private pending: Buffer = EMPTY_BUFFER;
+  private pendingBytes = 0;
 
   /** @param maxFrameBytes `jute.maxbuffer`: a longer frame is refused before it is read */
   constructor(maxFrameBytes: number) {
@@ -53,44 +53,44 @@ export class FrameParser {
   }
 
   /**
-   * Hands over bytes that arrived, maybe none. They stay as they are until `holdRest`; then their memory is used for
+   * Hands over bytes that arrived, maybe none. They stay as they are until `saveRemainder`; then their memory is used for
    * something else. With what was held before, they are one row of bytes.
    */
   push(chunk: Buffer): void {
-    this.at = 0;
-    if (this.heldBytes === 0) {
-      this.memory = chunk;
+    this.position = 0;
+    if (this.pendingBytes === 0) {
+      this.buffer = chunk;
       this.limit = chunk.length;
       return;
     }
     this.append(chunk, 0);
-    this.memory = this.held;
-    this.limit = this.heldBytes;
+    this.buffer = this.pending;
+    this.limit = this.pendingBytes;
   }
 
   /**
-   * Finds the next whole frame, and moves past it: `start` to `end` of `memory` is its content.
+   * Finds the next whole frame, and moves past it: `start` to `end` of `buffer` is its content.
    *
    * @returns false when there is none, and nothing has moved
    * @throws {FrameLengthError} when what should be a length is negative or above `maxFrameBytes`, as soon as it is there
    * @lab 06.1
    */
   next(): boolean {
-    if (this.limit - this.at < LENGTH_BYTES) return false;
-    const lengthBytes = this.memory.readInt32BE(this.at);
+    if (this.limit - this.position < LENGTH_BYTES) return false;
+    const lengthBytes = this.buffer.readInt32BE(this.position);
     if (lengthBytes < 0 || lengthBytes > this.maxFrameBytes)
       throw new FrameLengthError(lengthBytes, this.maxFrameBytes);
-    const start = this.at + LENGTH_BYTES;
+    const start = this.position + LENGTH_BYTES;
     if (start + lengthBytes > this.limit) return false;
     this.start = start;
     this.end = start + lengthBytes;
-    this.at = this.end;
+    this.position = this.end;
     return true;
   }
 
   /** Bytes that were held for the next `push`: half a frame, or whole ones after an early stop. */
-  get heldBytesCount(): number {
-    return this.heldBytes;
+  get bufferedBytes(): number {
+    return this.pendingBytes;
   }
 
   /**
@@ -99,17 +99,17 @@ export class FrameParser {
    *
    * @lab 06.2
    */
-  holdRest(): void {
-    const restBytes = this.limit - this.at;
-    if (this.memory === this.held) {
-      if (this.at > 0) this.held.copyWithin(0, this.at, this.limit);
-      this.heldBytes = restBytes;
-    } else if (restBytes > 0) {
-      this.append(this.memory, this.at);
+  saveRemainder(): void {
+    const remainingBytes = this.limit - this.position;
+    if (this.buffer === this.pending) {
+      if (this.position > 0) this.pending.copyWithin(0, this.position, this.limit);
+      this.pendingBytes = remainingBytes;
+    } else if (remainingBytes > 0) {
+      this.append(this.buffer, this.position);
     }
-    if (this.heldBytes === 0 && this.held.length > KEPT_CAPACITY_BYTES) this.held = NOTHING;
-    this.memory = NOTHING;
-    this.at = 0;
+    if (this.pendingBytes === 0 && this.pending.length > MAX_RETAINED_BYTES) this.pending = EMPTY_BUFFER;
+    this.buffer = EMPTY_BUFFER;
+    this.position = 0;
     this.limit = 0;
   }
 
@@ -119,14 +119,14 @@ export class FrameParser {
    * @lab 06.2
    */
   private append(chunk: Buffer, from: number): void {
-    const needed = this.heldBytes + chunk.length - from;
-    if (needed > this.held.length) {
-      const grown = Buffer.allocUnsafe(Math.max(needed, 2 * this.held.length, 256));
-      this.held.copy(grown, 0, 0, this.heldBytes);
-      this.held = grown;
+    const needed = this.pendingBytes + chunk.length - from;
+    if (needed > this.pending.length) {
+      const grown = Buffer.allocUnsafe(Math.max(needed, 2 * this.pending.length, 256));
+      this.pending.copy(grown, 0, 0, this.pendingBytes);
+      this.pending = grown;
     }
-    chunk.copy(this.held, this.heldBytes, from);
-    this.heldBytes = needed;
+    chunk.copy(this.pending, this.pendingBytes, from);
+    this.pendingBytes = needed;
   }
 }
 
@@ -153,11 +153,14 @@ export function writeSteps<S extends { readonly type: number }>(
 /**
  * Reads what `writeSteps` wrote, up to and with the last header. What stands behind it is not touched.
  *
- * @param readStep reads the record of a step of that type; `before` are the steps before it
+ * @param readStep reads the record of a step of that type; `previousSteps` are the steps before it
  * @throws {ArchiveError} the bytes end before the last header; what `readStep` throws
  * @lab 06.4
  */
-export function readSteps<S>(archive: BinaryInputArchive, readStep: (type: number, before: readonly S[]) => S): S[] {
+export function readSteps<S>(
+  archive: BinaryInputArchive,
+  readStep: (type: number, previousSteps: readonly S[]) => S,
+): S[] {
   const steps: S[] = [];
   for (;;) {
     const header = MultiHeader.read(archive);

@@ -37,13 +37,13 @@ function responseBytes(knowsReadOnly: boolean): Buffer {
 describe('the request', () => {
   test('with the last byte', () => {
     expect(requestBytes()).toHaveLength(45);
-    expect(readConnectRequest(new BinaryInputArchive(requestBytes()))).toEqual({ request, knowsReadOnly: true });
+    expect(readConnectRequest(new BinaryInputArchive(requestBytes()))).toEqual({ request, hasReadOnlyField: true });
     proves('HS-1');
   });
 
   test('of an old client, without it', () => {
     const archive = new BinaryInputArchive(requestBytes().subarray(0, -1));
-    expect(readConnectRequest(archive)).toEqual({ request: { ...request, readOnly: false }, knowsReadOnly: false });
+    expect(readConnectRequest(archive)).toEqual({ request: { ...request, readOnly: false }, hasReadOnlyField: false });
     proves('HS-1');
   });
 

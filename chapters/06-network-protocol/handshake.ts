@@ -14,7 +14,7 @@ export const SESSION_PASSWORD_BYTES = 16;
 export interface ReceivedConnectRequest {
   readonly request: ConnectRequest;
   /** Whether the client sent the last byte, and so expects one in the answer. */
-  readonly knowsReadOnly: boolean;
+  readonly hasReadOnlyField: boolean;
 }
 
 /**
@@ -29,8 +29,8 @@ export function readConnectRequest(archive: BinaryInputArchive): ReceivedConnect
     sessionId: archive.readLong() as SessionId,
     passwd: archive.readBuffer(),
   };
-  const knowsReadOnly = archive.remainingBytes > 0;
-  return { request: { ...withoutReadOnly, readOnly: knowsReadOnly && archive.readBoolean() }, knowsReadOnly };
+  const hasReadOnlyField = archive.remainingBytes > 0;
+  return { request: { ...withoutReadOnly, readOnly: hasReadOnlyField && archive.readBoolean() }, hasReadOnlyField };
 }
 
 /**
@@ -47,12 +47,12 @@ export function readConnectResponse(archive: BinaryInputArchive): ConnectRespons
   };
 }
 
-/** @param knowsReadOnly as it was read from the client */
+/** @param hasReadOnlyField as it was read from the client */
 export function writeConnectResponse(
   archive: BinaryOutputArchive,
   response: ConnectResponse,
-  knowsReadOnly: boolean,
+  hasReadOnlyField: boolean,
 ): void {
   ConnectResponse.write(archive, response);
-  if (!knowsReadOnly) archive.position -= 1;
+  if (!hasReadOnlyField) archive.position -= 1;
 }

@@ -12,8 +12,8 @@ import { packetRecords } from '#06-network-protocol/decoder/packet-records.js';
 import {
   connectRequestSummary,
   connectResponseSummary,
-  dataText,
   eventSummary,
+  formatData,
   replySummary,
   requestSummary,
 } from '#06-network-protocol/decoder/packet-summary.js';
@@ -52,23 +52,25 @@ const MAX_PENDING = 100_000;
 const LENGTH_BYTES = 4;
 
 export class PacketDecoder {
-  private readonly client: Direction;
-  private readonly server: Direction;
+  private readonly client: StreamDecoder;
+  private readonly server: StreamDecoder;
   private readonly pending: RequestHeader[] = [];
   /** The first bytes of the client, until they are enough to tell a word from a frame. */
   private start: Buffer | null = Buffer.alloc(0);
-  private speaksWords = false;
+  private isFourLetterWord = false;
 
   constructor() {
-    this.client = new Direction('toServer', readFirstRequest, (archive, sizeBytes) =>
+    this.client = new StreamDecoder('toServer', decodeConnectRequest, (archive, sizeBytes) =>
       this.readRequest(archive, sizeBytes),
     );
-    this.server = new Direction('toClient', readFirstReply, (archive, sizeBytes) => this.readReply(archive, sizeBytes));
+    this.server = new StreamDecoder('toClient', decodeConnectResponse, (archive, sizeBytes) =>
+      this.readReply(archive, sizeBytes),
+    );
   }
 
   /** Bytes that a client sent. The chunk is not kept. */
   feedClientBytes(chunk: Buffer): Packet[] {
-    if (this.speaksWords) return [];
+    if (this.isFourLetterWord) return [];
     if (this.start === null) return this.client.feed(chunk);
     const bytes = Buffer.concat([this.start, chunk]);
     if (bytes.length < LENGTH_BYTES) {
@@ -78,14 +80,14 @@ export class PacketDecoder {
     this.start = null;
     const word = bytes.toString('latin1', 0, LENGTH_BYTES);
     if (!/^[a-z]{4}$/.test(word)) return this.client.feed(bytes);
-    this.speaksWords = true;
+    this.isFourLetterWord = true;
     return [textPacket('fourLetterWord', 'toServer', word, bytes.length)];
   }
 
   /** Bytes that a server sent, after those of the client that they answer. The chunk is not kept. */
   feedServerBytes(chunk: Buffer): Packet[] {
-    if (!this.speaksWords) return this.server.feed(chunk);
-    return [textPacket('fourLetterAnswer', 'toClient', `answer ${dataText(chunk)}`, chunk.length)];
+    if (!this.isFourLetterWord) return this.server.feed(chunk);
+    return [textPacket('fourLetterAnswer', 'toClient', `answer ${formatData(chunk)}`, chunk.length)];
   }
 
   private readRequest(archive: BinaryInputArchive, sizeBytes: number): Packet {
@@ -113,7 +115,7 @@ export class PacketDecoder {
       const summary = `${header.xid === Xid.ping ? 'pong' : 'auth reply'}${result}`;
       return { kind: 'reply', direction: 'toClient', summary, details: { header, record: null }, sizeBytes };
     }
-    const request = this.takeRequest(header.xid);
+    const request = this.dequeueRequest(header.xid);
     if (!request) return undecodable('toClient', `reply #${header.xid} to no request`, sizeBytes);
     const record = header.err === 0 ? (packetRecords(request.type)?.readReply?.(archive) ?? null) : null;
     const summary = replySummary(header, request.type, record);
@@ -121,7 +123,7 @@ export class PacketDecoder {
   }
 
   /** Replies come in order, so the oldest is meant. If it is not, those before it have lost theirs. */
-  private takeRequest(xid: number): RequestHeader | undefined {
+  private dequeueRequest(xid: number): RequestHeader | undefined {
     const index = this.pending.findIndex((header) => header.xid === xid);
     return index === -1 ? undefined : this.pending.splice(0, index + 1).at(-1);
   }
@@ -130,7 +132,7 @@ export class PacketDecoder {
 type ReadFrame = (archive: BinaryInputArchive, sizeBytes: number) => Packet;
 
 /** The frames of one direction; the first is of another form than the rest. */
-class Direction {
+class StreamDecoder {
   private readonly direction: Packet['direction'];
   private readonly readRest: ReadFrame;
   private readonly parser = new FrameParser(MAX_FRAME_BYTES);
@@ -149,8 +151,8 @@ class Direction {
     const { parser } = this;
     parser.push(chunk);
     try {
-      while (parser.next()) packets.push(this.read(parser.memory, parser.start, parser.end));
-      parser.holdRest();
+      while (parser.next()) packets.push(this.read(parser.buffer, parser.start, parser.end));
+      parser.saveRemainder();
     } catch (error) {
       if (!(error instanceof FrameLengthError)) throw error;
       this.isBroken = true;
@@ -159,13 +161,13 @@ class Direction {
     return packets;
   }
 
-  private read(memory: Buffer, start: number, end: number): Packet {
+  private read(buffer: Buffer, start: number, end: number): Packet {
     const sizeBytes = LENGTH_BYTES + end - start;
-    const archive = new BinaryInputArchive(memory, start, end, MAX_FRAME_BYTES);
+    const archive = new BinaryInputArchive(buffer, start, end, MAX_FRAME_BYTES);
     const read = this.readNext;
     this.readNext = this.readRest;
     try {
-      const packet = onOneLine(read(archive, sizeBytes));
+      const packet = escapeControlCharacters(read(archive, sizeBytes));
       if (archive.remainingBytes === 0 || packet.kind === 'undecodable') return packet;
       return undecodable(this.direction, `${packet.summary}: ${archive.remainingBytes} bytes too many`, sizeBytes);
     } catch (error) {
@@ -175,14 +177,14 @@ class Direction {
   }
 }
 
-function readFirstRequest(archive: BinaryInputArchive, sizeBytes: number): Packet {
+function decodeConnectRequest(archive: BinaryInputArchive, sizeBytes: number): Packet {
   const { request } = readConnectRequest(archive);
   const details = { header: null, record: request };
   const summary = connectRequestSummary(request);
   return { kind: 'connectRequest', direction: 'toServer', summary, details, sizeBytes };
 }
 
-function readFirstReply(archive: BinaryInputArchive, sizeBytes: number): Packet {
+function decodeConnectResponse(archive: BinaryInputArchive, sizeBytes: number): Packet {
   const response = readConnectResponse(archive);
   const details = { header: null, record: response };
   const summary = connectResponseSummary(response);
@@ -190,10 +192,10 @@ function readFirstReply(archive: BinaryInputArchive, sizeBytes: number): Packet 
 }
 
 /** A path may hold anything, if it comes from someone who means no good. */
-function onOneLine(packet: Packet): Packet {
+function escapeControlCharacters(packet: Packet): Packet {
   if (!/\p{Cc}/u.test(packet.summary)) return packet;
-  const escaped = (character: string) => JSON.stringify(character).slice(1, -1);
-  return { ...packet, summary: packet.summary.replace(/\p{Cc}/gu, escaped) };
+  const escapeCharacter = (character: string) => JSON.stringify(character).slice(1, -1);
+  return { ...packet, summary: packet.summary.replace(/\p{Cc}/gu, escapeCharacter) };
 }
 
 function textPacket(kind: Packet['kind'], direction: Packet['direction'], summary: string, sizeBytes: number): Packet {

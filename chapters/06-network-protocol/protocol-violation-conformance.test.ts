@@ -4,13 +4,13 @@
 import { Buffer } from 'node:buffer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { ConnectionClosedError, connectRaw, framed, type RawConnection } from '#testing/clients/raw-connection.node.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode, setDataRequest, statOf } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 /** Bytes from hexadecimal digits; blanks are for the reader. */
 const bytes = (...hex: string[]): Buffer => Buffer.from(hex.join('').replaceAll(' ', ''), 'hex');
@@ -45,7 +45,7 @@ async function answerTo(session: RawSession, opcode: number, body: string): Prom
 }
 
 describeServers('a client that breaks the protocol', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const ours = server.name === 'zoowalk';
   let bystander: RawSession;
 
@@ -60,7 +60,7 @@ describeServers('a client that breaks the protocol', (server) => {
   afterAll(async () => {
     using other = await openSession(running.port);
     await other.ok('setData', setDataRequest('/seen', 'x'));
-    expect((await bystander.notificationsSoFar()).map(({ path }) => path)).toEqual(['/seen']);
+    expect((await bystander.drainNotifications()).map(({ path }) => path)).toEqual(['/seen']);
     expect(await statOf(bystander, '/there')).toMatchObject({ version: 0, numChildren: 0 });
     bystander[Symbol.dispose]();
   });
@@ -219,7 +219,7 @@ describeServers('a client that breaks the protocol', (server) => {
     using session = await openSession(running.port);
     session.connection.send(bytes(int(0), int(0), int(0), int(30000), int(0), int(0), int(16), '00'.repeat(16), '00'));
     expect((await session.reply()).header).toMatchObject({ xid: 0, err: -6 });
-    expect(await session.connection.receiveRest()).toHaveLength(0);
+    expect(await session.connection.receiveRemaining()).toHaveLength(0);
   });
 
   test('requests behind a closeSession are not done: they are answered with -112, or not at all', async () => {
@@ -229,7 +229,7 @@ describeServers('a client that breaks the protocol', (server) => {
     for (let i = 0; i < 3; i++) session.send('create', { path: '/late', data: null, acl: [], flags: 0 });
     session.send('getData', { path: '/there', watch: false });
     // Who hangs up on requests that he has not read resets the connection, and may take his answers along.
-    const answers = await session.connection.receiveRest();
+    const answers = await session.connection.receiveRemaining();
     for (let at = 0; at < answers.length; at += 4 + answers.readInt32BE(at)) {
       const [xid, error] = [answers.readInt32BE(at + 4), answers.readInt32BE(at + 16)];
       expect(error).toBe(xid === 1 ? 0 : -112);
@@ -277,7 +277,7 @@ describeServers('a client that breaks the protocol', (server) => {
       const isSession = answer !== null && answer.readInt32BE(4) > 0;
       expect(answer === null ? 'closed' : isSession ? 'session' : 'refused').toBe(expected);
       if (expected === 'session') return;
-      expect(await connection.receiveRest()).toHaveLength(0);
+      expect(await connection.receiveRemaining()).toHaveLength(0);
     });
   }
 
@@ -296,17 +296,17 @@ describeServers('a client that breaks the protocol', (server) => {
   test('a four-letter word may come letter by letter, and what follows it is nothing', async () => {
     using connection = await connectRaw(running.port);
     for (const letter of 'ruok') connection.sendBytes(Buffer.from(letter));
-    expect((await connection.receiveRest()).toString()).toBe('imok');
+    expect((await connection.receiveRemaining()).toString()).toBe('imok');
     using longer = await connectRaw(running.port);
     longer.sendBytes(Buffer.from('ruok\r\nstat\n'));
-    expect((await longer.receiveRest()).toString()).toBe('imok');
+    expect((await longer.receiveRemaining()).toString()).toBe('imok');
   });
 
   test('many of them at once leave the server as it was', async () => {
     const connections = async (): Promise<number> =>
-      Number(/Connections: (\d+)/.exec(await fourLetterWord(running.port, 'srvr'))?.[1]);
+      Number(/Connections: (\d+)/.exec(await sendFourLetterWord(running.port, 'srvr'))?.[1]);
     // The bystander and the query itself, once the server has noticed that the earlier tests' clients are gone.
-    await expect.poll(connections, { timeout: GUARD_MS }).toBe(2);
+    await expect.poll(connections, { timeout: HANG_TIMEOUT_MS }).toBe(2);
     for (let i = 0; i < 20; i++) {
       const connection = await connectRaw(running.port);
       connection.sendBytes(i % 2 === 0 ? bytes('7fffffff') : connect('0000'));

@@ -71,13 +71,13 @@ export function encodeTransaction(transaction: Transaction): Buffer {
   scratch.reset();
   writeTransaction(scratch, transaction);
   const bytes = Buffer.from(scratch.bytes());
-  if (scratch.capacityBytes > KEPT_SCRATCH_BYTES) scratch.replaceMemory(FIRST_SCRATCH_BYTES);
+  if (scratch.capacityBytes > MAX_RETAINED_SCRATCH_BYTES) scratch.replaceMemory(INITIAL_SCRATCH_BYTES);
   return bytes;
 }
 
-const FIRST_SCRATCH_BYTES = 0x1000;
-const KEPT_SCRATCH_BYTES = 0x10_0000;
-const scratch = new BinaryOutputArchive(FIRST_SCRATCH_BYTES);
+const INITIAL_SCRATCH_BYTES = 0x1000;
+const MAX_RETAINED_SCRATCH_BYTES = 0x10_0000;
+const scratch = new BinaryOutputArchive(INITIAL_SCRATCH_BYTES);
 
 /** @throws {TxnError | ArchiveError} */
 export const decodeTransaction = (bytes: Buffer): Transaction =>
@@ -125,7 +125,7 @@ function readStep(type: number, data: Buffer): TxnBody {
 }
 
 function readTxnBody(archive: BinaryInputArchive, type: number): TxnBody {
-  if (type === OpCode.closeSession && isBare(archive)) return { type, record: null };
+  if (type === OpCode.closeSession && hasNoCloseSessionBody(archive)) return { type, record: null };
   if (type === OpCode.create) return { type, record: readCreateTxn(archive) };
   if (type === OpCode.multi) return { type, record: readSteps(archive) };
   return { type, record: recordTypeOf(type).read(archive) } as TxnBody;
@@ -135,7 +135,7 @@ function readTxnBody(archive: BinaryInputArchive, type: number): TxnBody {
  * Before 3.6, and with `closeSessionTxn.enabled=false`, a closeSession has no record: nothing follows its header, or the
  * digest does. A digest begins with its version, 2, and is too short for a list of two paths.
  */
-function isBare(archive: BinaryInputArchive): boolean {
+function hasNoCloseSessionBody(archive: BinaryInputArchive): boolean {
   if (archive.remainingBytes !== TXN_DIGEST_BYTES) return archive.remainingBytes === 0;
   const start = archive.position;
   const first = archive.readInt();

@@ -10,15 +10,15 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { connectRaw } from '#testing/clients/raw-connection.node.js';
 import { handshake, openSession } from '#testing/clients/raw-session.node.js';
 import { setData, statOf } from '#testing/clients/requests.js';
-import { describeServerProcesses, type ServerProgram } from '#testing/harness/describe-server-processes.js';
+import { describeServerProcesses, type ServerLauncher } from '#testing/harness/describe-server-processes.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { openCClient } from '#testing/peers/c-client.node.js';
 import { openNodeClient } from '#testing/peers/node-client.node.js';
 import { peers, systemPython, zkCliScript } from '#testing/peers/peers.node.js';
 import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
-import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
-import { openGate } from '#testing/processes/switchable-proxy.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
+import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
 /** A server behind a gate, which clients connect to. */
 interface Behind extends AsyncDisposable {
@@ -28,18 +28,18 @@ interface Behind extends AsyncDisposable {
   restart(signal: NodeJS.Signals): Promise<void>;
 }
 
-async function startBehindGate(program: ServerProgram): Promise<Behind> {
+async function startBehindGate(program: ServerLauncher): Promise<Behind> {
   const first = await program.start();
-  const gate = await openGate(first.port);
+  const gate = await startSwitchableProxy(first.port);
   const parts: AsyncDisposable[] = [first, gate];
   return {
     port: gate.port,
     restart: async (signal) => {
       await first.kill(signal);
-      gate.shut();
+      gate.disconnect();
       const second = await program.start({ dataDir: first.dataDir });
       parts.unshift(second);
-      gate.open(second.port);
+      gate.forwardTo(second.port);
     },
     [Symbol.asyncDispose]: async () => {
       for (const part of parts) await part[Symbol.asyncDispose]();
@@ -72,8 +72,8 @@ async function ownerOf(port: number, path: string): Promise<string> {
 
 describeWithPeers([peers.kazoo], 'the Python client', () => {
   describeServerProcesses('kazoo with', (server) => {
-    function startKazoo(port: number): Conversation {
-      return converse(systemPython, ['-c', kazooProgram(port)]);
+    function startKazoo(port: number): InteractiveProcess {
+      return spawnInteractive(systemPython, ['-c', kazooProgram(port)]);
     }
 
     test.each(['SIGTERM', 'SIGKILL'] as const)('keeps its session over a restart by %s', async (signal) => {
@@ -86,7 +86,7 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
       expect(await ownerOf(running.port, '/kazoo/mine')).toBe(session);
       await setFromElsewhere(running.port, '/kazoo', 'after');
       await kazoo.waitFor(/data after\n/);
-      kazoo.type('which session?');
+      kazoo.sendLine('which session?');
       await kazoo.waitFor(new RegExp(`session ${session} `));
       proves('SE-20');
     });
@@ -98,7 +98,7 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
       await endSession(running.port, BigInt(`0x${session}`), Buffer.from(password ?? '', 'hex'));
       const states = (await kazoo.waitFor(/state LOST\n[\s\S]*state CONNECTED\n/)).match(/state \w+/g);
       expect(states).toEqual(['state SUSPENDED', 'state LOST', 'state CONNECTED']);
-      kazoo.type('which session?');
+      kazoo.sendLine('which session?');
       const [, another] = /session (\w+) /.exec(await kazoo.waitFor(/session \w+ \w+\n/)) ?? [];
       expect(another).not.toBe(session);
       using other = await openSession(running.port);
@@ -136,9 +136,9 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
       await using running = await startBehindGate(server);
       await using client = await openCClient(running.port);
       const [, session] = /new session id: 0x(\w+)\n/.exec(await client.waitFor(/new session id: .*\n/)) ?? [];
-      client.type('create +e /mine');
+      client.sendLine('create +e /mine');
       await client.waitFor(/name = \/mine\n/);
-      client.type('get /mine');
+      client.sendLine('get /mine');
       await client.waitFor(/ephemeralOwner.*\n/);
       await running.restart('SIGKILL');
       expect(await client.waitFor(/state = CONNECTED_STATE\n/)).toContain('state = CONNECTING_STATE\n');
@@ -155,10 +155,10 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
     test('keeps its session, its ephemeral node and its watch over a restart', async () => {
       await using running = await startBehindGate(server);
-      await using shell = converse(zkCliScript, ['-server', `127.0.0.1:${running.port}`], zkCliEnvironment());
+      await using shell = spawnInteractive(zkCliScript, ['-server', `127.0.0.1:${running.port}`], zkCliEnvironment());
       await shell.waitFor(/state:SyncConnected type:None/);
-      shell.type('create -e /mine before');
-      shell.type('get -s -w /mine');
+      shell.sendLine('create -e /mine before');
+      shell.sendLine('get -s -w /mine');
       const [, session] = /ephemeralOwner = 0x(\w+)\n/.exec(await shell.waitFor(/ephemeralOwner = .*\n/)) ?? [];
       await running.restart('SIGTERM');
       const states = (await shell.waitFor(/state:SyncConnected type:None/)).match(/state:\w+/g);
@@ -166,7 +166,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       expect(await ownerOf(running.port, '/mine')).toBe(session);
       await setFromElsewhere(running.port, '/mine', 'after');
       await shell.waitFor(/state:SyncConnected type:NodeDataChanged path:\/mine\n/);
-      shell.type('get /mine');
+      shell.sendLine('get /mine');
       await shell.waitFor(/after\n/);
       proves('SE-20');
     });

@@ -19,8 +19,8 @@ import {
   type ZooKeeper,
 } from '#simulator/cluster/server/simulated-server.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const CONFIG = '/payout/config';
@@ -31,7 +31,7 @@ async function begin(
   names: readonly string[] = ['w1'],
   options: Partial<SimulatedServerOptions> = {},
 ): Promise<{ zoo: SimulatedServer; clients: ZooKeeper[]; w1: ZooKeeper }> {
-  const zoo = new SimulatedServer({ seed: 7, network: CALM_NETWORK, ...options });
+  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK, ...options });
   await zoo.settle(zoo.start());
   const clients: ZooKeeper[] = [];
   for (const name of names) clients.push(await zoo.settle(zoo.connect(name)));
@@ -83,14 +83,14 @@ test('a configuration with a mistake', () => {
 });
 
 test('what the disk sees of a first start', async () => {
-  const zoo = new SimulatedServer({ seed: 7, network: CALM_NETWORK });
+  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
   const steps: string[] = [];
   const note = (text: string): number => steps.push(`${ms(zoo.simulation.nowMs)} ${text}`);
   zoo.simulation.onEvent((event) => {
     if (!('path' in event) || !event.path.startsWith(DATA)) return;
     const name = event.path.slice(DATA.length + 1);
     if (event.kind === 'create') note(`create \`${name}\``);
-    if (event.kind === 'write') note(`write ${grouped(event.sizeBytes)} bytes`);
+    if (event.kind === 'write') note(`write ${formatThousands(event.sizeBytes)} bytes`);
     if (event.kind === 'sync') note(name === '' ? 'sync the folder' : 'sync it');
     if (event.kind === 'rename') note(`rename it to \`${event.to.slice(DATA.length + 1)}\``);
   });
@@ -243,7 +243,7 @@ test('a client that sends 5000 writes at once', async () => {
     const { zoo, clients, w1 } = await begin(['w1', 'w2'], { config: { globalOutstandingLimit } });
     const server = zoo.server as ZooKeeperServer;
     const syncs = countedSyncs(zoo);
-    const pauses = vi.spyOn(server, 'paused').mock.calls;
+    const pauses = vi.spyOn(server, 'onPaused').mock.calls;
     let most = 0;
     zoo.simulation.onEvent(() => {
       most = Math.max(most, server.outstanding);
@@ -279,6 +279,8 @@ test('what the log says of lost data, and of too many connections', async () => 
 test('four-letter words', async () => {
   const { zoo } = await begin();
   const labels = (text = ''): unknown[] => text.split('\n').map((line) => line.split(':')[0]);
-  expect(labels(shown('Latency')).slice(1)).toEqual(labels(String(zoo.server?.answerWord('srvr')).trimEnd()));
-  expect(`${shown('whitelist')}\n`).toBe(zoo.server?.answerWord('ruok'));
+  expect(labels(shown('Latency')).slice(1)).toEqual(
+    labels(String(zoo.server?.executeFourLetterWord('srvr')).trimEnd()),
+  );
+  expect(`${shown('whitelist')}\n`).toBe(zoo.server?.executeFourLetterWord('ruok'));
 });

@@ -23,10 +23,10 @@ import type { Database } from '#32-storage/database.js';
 export type FourLetterWords = ReadonlyMap<string, FourLetterWord>;
 
 /** @param server who is asked; null when it serves no clients at present */
-export type FourLetterWord = (server: MonitoredServer | null) => WordAnswer;
+export type FourLetterWord = (server: MonitoredServer | null) => FourLetterResponse;
 
 /** A promise if the word needs the disk. */
-export type WordAnswer = string | Promise<string>;
+export type FourLetterResponse = string | Promise<string>;
 
 /** A server that serves clients, as those see it who look after it. */
 export interface MonitoredServer {
@@ -44,7 +44,7 @@ export interface MonitoredServer {
   readonly startedMs: number;
   readonly stats: ServerStats;
   readonly connections: readonly MonitoredConnection[];
-  readonly connectionThrottle: Pick<ConnectionThrottle, 'dropChance'>;
+  readonly connectionThrottle: Pick<ConnectionThrottle, 'dropProbability'>;
   /** Requests that were read and not answered yet. */
   readonly outstanding: number;
   readonly database: MonitoredDatabase;
@@ -59,7 +59,7 @@ export interface MonitoredServer {
 
 export type MonitoredDatabase = Pick<
   Database,
-  'commitTimes' | 'commitSizes' | 'snapshotTimes' | 'startTimes' | 'startTxns' | 'digestMismatches'
+  'commitTimes' | 'commitSizes' | 'snapshotTimes' | 'loadTimes' | 'replayedTxns' | 'digestMismatches'
 >;
 
 export type MonitoredTree = Pick<
@@ -94,7 +94,7 @@ export interface MonitoredConnection extends Watcher {
   /** Requests of this connection that were read and not answered yet. */
   readonly outstanding: number;
   /** Whether what the client sends is read now. */
-  readonly isRead: boolean;
+  readonly isReading: boolean;
   /** Whether the client has not taken all that was sent. */
   readonly hasUnsentBytes: boolean;
   /** Of the last request that was answered: which operation, its number, and the last transaction then. */
@@ -107,20 +107,20 @@ export interface MonitoredConnection extends Watcher {
 }
 
 /**
- * @param allowed the words that may be answered; `*` allows all
+ * @param whitelist the words that may be answered; `*` allows all
  * @param server who is asked; null when it serves no clients at present
  * @returns null when the word is none
  */
-export function fourLetterAnswer(
-  words: FourLetterWords,
-  allowed: readonly string[],
-  word: string,
+export function runFourLetterWord(
+  commands: FourLetterWords,
+  whitelist: readonly string[],
+  name: string,
   server: MonitoredServer | null,
-): WordAnswer | null {
-  const answer = words.get(word);
-  if (!answer) return null;
-  if (!allowed.includes(word) && !allowed.includes('*')) {
-    return `${word} is not executed because it is not in the whitelist.\n`;
+): FourLetterResponse | null {
+  const command = commands.get(name);
+  if (!command) return null;
+  if (!whitelist.includes(name) && !whitelist.includes('*')) {
+    return `${name} is not executed because it is not in the whitelist.\n`;
   }
-  return answer(server);
+  return command(server);
 }

@@ -1,14 +1,14 @@
 /** kazoo, the Python client, with a server that is a process of its own: the same with Apache's server and ours. */
 import { expect, test } from 'vitest';
 import { describeServerProcesses } from '#testing/harness/describe-server-processes.js';
-import { describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { runKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 describeWithPeers([peers.kazoo], 'the Python client', () => {
   describeServerProcesses('kazoo with', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     /** Runs a program that prints what it has put into `out`, as JSON. */
     async function kazoo(program: string): Promise<Record<string, unknown>> {

@@ -4,20 +4,20 @@
  */
 import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 
-const FIRST_BYTES = 4096;
-const KEPT_BYTES = 0x4_0000;
-const KEPT_ARCHIVES = 64;
+const INITIAL_CAPACITY_BYTES = 4096;
+const MAX_POOLED_CAPACITY_BYTES = 0x4_0000;
+const MAX_POOLED_ARCHIVES = 64;
 
 export class OutputPool {
   private readonly free: ReplyArchive[] = [];
 
-  take(): ReplyArchive {
-    return this.free.pop() ?? new ReplyArchive(FIRST_BYTES);
+  acquire(): ReplyArchive {
+    return this.free.pop() ?? new ReplyArchive(INITIAL_CAPACITY_BYTES);
   }
 
   /** Nobody reads its memory any more. */
-  giveBack(archive: ReplyArchive): void {
-    if (archive.capacityBytes > KEPT_BYTES || this.free.length >= KEPT_ARCHIVES) return;
+  release(archive: ReplyArchive): void {
+    if (archive.capacityBytes > MAX_POOLED_CAPACITY_BYTES || this.free.length >= MAX_POOLED_ARCHIVES) return;
     archive.reset();
     this.free.push(archive);
   }

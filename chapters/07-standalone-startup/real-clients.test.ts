@@ -10,17 +10,17 @@ import { expect, test } from 'vitest';
 import { openSession } from '#testing/clients/raw-session.node.js';
 import { setData } from '#testing/clients/requests.js';
 import { describeServerProcesses } from '#testing/harness/describe-server-processes.js';
-import { describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { type CClient, openCClient, runCClient } from '#testing/peers/c-client.node.js';
 import { type NodeClientError, openNodeClient } from '#testing/peers/node-client.node.js';
 import { peers, zkCliScript } from '#testing/peers/peers.node.js';
 import { runZkCli, runZkCliCommand, zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
-import { converse } from '#testing/processes/interactive-process.node.js';
+import { spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
 describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     /** What it printed, each stream line by line; what watches print comes from a thread of its own, at any place. */
     async function shell(port: number, commands: readonly string[]) {
@@ -179,10 +179,10 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       const module = 'org.apache.zookeeper.server.auth.DigestLoginModule';
       writeFileSync(file, `Client { ${module} required username="alice" password="secret"; };\n`);
       const env = zkCliEnvironment({ 'java.security.auth.login.config': file });
-      await using client = converse(zkCliScript, ['-server', `127.0.0.1:${running.port}`], env);
+      await using client = spawnInteractive(zkCliScript, ['-server', `127.0.0.1:${running.port}`], env);
       const states = (await client.waitFor(/state:AuthFailed/)).match(/state:\w+/g);
       expect(states).toEqual(['state:SyncConnected', 'state:AuthFailed']);
-      client.type('ls /');
+      client.sendLine('ls /');
       expect(await client.waitFor(/Not connected|KeeperErrorCode = AuthFailed/)).not.toContain('state:');
       rmSync(folder, { recursive: true });
     });
@@ -205,7 +205,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
   describeServerProcesses('cli_mt with', (server) => {
     /** Types a line, and waits for the end of its answer. */
     async function ask(client: CClient, line: string, end: RegExp): Promise<string> {
-      client.type(line);
+      client.sendLine(line);
       return client.waitFor(end);
     }
 
@@ -237,7 +237,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
       expect(await ask(client, 'get /none', done)).toContain('/none: rc = -101\n');
       expect(await ask(client, 'create /c', done)).toContain('rc = -110\n');
       expect(await ask(client, 'sync /c', created)).toContain('[/c]: rc = 0\n\tname = /c\n');
-      client.type('wexists /c/n-0000000000');
+      client.sendLine('wexists /c/n-0000000000');
       expect(await ask(client, 'delete /c/n-0000000000', /\n.*rc = 0\n/)).toContain(
         'DELETED_EVENT state = CONNECTED_STATE for path /c/n-0000000000\n',
       );
@@ -254,7 +254,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
 });
 
 describeServerProcesses('node-zookeeper-client with', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   async function errorOf(promise: Promise<unknown>): Promise<string> {
     return promise.then(

@@ -13,7 +13,7 @@ import { Buffer } from 'node:buffer';
 import type { Clock, Connection, ConnectionHandler, Log } from '#00-introduction/world.js';
 import type { Watcher } from '#02-watch/watch-manager.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
-import type { SaslAnswer, SaslLogin } from '#03-acl/sasl-login.js';
+import type { SaslLogin, SaslResult } from '#03-acl/sasl-login.js';
 import { ArchiveError, BinaryInputArchive, type BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import {
@@ -32,10 +32,10 @@ import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
-import type { Backlogged, BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
+import type { BackloggedConnection, BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
 import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
-import type { MonitoredConnection, WordAnswer } from '#07-standalone-startup/four-letter-words.js';
+import type { FourLetterResponse, MonitoredConnection } from '#07-standalone-startup/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/output-pool.js';
 import { connectResponse } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
@@ -44,7 +44,7 @@ import type { Request, Requester } from '#12-request-processors/request.js';
 import { RequestOrder } from '#12-request-processors/request-order.js';
 import { Latencies } from '#12-request-processors/stats/latencies.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 /** What a connection needs of the server behind it. */
 export interface CnxnServer {
@@ -61,14 +61,14 @@ export interface CnxnServer {
   /** It only answers reads, which its clients are told. */
   readonly isReadOnly: boolean;
 
-  /** The answer comes as `sessionCreated`, `refuseSession` or `close`. */
-  connectSession(cnxn: ServerCnxn, request: ConnectRequest): void;
+  /** The answer comes as `finishSessionInit`, `sendSessionExpired` or `close`. */
+  processConnectRequest(cnxn: ServerCnxn, request: ConnectRequest): void;
   /** A client that speaks is alive. */
   touch(session: Session): void;
   /** @returns false when the client has proved nothing */
   authenticate(cnxn: ServerCnxn, packet: AuthPacket): boolean | Promise<boolean>;
   /** The next step of a log-in by SASL. */
-  logIn(cnxn: ServerCnxn, token: Buffer): SaslAnswer;
+  processSasl(cnxn: ServerCnxn, token: Buffer): SaslResult;
   /**
    * @param archive stands at the request's body, and is valid during the call
    * @param frameBytes the length of the request
@@ -82,19 +82,19 @@ export interface CnxnServer {
     frameBytes: number,
   ): void;
   /** @returns false when a request of this length is one too many of the large ones */
-  hasRoomFor(frameBytes: number): boolean;
+  checkRequestSize(frameBytes: number): boolean;
   /** The answer to a four-letter word; null when it is none. */
-  answerWord(word: string): WordAnswer | null;
+  executeFourLetterWord(command: string): FourLetterResponse | null;
 
   /** Something was written: `flush` is to be called before the turn ends. */
-  needsFlush(cnxn: ServerCnxn): void;
+  scheduleFlush(cnxn: ServerCnxn): void;
   /** The bytes of a chunk are handled. */
-  turnDone(): void;
+  flushReplies(): void;
   /** It does not read any more: `resumeIfReady` is to be called when the server has caught up. */
-  paused(cnxn: ServerCnxn): void;
+  onPaused(cnxn: ServerCnxn): void;
   /** It is to close when its client has read the last replies. */
-  ended(cnxn: ServerCnxn): void;
-  closed(cnxn: ServerCnxn): void;
+  onClosing(cnxn: ServerCnxn): void;
+  onClosed(cnxn: ServerCnxn): void;
   /** Found itself wrong: the server can't go on. */
   fail(error: unknown): void;
 }
@@ -104,14 +104,14 @@ const FLUSH_ABOVE_BYTES = 0x4_0000;
 /** Back-pressure: the server stops reading requests from a client when it owes that client this much. */
 const PAUSE_ABOVE_BYTES = 0x10_0000;
 /** So much is taken from a client that reads slowly. */
-const MAX_HELD_BYTES = 0x1_0000;
-const WORD_LETTERS = 4;
+const MAX_BUFFERED_BYTES = 0x1_0000;
+const FOUR_LETTER_WORD_BYTES = 4;
 const LENGTH_BYTES = 4;
 /** The frame's length and the ReplyHeader. */
-const REPLY_HEAD_BYTES = 20;
+const REPLY_HEADER_BYTES = 20;
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
-export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection, Backlogged {
+export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection, BackloggedConnection {
   /** That of its session, once it has one. */
   order = new RequestOrder<Request>();
   /** Null until the handshake is done. */
@@ -136,8 +136,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private readonly connection: Connection;
   private readonly parser: FrameParser;
   private readonly input: BinaryInputArchive;
-  private readonly outputs: OutputPool;
-  private readonly backlogs: BacklogLimit;
+  private readonly outputPool: OutputPool;
+  private readonly backlogLimit: BacklogLimit;
   private readonly queue: SendQueue;
   /** What was written since the last flush; null when nothing was. */
   private output: ReplyArchive | null = null;
@@ -145,11 +145,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private frameStart = 0;
   private lengthBeforeFrameBytes = 0;
   /** The connection ends once the queue is empty. */
-  private endsWhenSent = false;
+  private closesWhenDrained = false;
   private isFirstFrame = true;
   /** Until it has its session, or it is clear who its client is, nothing else is read. */
-  private isBeingKnown = false;
-  private knowsReadOnly = false;
+  private isAwaitingHandshake = false;
+  private hasReadOnlyField = false;
   /** Nothing is read any more. */
   private isClosing = false;
   /** Nothing is sent any more, though `closed` may be still to come. */
@@ -157,10 +157,10 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   isClosed = false;
   private isPaused = false;
 
-  constructor(server: CnxnServer, connection: Connection, outputs: OutputPool, backlogs: BacklogLimit) {
+  constructor(server: CnxnServer, connection: Connection, outputPool: OutputPool, backlogLimit: BacklogLimit) {
     this.server = server;
-    this.outputs = outputs;
-    this.backlogs = backlogs;
+    this.outputPool = outputPool;
+    this.backlogLimit = backlogLimit;
     this.queue = new SendQueue(connection);
     this.connection = connection;
     this.establishedMs = server.clock.wallMs();
@@ -186,7 +186,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     return this.order.length + this.throttledCount;
   }
 
-  get isRead(): boolean {
+  get isReading(): boolean {
     return !this.isClosing && !this.isPaused;
   }
 
@@ -207,14 +207,14 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.parser.push(chunk);
     try {
       while (this.canReadFrame() && this.parser.next()) this.readFrame();
-      this.parser.holdRest();
+      this.parser.saveRemainder();
       // An idle connection must not keep its last request in memory.
       this.input.reset(NO_BYTES, 0, 0);
       this.pauseIfNeeded();
     } catch (error) {
-      this.refuse(error);
+      this.handleReadError(error);
     }
-    this.server.turnDone();
+    this.server.flushReplies();
   }
 
   drained(): void {
@@ -229,25 +229,25 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.isClosed = true;
     this.isClosing = true;
     this.discardQueued();
-    this.server.closed(this);
+    this.server.onClosed(this);
   }
 
   private canReadFrame(): boolean {
-    return !this.isClosing && !this.isBeingKnown && !this.isPaused;
+    return !this.isClosing && !this.isAwaitingHandshake && !this.isPaused;
   }
 
   private readFrame(): void {
-    const { memory, start, end } = this.parser;
-    if (!this.server.hasRoomFor(end - start)) throw new TooManyLargeRequestsError(end - start);
-    this.input.reset(memory, start, end);
+    const { buffer, start, end } = this.parser;
+    if (!this.server.checkRequestSize(end - start)) throw new TooManyLargeRequestsError(end - start);
+    this.input.reset(buffer, start, end);
     this.countReceived(LENGTH_BYTES + end - start);
     if (this.session === null) {
-      this.connect();
+      this.handleConnectRequest();
     } else {
       const { xid, type } = RequestHeader.read(this.input);
       if (type === OpCode.auth) this.authenticate(xid);
-      else if (type === OpCode.sasl) this.logIn(xid);
-      else if (!this.server.access.isLetIn(this.identities)) this.turnAway(xid);
+      else if (type === OpCode.sasl) this.processSasl(xid);
+      else if (!this.server.access.meetsAuthRequirement(this.identities)) this.rejectUnauthenticated(xid);
       else this.server.submit(this, this.session, xid, type, this.input, end - start);
       if (this.budget.reservedBytes > 0 && this.isFull) this.pauseIfNeeded();
     }
@@ -255,83 +255,83 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** The request that is being submitted, from a position on, to be kept. */
   copyBody(start: number): Buffer {
-    return Buffer.from(this.parser.memory.subarray(start, this.parser.end));
+    return Buffer.from(this.parser.buffer.subarray(start, this.parser.end));
   }
 
   /** Takes effect for all requests that come after it, and for none that came before. */
   private authenticate(xid: number): void {
-    const isProved = this.server.authenticate(this, AuthPacket.read(this.input));
-    if (typeof isProved === 'boolean') {
-      this.answerProof(xid, isProved);
+    const authResult = this.server.authenticate(this, AuthPacket.read(this.input));
+    if (typeof authResult === 'boolean') {
+      this.sendAuthReply(xid, authResult);
       return;
     }
-    this.isBeingKnown = true;
-    isProved
-      .then((isIt) => {
+    this.isAwaitingHandshake = true;
+    authResult
+      .then((isAuthenticated) => {
         if (this.isClosing) return;
-        this.isBeingKnown = false;
-        this.answerProof(xid, isIt);
+        this.isAwaitingHandshake = false;
+        this.sendAuthReply(xid, isAuthenticated);
         this.resumeIfReady();
-        this.server.turnDone();
+        this.server.flushReplies();
       })
       .catch((error) => this.server.fail(error));
   }
 
-  private answerProof(xid: number, isProved: boolean): void {
+  private sendAuthReply(xid: number, isAuthenticated: boolean): void {
     this.beginReply(xid);
-    this.endReply(NO_ZXID, isProved ? ErrorCode.OK : ErrorCode.AuthFailed);
-    if (!isProved) this.closeAfterReplies();
+    this.endReply(NO_ZXID, isAuthenticated ? ErrorCode.OK : ErrorCode.AuthFailed);
+    if (!isAuthenticated) this.closeAfterReplies();
   }
 
   /** The same, in several steps. */
-  private logIn(xid: number): void {
-    const { token, error } = this.server.logIn(this, GetSASLRequest.read(this.input).token ?? NO_BYTES);
+  private processSasl(xid: number): void {
+    const { token, error } = this.server.processSasl(this, GetSASLRequest.read(this.input).token ?? NO_BYTES);
     SetSASLResponse.write(this.beginReply(xid), { token });
     this.endReply(NO_ZXID, error);
     if (error !== ErrorCode.OK) this.closeAfterReplies();
   }
 
   /** It has not said who it is, and this server wants to know. */
-  private turnAway(xid: number): void {
+  private rejectUnauthenticated(xid: number): void {
     this.beginReply(xid);
     this.endReply(NO_ZXID, ErrorCode.SessionClosedRequireSaslAuth);
     this.closeAfterReplies();
   }
 
-  addIdentities(proved: Identities): void {
+  addIdentities(authenticated: Identities): void {
     const isNew = ({ scheme, id }: Id): boolean =>
-      !this.identities.some((known) => known.scheme === scheme && known.id === id);
-    this.identities = [...this.identities, ...proved.filter(isNew).map(detached)];
+      !this.identities.some((existing) => existing.scheme === scheme && existing.id === id);
+    this.identities = [...this.identities, ...authenticated.filter(isNew).map(copyIdentity)];
   }
 
-  private connect(): void {
+  private handleConnectRequest(): void {
     this.isFirstFrame = false;
-    const { request, knowsReadOnly } = readConnectRequest(this.input);
-    this.knowsReadOnly = knowsReadOnly;
-    this.isBeingKnown = true;
-    this.server.connectSession(this, request);
+    const { request, hasReadOnlyField } = readConnectRequest(this.input);
+    this.hasReadOnlyField = hasReadOnlyField;
+    this.isAwaitingHandshake = true;
+    this.server.processConnectRequest(this, request);
   }
 
-  private refuse(error: unknown): void {
-    if (!isClientsFault(error)) {
+  private handleReadError(error: unknown): void {
+    if (!isClientError(error)) {
       this.server.fail(error);
       return;
     }
-    if (error instanceof FrameLengthError && this.isFirstFrame && this.answerWord()) return;
-    const who = this.session ? `session 0x${hex(this.session.id)}` : 'a client without a session';
-    this.server.log.warn(`closing the connection of ${who} at ${addressText(this.remote)}: ${error.message}`);
+    if (error instanceof FrameLengthError && this.isFirstFrame && this.checkFourLetterWord()) return;
+    const clientLabel = this.session ? `session 0x${hex(this.session.id)}` : 'a client without a session';
+    this.server.log.warn(`closing the connection of ${clientLabel} at ${formatAddress(this.remote)}: ${error.message}`);
     this.close();
   }
 
   /** What is no length may be a four-letter word. */
-  private answerWord(): boolean {
-    this.countReceived(WORD_LETTERS);
+  private checkFourLetterWord(): boolean {
+    this.countReceived(FOUR_LETTER_WORD_BYTES);
     this.isClosing = true;
-    const word = this.parser.memory.toString('latin1', 0, WORD_LETTERS);
-    const answer = this.askServer(word);
-    if (answer === null) return false;
-    if (typeof answer === 'string') this.sendText(answer);
-    else this.sendTextLater(word, answer);
+    const command = this.parser.buffer.toString('latin1', 0, FOUR_LETTER_WORD_BYTES);
+    const response = this.tryFourLetterWord(command);
+    if (response === null) return false;
+    if (typeof response === 'string') this.sendText(response);
+    else this.sendTextAsync(command, response);
     return true;
   }
 
@@ -341,23 +341,23 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.connection.end();
   }
 
-  private sendTextLater(word: string, text: Promise<string>): void {
+  private sendTextAsync(command: string, text: Promise<string>): void {
     // `echo conf | nc` closes its side before the answer is ready.
     this.connection.allowHalfOpen?.();
     text
-      .then((ready) => this.sendText(ready))
+      .then((resolvedText) => this.sendText(resolvedText))
       .catch((error) => {
-        this.server.log.warn(`there is no answer to ${word}`, error);
+        this.server.log.warn(`there is no answer to ${command}`, error);
         this.connection.destroy();
       });
   }
 
   /** Whatever goes wrong while somebody looks at the server, it goes on. */
-  private askServer(word: string): WordAnswer | null {
+  private tryFourLetterWord(command: string): FourLetterResponse | null {
     try {
-      return this.server.answerWord(word);
+      return this.server.executeFourLetterWord(command);
     } catch (error) {
-      this.server.log.warn(`there is no answer to ${word}`, error);
+      this.server.log.warn(`there is no answer to ${command}`, error);
       return null;
     }
   }
@@ -387,21 +387,21 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     const { frameStart, lengthBeforeFrameBytes } = this;
     const output = this.openOutput();
     if (error !== ErrorCode.OK) {
-      output.truncate(frameStart + REPLY_HEAD_BYTES, lengthBeforeFrameBytes + REPLY_HEAD_BYTES);
+      output.truncate(frameStart + REPLY_HEADER_BYTES, lengthBeforeFrameBytes + REPLY_HEADER_BYTES);
       output.patchInt(frameStart + 16, error);
     }
     output.patchLong(frameStart + 8, zxid);
-    this.server.stats.responseWritten(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES);
+    this.server.stats.recordResponseSize(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES);
     this.endFrame(output);
   }
 
-  answered({ operation, xid, receivedMs, reservation }: Request, lastZxid: Zxid): void {
+  onReplied({ operation, xid, receivedMs, reservation }: Request, lastZxid: Zxid): void {
     if (reservation) this.budget.release(reservation);
     this.lastOpcode = operation.opcode;
     // Pings and the like have a number of their own; what matters is the last one that the client has counted.
     if (xid >= 0) this.lastXid = xid;
     this.lastZxid = lastZxid;
-    this.latencies.answered(receivedMs);
+    this.latencies.onReplyWritten(receivedMs);
   }
 
   resetStats(): void {
@@ -415,22 +415,22 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   process(type: number, path: string, zxid: Zxid, acl: readonly ACL[] | null): void {
     if (!this.server.access.permits(acl, Perms.read, this.identities)) return;
-    this.server.stats.watchEvents.tell(type, path, zxid);
+    this.server.stats.watchEvents.record(type, path, zxid);
     const reply = this.beginReply(Xid.notification);
     WatcherEvent.write(reply, { type, state: KeeperState.SyncConnected, path });
     this.endReply(zxid, ErrorCode.OK);
   }
 
-  sessionCreated(session: Session): void {
+  finishSessionInit(session: Session): void {
     if (this.isClosing) return;
-    this.isBeingKnown = false;
+    this.isAwaitingHandshake = false;
     this.session = session;
     this.writeConnectResponse(session);
     this.resumeIfReady();
   }
 
   /** The session that the client wants back is gone, or is not its own. */
-  refuseSession(): void {
+  sendSessionExpired(): void {
     this.writeConnectResponse(null);
     this.closeAfterReplies();
   }
@@ -439,37 +439,37 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   flush(): void {
     const { output } = this;
     if (output === null) return;
-    this.latencies.repliesLeft(this.server.clock);
+    this.latencies.onRepliesFlushed(this.server.clock);
     const isBlocked = this.hasUnsentBytes;
     // Until the socket drains, output collects in one archive. An archive for each small event would waste most of its memory.
     if (isBlocked && output.lengthBytes <= FLUSH_ABOVE_BYTES && !this.isClosing) return;
     this.output = null;
-    if (this.isClosed || this.isDestroyed) this.outputs.giveBack(output);
+    if (this.isClosed || this.isDestroyed) this.outputPool.release(output);
     else if (isBlocked || output.lengthBytes > output.position) this.enqueue(output);
     // What is not taken is the connection's until it is sent.
-    else if (this.connection.write(output.bytes())) this.outputs.giveBack(output);
+    else if (this.connection.write(output.bytes())) this.outputPool.release(output);
   }
 
   private enqueue(output: ReplyArchive): void {
     const excessBytes = this.unsentBytes > PAUSE_ABOVE_BYTES ? output.position : 0;
     // A copy has the exact size, and frees the archive.
-    for (const piece of output.pieces(Buffer.from(output.bytes()))) this.queue.push(piece);
-    this.outputs.giveBack(output);
-    if (excessBytes > 0) this.backlogs.add(this, excessBytes);
+    for (const chunk of output.chunks(Buffer.from(output.bytes()))) this.queue.push(chunk);
+    this.outputPool.release(output);
+    if (excessBytes > 0) this.backlogLimit.add(this, excessBytes);
     this.sendQueued();
   }
 
   private sendQueued(): void {
     this.queue.send();
-    this.backlogs.shrink(this, this.queue.lengthBytes);
-    if (!this.endsWhenSent || this.queue.lengthBytes > 0) return;
-    this.endsWhenSent = false;
+    this.backlogLimit.shrink(this, this.queue.lengthBytes);
+    if (!this.closesWhenDrained || this.queue.lengthBytes > 0) return;
+    this.closesWhenDrained = false;
     this.connection.end();
   }
 
   private discardQueued(): void {
     this.queue.clear();
-    this.backlogs.shrink(this, 0);
+    this.backlogLimit.shrink(this, 0);
   }
 
   closeAfterReplies(): void {
@@ -477,9 +477,9 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.isClosing = true;
     this.flush();
     if (this.isClosed) return;
-    this.endsWhenSent = true;
+    this.closesWhenDrained = true;
     this.sendQueued();
-    this.server.ended(this);
+    this.server.onClosing(this);
   }
 
   /** At once, without an answer. */
@@ -492,7 +492,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   closeForBacklog(excessBytes: number): void {
     this.server.log.warn(
-      `closing the connection of ${addressText(this.remote)}: it left ${excessBytes} bytes unread, the most of any client, ` +
+      `closing the connection of ${formatAddress(this.remote)}: it left ${excessBytes} bytes unread, the most of any client, ` +
         'and the server has no room for more. The client has to read its watch events faster, or watch fewer nodes',
     );
     this.close();
@@ -500,12 +500,12 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   private writeConnectResponse(session: Session | null): void {
     const output = this.beginFrame();
-    writeConnectResponse(output, connectResponse(session, this.server.isReadOnly), this.knowsReadOnly);
+    writeConnectResponse(output, connectResponse(session, this.server.isReadOnly), this.hasReadOnlyField);
     this.endFrame(output);
   }
 
   private openOutput(): ReplyArchive {
-    this.output ??= this.outputs.take();
+    this.output ??= this.outputPool.acquire();
     return this.output;
   }
 
@@ -521,7 +521,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     output.patchInt(this.frameStart, output.lengthBytes - this.lengthBeforeFrameBytes - LENGTH_BYTES);
     this.countSent();
     if (output.lengthBytes <= FLUSH_ABOVE_BYTES) {
-      this.server.needsFlush(this);
+      this.server.scheduleFlush(this);
       return;
     }
     this.flush();
@@ -540,7 +540,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.isPaused = false;
     this.connection.resume();
     // frames that came behind the one that made it pause
-    if (this.parser.heldBytesCount > 0) this.data(NO_BYTES);
+    if (this.parser.bufferedBytes > 0) this.data(NO_BYTES);
     return true;
   }
 
@@ -549,10 +549,10 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (!this.isPaused) {
       if (!this.mustPause()) return;
       this.isPaused = true;
-      this.server.paused(this);
+      this.server.onPaused(this);
     }
     // A client that reads slowly is listened to for a while, though nothing is done: it is alive as long as it pings.
-    if (!this.isFull || this.parser.heldBytesCount > MAX_HELD_BYTES) this.connection.pause();
+    if (!this.isFull || this.parser.bufferedBytes > MAX_BUFFERED_BYTES) this.connection.pause();
   }
 
   private get isFull(): boolean {
@@ -560,7 +560,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   private mustPause(): boolean {
-    if (this.isBeingKnown || this.isFull) return true;
+    if (this.isAwaitingHandshake || this.isFull) return true;
     return this.outstanding > 0 && this.server.isOverloaded;
   }
 }
@@ -571,8 +571,8 @@ class TooManyLargeRequestsError extends Error {
   }
 }
 
-const isClientsFault = (error: unknown): error is Error =>
+const isClientError = (error: unknown): error is Error =>
   error instanceof FrameLengthError || error instanceof ArchiveError || error instanceof TooManyLargeRequestsError;
 
 /** An id may be a slice of the credentials that it was parsed from, and would keep them in memory. Joining makes a copy. */
-const detached = ({ scheme, id }: Id): Id => ({ scheme, id: id && [id.slice(0, 1), id.slice(1)].join('') });
+const copyIdentity = ({ scheme, id }: Id): Id => ({ scheme, id: id && [id.slice(0, 1), id.slice(1)].join('') });

@@ -11,21 +11,21 @@ import type { ServerConfig } from '#07-standalone-startup/config/server-config.j
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { maxElementBytes, ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import { auditServer } from '#12-request-processors/audit/audit-log.js';
+import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
-import { DecidingChain } from '#12-request-processors/primary-chain.js';
+import { PrimaryChain } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner } from '#12-request-processors/request-chain.js';
 import { SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { endIsInPieces } from '#32-storage/startup/recovery-error.js';
+import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error.js';
 
 /** Its number, as it goes into the ids of sessions. */
 const SERVER_ID = 1n;
 
-const FEW_CONNECTIONS = 4;
+const MAX_CONNECTIONS_FOR_BLOCKING_SYNC = 4;
 
 export interface ServerOptions {
   /** The four-letter words that it answers. Default: none. */
@@ -42,11 +42,11 @@ export class StandaloneServer {
   private readonly words: FourLetterWords;
   private readonly cnxns: ServerCnxnFactory;
   private database: Database | null = null;
-  private serving: ZooKeeperServer | null = null;
+  private zkServer: ZooKeeperServer | null = null;
   /** The part of its chain that writes the log. */
-  private syncing: SyncRequestProcessor<Request> | null = null;
+  private syncProcessor: SyncRequestProcessor<Request> | null = null;
   /** Settles when other data have taken the place of these. */
-  private replacing: Promise<void> = Promise.resolve();
+  private pendingRestore: Promise<void> = Promise.resolve();
   private stopping: Promise<void> | null = null;
   private reportFailure!: (error: Error) => void;
 
@@ -62,7 +62,7 @@ export class StandaloneServer {
 
   /** Who serves the clients; null before the data are read. */
   get server(): ZooKeeperServer | null {
-    return this.serving;
+    return this.zkServer;
   }
 
   /** Where clients with TLS connect; `NO_PORT`: nowhere. */
@@ -82,27 +82,27 @@ export class StandaloneServer {
       const address = await cnxns.open();
       const database = await openDatabase(world, { ...config, maxElementBytes: maxElementBytes(config) });
       this.database = database;
-      if (!database.isWhole) throw endIsInPieces(database.directories);
-      if (!database.isNew) await database.keepRecovered();
-      this.serve(database);
-      auditServer(world.log, config, 'serverStart', 'success');
+      if (!database.isComplete) throw incompleteFuzzySnapshotError(database.directories);
+      if (!database.isNew) await database.persistRecoveredState();
+      this.startServing(database);
+      auditServerEvent(world.log, config, 'serverStart', 'success');
       return address;
     } catch (error) {
-      auditServer(world.log, config, 'serverStart', 'failure');
+      auditServerEvent(world.log, config, 'serverStart', 'failure');
       await this.stop();
       throw error;
     }
   }
 
-  private serve(database: Database): void {
+  private startServing(database: Database): void {
     const { world, config, cnxns, words } = this;
-    this.serving = new ZooKeeperServer({
+    this.zkServer = new ZooKeeperServer({
       ...{ world, config, cnxns, database, words },
       serverId: SERVER_ID,
-      makeChain: (owner) => this.makeChain(owner, database),
-      failed: (error) => this.fail(error),
+      createChain: (owner) => this.setupRequestProcessors(owner, database),
+      onFailure: (error) => this.fail(error),
     });
-    this.serving.start();
+    this.zkServer.start();
   }
 
   /**
@@ -113,16 +113,16 @@ export class StandaloneServer {
    * @throws {RecoveryError} (as a rejection) it is damaged: nothing has changed
    */
   async restore(snapshot: SnapshotFileName): Promise<Zxid> {
-    const { database, serving, syncing, cnxns } = this;
-    if (database === null || serving === null || this.stopping) throw new Error('the server does not run');
+    const { database, zkServer, syncProcessor, cnxns } = this;
+    if (database === null || zkServer === null || this.stopping) throw new Error('the server does not run');
     const data = database.readReplacement(snapshot);
-    serving.stop();
-    syncing?.stop();
-    cnxns.serveNobody();
+    zkServer.stop();
+    syncProcessor?.stop();
+    cnxns.stopServing();
     try {
-      this.replacing = database.replaceBy(data);
-      await this.replacing;
-      if (!this.stopping) this.serve(database);
+      this.pendingRestore = database.replaceWith(data);
+      await this.pendingRestore;
+      if (!this.stopping) this.startServing(database);
     } catch (error) {
       this.fail(error);
       throw error;
@@ -137,10 +137,10 @@ export class StandaloneServer {
   }
 
   private async close(): Promise<void> {
-    if (this.serving !== null) auditServer(this.world.log, this.config, 'serverStop', 'invoked');
-    this.serving?.stop();
+    if (this.zkServer !== null) auditServerEvent(this.world.log, this.config, 'serverStop', 'invoked');
+    this.zkServer?.stop();
     await this.cnxns.close();
-    await this.replacing.catch(() => {});
+    await this.pendingRestore.catch(() => {});
     await this.database?.close();
   }
 
@@ -153,15 +153,16 @@ export class StandaloneServer {
     this.stop().then(report, report);
   }
 
-  private makeChain(owner: ChainOwner, database: Database): DecidingChain {
+  private setupRequestProcessors(owner: ChainOwner, database: Database): PrimaryChain {
     const { cnxns } = this;
     const { clock, log } = this.world;
-    const surroundings = {
+    const dependencies = {
       clock,
-      leavesWork: (request: Request) => isPipelined(request) || (isOfSession(request) && cnxns.size > FEW_CONNECTIONS),
-      readsAnswered: () => owner.state.stats.reads,
-      batchDone: () => owner.batchDone(),
-      failed: (error: unknown) => owner.fail(error),
+      hasConcurrentWork: (request: Request) =>
+        isPipelined(request) || (isSessionOperation(request) && cnxns.size > MAX_CONNECTIONS_FOR_BLOCKING_SYNC),
+      readCount: () => owner.state.stats.reads,
+      onBatchDone: () => owner.onBatchDone(),
+      onFailure: (error: unknown) => owner.fail(error),
     };
     const txnLog = {
       append: ({ txn }: Request): void => {
@@ -171,10 +172,10 @@ export class StandaloneServer {
       commitNow: () => database.commitNow(),
     };
     const next = (final: RequestProcessor): RequestProcessor => {
-      this.syncing = new SyncRequestProcessor(surroundings, this.config, txnLog, final);
-      return this.syncing;
+      this.syncProcessor = new SyncRequestProcessor(dependencies, this.config, txnLog, final);
+      return this.syncProcessor;
     };
-    return new DecidingChain({
+    return new PrimaryChain({
       ...{ mode: 'standalone', serverId: SERVER_ID, settings: this.config },
       ...{ clock, log, database, owner, next, lastZxid: database.tree.lastProcessedZxid },
     });
@@ -185,4 +186,5 @@ export class StandaloneServer {
 const isPipelined = ({ requester }: Request): boolean => requester !== null && requester.order.length > 1;
 
 /** Where one client comes or goes, others do, if there are more than a few. */
-const isOfSession = ({ operation }: Request): boolean => operation === createSession || operation === closeSession;
+const isSessionOperation = ({ operation }: Request): boolean =>
+  operation === createSession || operation === closeSession;

@@ -8,11 +8,11 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, Perms } from '#06-network-protocol/znode/acls.js';
 import { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
-import { clientNetworks } from '#08-cluster-startup/network/secure-networks.node.js';
+import { createClientNetworks } from '#08-cluster-startup/network/secure-networks.node.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { CertificateAuthority, type Certified } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority, type KeyAndCert } from '#testing/fixtures/certificates.node.js';
 import { isWindows } from '#testing/harness/platform.node.js';
 import { proves } from '#testing/harness/proves.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
@@ -117,7 +117,7 @@ describe('a client with TLS', () => {
   test('is let in by an authority that is below another one, and nobody else of that one is', async () => {
     const ofTeam = new CertificateAuthority('CN=payout', authority);
     await using server = await start({ 'ssl.trustStore.location': file('payout.pem', ofTeam.cert) });
-    const askRuok = (own: Certified): Promise<string> => {
+    const askRuok = (own: KeyAndCert): Promise<string> => {
       const socket = tls.connect({ port: server.securePort, host: '127.0.0.1', ...own, ca: authority.cert });
       socket.write('ruok');
       return textOf(socket).catch(() => '');
@@ -131,7 +131,7 @@ describe('a client with TLS', () => {
     const world = realWorld();
     const properties = { ...CONFIG, secureClientPort: '0', dataDir: folder, clientPort: '0', [early]: 'true' };
     const configuration = readConfiguration({ properties }, { disk: world.disk, absolutePath: String });
-    const cnxns = new ServerCnxnFactory(world, configuration.server, clientNetworks(world, configuration));
+    const cnxns = new ServerCnxnFactory(world, configuration.server, createClientNetworks(world, configuration));
     await cnxns.open();
     await expect(nameOf(cnxns.securePort)).rejects.toThrow();
     await cnxns.close();

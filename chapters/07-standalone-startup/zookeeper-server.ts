@@ -12,51 +12,51 @@ import type { Clock, Log, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { TreeWatches } from '#02-watch/watch-manager.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
-import type { Proved } from '#03-acl/auth-providers.js';
+import type { AuthResult } from '#03-acl/auth-providers.js';
 import { BoundedAccessControl } from '#03-acl/bounded-access-control.js';
-import { type SaslAnswer, SaslLogin } from '#03-acl/sasl-login.js';
+import { SaslLogin, type SaslResult } from '#03-acl/sasl-login.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { AuthPacket, ConnectRequest } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
+  type FourLetterResponse,
   type FourLetterWords,
-  fourLetterAnswer,
   type MonitoredServer,
-  type WordAnswer,
+  runFourLetterWord,
 } from '#07-standalone-startup/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { ConnectionThrottle } from '#09-session-creation/connection-throttle.js';
-import { decideHandshake, type ElsewhereReason } from '#09-session-creation/session-handshake.js';
+import { decideHandshake, type RejectionReason } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { AuditLog } from '#12-request-processors/audit/audit-log.js';
 import type { Operation } from '#12-request-processors/operations/operation.js';
 import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
-import type { Request, Reservation, SentRequest } from '#12-request-processors/request.js';
+import type { RawRequest, Request, Reservation } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
 import { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
 import { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 /** Of one connection: an ACL for `auth` names them all, and each request is compared with all. */
 const MAX_IDENTITIES = 64;
 /** Of all of them together: they go to the leader with each write. */
 const MAX_IDENTITIES_CHARACTERS = 0x1_0000;
 /** Of what a stranger calls a scheme, in the log. */
-const SHOWN_CHARACTERS = 100;
+const MAX_LOGGED_SCHEME_LENGTH = 100;
 
 const areWithinLimits = (identities: Identities): boolean =>
   identities.length <= MAX_IDENTITIES &&
   identities.reduce((sum, { id }) => sum + (id?.length ?? 0), 0) <= MAX_IDENTITIES_CHARACTERS;
 
 /** What a server is given. It closes none of it. */
-export interface ServerParts {
+export interface ServerDependencies {
   readonly world: World;
   readonly config: ServerConfig;
   readonly cnxns: ServerCnxnFactory;
@@ -65,9 +65,9 @@ export interface ServerParts {
   readonly serverId: bigint;
   /** The four-letter words that it answers. */
   readonly words: FourLetterWords;
-  readonly makeChain: (owner: ChainOwner) => RequestChain;
+  readonly createChain: (owner: ChainOwner) => RequestChain;
   /** Called when nothing can be acknowledged any more. */
-  readonly failed: (error: unknown) => void;
+  readonly onFailure: (error: unknown) => void;
 }
 
 export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner {
@@ -83,7 +83,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   readonly watches = new TreeWatches();
   readonly state: ServerState;
 
-  private readonly parts: ServerParts;
+  private readonly dependencies: ServerDependencies;
   private readonly cnxns: ServerCnxnFactory;
   private readonly chain: RequestChain;
   private readonly inProcess = new RequestsInProcess();
@@ -91,12 +91,12 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   readonly connectionThrottle: ConnectionThrottle;
   private isStopped = false;
 
-  constructor(parts: ServerParts) {
-    const { world, config, database } = parts;
-    this.parts = parts;
+  constructor(dependencies: ServerDependencies) {
+    const { world, config, database } = dependencies;
+    this.dependencies = dependencies;
     this.world = world;
     this.config = config;
-    this.cnxns = parts.cnxns;
+    this.cnxns = dependencies.cnxns;
     this.log = world.log;
     this.clock = world.clock;
     this.maxFrameBytes = config.juteMaxBufferBytes;
@@ -106,8 +106,11 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     const { clock, watches, access, stats, inProcess } = this;
     const audit = config.auditEnabled ? new AuditLog(this.log, access) : undefined;
     this.state = { clock, tree: database.tree, watches, access, stats, inProcess, audit };
-    this.chain = parts.makeChain(this);
-    this.throttler = new RequestThrottler({ clock, stats, inProcess, letIn: (request) => this.letIn(request) }, config);
+    this.chain = dependencies.createChain(this);
+    this.throttler = new RequestThrottler(
+      { clock, stats, inProcess, admit: (request) => this.submitRequestNow(request) },
+      config,
+    );
   }
 
   // --------------------------------------------------------------------------------------- life cycle
@@ -117,7 +120,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.tree.listener = this.watches;
     this.chain.start();
     this.startedMs = this.clock.monotonicMs();
-    this.cnxns.serve(this);
+    this.cnxns.setZooKeeperServer(this);
   }
 
   /** Nobody is answered any more. Their connections are closed by whoever serves at this port next, or closes it. */
@@ -130,39 +133,39 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   /** Nothing can be acknowledged any more. */
   fail(error: unknown): void {
-    if (!this.isStopped) this.parts.failed(error);
+    if (!this.isStopped) this.dependencies.onFailure(error);
   }
 
   // ----------------------------------------------------------------------------------------- sessions
 
   /** @apache server.ZooKeeperServer#processConnectRequest */
-  connectSession(cnxn: ServerCnxn, request: ConnectRequest): void {
+  processConnectRequest(cnxn: ServerCnxn, request: ConnectRequest): void {
     const isLocal = this.chain.localSessions !== undefined;
-    if (!this.connectionThrottle.letsIn(request.sessionId === NO_SESSION, isLocal)) {
+    if (!this.connectionThrottle.checkLimit(request.sessionId === NO_SESSION, isLocal)) {
       this.stats.connectionsThrottled++;
       cnxn.close();
       return;
     }
-    this.stats.sessionsAsked++;
-    const isReadOnly = this.asksLostServers(request);
+    this.stats.connectRequests++;
+    const isReadOnly = this.requiresQuorum(request);
     const { lastZxid } = this;
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.config;
     const session = (id: SessionId): Session | undefined => this.chain.findSession(id);
-    const about = { isReadOnly, lastZxid, minSessionTimeoutMs, maxSessionTimeoutMs, session };
-    const decision = decideHandshake(request, about);
-    if (decision.kind === 'ask elsewhere') this.sendElsewhere(cnxn, request, decision.because);
-    else if (decision.kind === 'expired') cnxn.refuseSession();
+    const handshakeContext = { isReadOnly, lastZxid, minSessionTimeoutMs, maxSessionTimeoutMs, session };
+    const decision = decideHandshake(request, handshakeContext);
+    if (decision.kind === 'ask elsewhere') this.rejectConnection(cnxn, request, decision.because);
+    else if (decision.kind === 'expired') cnxn.sendSessionExpired();
     else if (decision.kind === 'new') this.createSession(cnxn, decision.timeoutMs);
-    else this.resumeSession(cnxn, decision.session, decision.timeoutMs);
+    else this.reopenSession(cnxn, decision.session, decision.timeoutMs);
   }
 
   /** A server that is cut off can't say whether a session of the ensemble is open. It can of those that no other one knows. */
-  private asksLostServers({ readOnly, sessionId }: ConnectRequest): boolean {
+  private requiresQuorum({ readOnly, sessionId }: ConnectRequest): boolean {
     return this.isReadOnly && (!readOnly || this.database.sessionTimeoutsMs.has(sessionId));
   }
 
-  private sendElsewhere(cnxn: ServerCnxn, { lastZxidSeen }: ConnectRequest, because: ElsewhereReason): void {
-    const reason = because === 'server is read-only' ? 'is read-only' : `has only reached 0x${hex(this.lastZxid)}`;
+  private rejectConnection(cnxn: ServerCnxn, { lastZxidSeen }: ConnectRequest, rejection: RejectionReason): void {
+    const reason = rejection === 'server is read-only' ? 'is read-only' : `has only reached 0x${hex(this.lastZxid)}`;
     this.log.warn(
       `refusing a client that has seen zxid 0x${hex(lastZxidSeen)}: this server ${reason}; the client has to try another server`,
     );
@@ -171,18 +174,18 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   private createSession(cnxn: ServerCnxn, timeoutMs: number): void {
     const session = this.chain.newSession(timeoutMs);
-    this.cnxns.bind(session, cnxn);
+    this.cnxns.addSession(session, cnxn);
     this.throttler.submit(this.newRequest(session, createSession, null, cnxn, 0, 0, null, null));
   }
 
-  private resumeSession(cnxn: ServerCnxn, session: Session, timeoutMs: number): void {
+  private reopenSession(cnxn: ServerCnxn, session: Session, timeoutMs: number): void {
     this.stats.sessionsResumed++;
     this.chain.resume(session, timeoutMs, (isOpen) => {
       if (cnxn.isClosed) return;
       if (isOpen) {
-        this.cnxns.bind(session, cnxn);
-        cnxn.sessionCreated(session);
-      } else cnxn.refuseSession();
+        this.cnxns.addSession(session, cnxn);
+        cnxn.finishSessionInit(session);
+      } else cnxn.sendSessionExpired();
     });
   }
 
@@ -190,34 +193,37 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.chain.touch(session);
   }
 
-  closeConnectionOf(id: SessionId): void {
+  closeSessionConnection(id: SessionId): void {
     this.cnxns.closeSession(id);
   }
 
   /** @returns false when the client has proved nothing */
   authenticate(cnxn: ServerCnxn, { scheme, auth }: AuthPacket): boolean | Promise<boolean> {
-    const take = (proved: Proved): boolean => {
-      const isProved = proved !== null && areWithinLimits([...cnxn.identities, ...proved]);
-      if (isProved) cnxn.addIdentities(proved);
+    const applyAuthResult = (proved: AuthResult): boolean => {
+      const isAuthenticated = proved !== null && areWithinLimits([...cnxn.identities, ...proved]);
+      if (isAuthenticated) cnxn.addIdentities(proved);
       else
-        this.noteAuthFailure(cnxn, `could not prove who it is by the scheme "${scheme?.slice(0, SHOWN_CHARACTERS)}"`);
-      return isProved;
+        this.recordAuthFailure(
+          cnxn,
+          `could not prove who it is by the scheme "${scheme?.slice(0, MAX_LOGGED_SCHEME_LENGTH)}"`,
+        );
+      return isAuthenticated;
     };
     const proved = this.access.authenticate(scheme ?? '', auth, cnxn);
-    return proved instanceof Promise ? proved.then(take) : take(proved);
+    return proved instanceof Promise ? proved.then(applyAuthResult) : applyAuthResult(proved);
   }
 
-  logIn(cnxn: ServerCnxn, token: Buffer): SaslAnswer {
+  processSasl(cnxn: ServerCnxn, token: Buffer): SaslResult {
     cnxn.saslLogin ??= new SaslLogin(this.config, this.world.random);
-    const answer = cnxn.saslLogin.next(token);
-    cnxn.addIdentities(answer.proved);
-    if (answer.failure) this.noteAuthFailure(cnxn, `could not log in by SASL: ${answer.failure.message}`);
-    return answer;
+    const saslResult = cnxn.saslLogin.next(token);
+    cnxn.addIdentities(saslResult.authenticatedIds);
+    if (saslResult.failure) this.recordAuthFailure(cnxn, `could not log in by SASL: ${saslResult.failure.message}`);
+    return saslResult;
   }
 
-  private noteAuthFailure({ remote }: ServerCnxn, what: string): void {
+  private recordAuthFailure({ remote }: ServerCnxn, description: string): void {
     this.stats.authFailures++;
-    this.log.warn(`${addressText(remote)} ${what}`);
+    this.log.warn(`${formatAddress(remote)} ${description}`);
   }
 
   // ----------------------------------------------------------------------------------------- requests
@@ -239,12 +245,12 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       return;
     }
     const { operation, record } = decoded;
-    const isPassedOn = this.chain.passesOnWrites && (operation.kind === 'write' || operation.awaitsLeader);
-    const sent = isPassedOn ? { opcode, body: cnxn.copyBody(bodyStart) } : null;
+    const isForwarded = this.chain.forwardsWrites && (operation.kind === 'write' || operation.awaitsLeader);
+    const raw = isForwarded ? { opcode, body: cnxn.copyBody(bodyStart) } : null;
     const largeBytes = this.isLarge(frameBytes) ? frameBytes : 0;
     this.inProcess.largeBytes += largeBytes;
     const reservation = this.reserve(cnxn, session, decoded, frameBytes);
-    this.throttler.submit(this.newRequest(session, operation, record, cnxn, xid, largeBytes, sent, reservation));
+    this.throttler.submit(this.newRequest(session, operation, record, cnxn, xid, largeBytes, raw, reservation));
   }
 
   /** A read with nothing ahead of it needs no reservation: its reply is counted before the next request is read. */
@@ -254,9 +260,9 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     return cnxn.budget.reserveForRead(decoded, frameBytes, this.tree, session.id, cnxn.identities);
   }
 
-  private letIn(request: Request): void {
+  private submitRequestNow(request: Request): void {
     try {
-      this.inProcess.started(request);
+      this.inProcess.onStarted(request);
       this.chain.submit(request);
     } catch (error) {
       this.fail(error);
@@ -270,7 +276,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     requester: ServerCnxn,
     xid: number,
     largeBytes: number,
-    sent: SentRequest | null,
+    raw: RawRequest | null,
     reservation: Reservation | null,
   ): Request {
     return {
@@ -280,33 +286,33 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       xid,
       operation,
       record,
-      owner: this.parts.serverId,
-      sent,
+      owner: this.dependencies.serverId,
+      raw,
       receivedMs: requester.receivedMs,
       largeBytes,
       reservation,
-      awaitsCommit: operation.kind === 'write' || (this.chain.isOneOfSeveral && operation.awaitsLeader === true),
+      awaitsCommit: operation.kind === 'write' || (this.chain.isReplicated && operation.awaitsLeader === true),
       txn: null,
     };
   }
 
-  batchDone(): void {
+  onBatchDone(): void {
     this.throttler.wake();
-    this.chain.batchDone();
-    this.turnDone();
+    this.chain.onBatchDone();
+    this.flushReplies();
     this.cnxns.resumePaused();
-    this.parts.database.snapshotIfDue();
+    this.dependencies.database.snapshotIfDue();
   }
 
   // ------------------------------------------------------------------------------------ for connections
 
   get isOverloaded(): boolean {
     const { globalOutstandingLimit } = this.config;
-    return this.inProcess.count > globalOutstandingLimit || this.throttler.waiting > globalOutstandingLimit;
+    return this.inProcess.count > globalOutstandingLimit || this.throttler.queueLength > globalOutstandingLimit;
   }
 
   /** @returns false when a request of so many bytes is one too many */
-  hasRoomFor(frameBytes: number): boolean {
+  checkRequestSize(frameBytes: number): boolean {
     if (!this.isLarge(frameBytes)) return true;
     if (this.inProcess.largeBytes + frameBytes <= this.config.largeRequestMaxBytes) return true;
     this.stats.largeRequestsRejected++;
@@ -318,31 +324,31 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     return largeRequestThresholdBytes !== -1 && frameBytes > largeRequestThresholdBytes;
   }
 
-  needsFlush(cnxn: ServerCnxn): void {
-    this.cnxns.needsFlush(cnxn);
+  scheduleFlush(cnxn: ServerCnxn): void {
+    this.cnxns.scheduleFlush(cnxn);
   }
 
-  turnDone(): void {
-    this.stats.repliesLeft(this.clock);
+  flushReplies(): void {
+    this.stats.onRepliesFlushed(this.clock);
     this.cnxns.flush();
   }
 
-  paused(cnxn: ServerCnxn): void {
-    this.cnxns.paused(cnxn);
+  onPaused(cnxn: ServerCnxn): void {
+    this.cnxns.onPaused(cnxn);
   }
 
-  ended(cnxn: ServerCnxn): void {
-    this.cnxns.limitTimeWithoutSession(cnxn);
+  onClosing(cnxn: ServerCnxn): void {
+    this.cnxns.startSessionlessTimer(cnxn);
   }
 
-  closed(cnxn: ServerCnxn): void {
+  onClosed(cnxn: ServerCnxn): void {
     this.stats.connectionsClosed++;
     this.cnxns.remove(cnxn);
     this.watches.removeWatcher(cnxn);
   }
 
-  answerWord(word: string): WordAnswer | null {
-    return fourLetterAnswer(this.parts.words, this.config.fourLetterWordsWhitelist, word, this);
+  executeFourLetterWord(word: string): FourLetterResponse | null {
+    return runFourLetterWord(this.dependencies.words, this.config.fourLetterWordsWhitelist, word, this);
   }
 
   // ----------------------------------------------------------------------------- for four-letter words
@@ -360,7 +366,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   }
 
   get serverId(): bigint {
-    return this.parts.serverId;
+    return this.dependencies.serverId;
   }
 
   get clientPort(): number {
@@ -376,7 +382,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   }
 
   get outstanding(): number {
-    return this.inProcess.count + this.throttler.waiting;
+    return this.inProcess.count + this.throttler.queueLength;
   }
 
   get sessions(): MonitoredServer['sessions'] {
@@ -392,7 +398,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   }
 
   get database(): Database {
-    return this.parts.database;
+    return this.dependencies.database;
   }
 
   /** As the last transaction left it; not to be changed. */

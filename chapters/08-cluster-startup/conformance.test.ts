@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import type { Log } from '#00-introduction/world.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeServers, describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { type ApacheServer, startApacheServer } from '#testing/peers/apache-server.node.js';
@@ -77,10 +77,10 @@ describeServers('a member without a quorum', ({ name }) => {
   test('says that it does not serve, and that it is well', async () => {
     const port = await startMember();
     for (const word of ['srvr', 'stat', 'wchs']) {
-      expect(await fourLetterWord(port, word)).toBe('This ZooKeeper instance is not currently serving requests\n');
+      expect(await sendFourLetterWord(port, word)).toBe('This ZooKeeper instance is not currently serving requests\n');
     }
-    expect(await fourLetterWord(port, 'ruok')).toBe('imok');
-    expect(await fourLetterWord(port, 'envi')).toMatch(/^Environment:\nzookeeper\.version=/);
+    expect(await sendFourLetterWord(port, 'ruok')).toBe('imok');
+    expect(await sendFourLetterWord(port, 'envi')).toMatch(/^Environment:\nzookeeper\.version=/);
     proves('FL-06', 'FL-09', 'PE-06');
   });
 
@@ -99,19 +99,19 @@ describeWithPeers([peers.apacheServer], 'a peer among servers of Apache', () => 
       [2, 3].map((myId) => startApacheServer({ config, myId, logLevel: 'info', ready: 'serving' })),
     );
     started.push(...apaches);
-    const modes = await Promise.all(apaches.map(({ port }) => fourLetterWord(port, 'srvr')));
+    const modes = await Promise.all(apaches.map(({ port }) => sendFourLetterWord(port, 'srvr')));
     expect(modes[1]).toContain('Mode: leader');
     const ours: ZoowalkProcess = await startZoowalkProcess({ config, myId: 1 });
     started.push(ours);
-    await ours.logged(/serving clients as follower, in epoch 1/);
+    await ours.waitForLog(/serving clients as follower, in epoch 1/);
 
     await apaches[1]?.kill();
     // It has taken over the tree as of 0x100000000, which the other one has not logged: so it leads.
-    await ours.logged(/serving clients as the leader, in epoch 2/);
+    await ours.waitForLog(/serving clients as the leader, in epoch 2/);
     const two = apaches[0] as ApacheServer;
     await eventually(
       'server 2 follows',
-      async () => (await fourLetterWord(two.port, 'srvr')).includes('Mode: follower'),
+      async () => (await sendFourLetterWord(two.port, 'srvr')).includes('Mode: follower'),
       two.logText,
     );
   });

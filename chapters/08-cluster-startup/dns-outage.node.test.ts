@@ -15,7 +15,7 @@ async function planWithNames(ids: readonly number[]): Promise<EnsembleUnderTest>
 }
 
 const start = (zoo: EnsembleUnderTest, dns: FakeDns, id: number): Promise<ZoowalkProcess> =>
-  zoo.startOurs(id, { program: [dns.flag, ...programArguments()] });
+  zoo.startZoowalk(id, { program: [dns.flag, ...programArguments()] });
 
 async function write(zoo: EnsembleUnderTest, id: number): Promise<void> {
   const client = await connect(zoo.connectStringOf(id));
@@ -32,10 +32,10 @@ describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
     using dns = new FakeDns(namesAt('127.0.0.1', 1, 2, 3));
     await using zoo = await planWithNames([1, 2, 3]);
     await Promise.all([1, 2, 3].map((id) => start(zoo, dns, id)));
-    const leader = await zoo.allServe();
+    const leader = await zoo.waitUntilServing();
     dns.set(outage);
     await zoo.kill(leader);
-    await write(zoo, await zoo.allServe());
+    await write(zoo, await zoo.waitUntilServing());
     expect(zoo.logText()).toMatch(/cannot resolve zoo\d.test .*using its last known address, 127.0.0.1/);
   });
 
@@ -45,7 +45,7 @@ describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
     // Four hanging names would fill the server's own thread pool. As observers, they leave two servers a quorum.
     for (const id of [1, 2, 3, 4]) Object.assign(zoo.member(id), { role: 'observer' });
     const servers = await Promise.all([5, 6].map((id) => start(zoo, dns, id)));
-    await write(zoo, await zoo.allServe());
+    await write(zoo, await zoo.waitUntilServing());
     for (const server of servers) expect(await server.kill('SIGTERM')).toEqual({ exitCode: 0, signal: null });
   });
 
@@ -53,10 +53,10 @@ describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
     using dns = new FakeDns(namesAt('127.0.0.1', 1, 2));
     await using zoo = await planWithNames([1, 2]);
     await Promise.all([1, 2].map((id) => start(zoo, dns, id)));
-    await zoo.allServe();
+    await zoo.waitUntilServing();
     await zoo.kill(1);
     dns.set({ ...namesAt('127.0.0.2', 1), ...namesAt('127.0.0.1', 2) });
     await start(zoo, dns, 1);
-    await write(zoo, await zoo.allServe());
+    await write(zoo, await zoo.waitUntilServing());
   });
 });

@@ -11,7 +11,7 @@ import {
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);
@@ -48,7 +48,7 @@ test('from which state to which: only to and from looking', async () => {
     for (let trouble = 0; trouble < 4; trouble++) {
       await zoo.simulation.runFor(random.integer(30_000));
       const member = zoo.members[random.integer(zoo.members.length)] as SimulatedMember;
-      if (random.chance(0.5)) member.crash();
+      if (random.withProbability(0.5)) member.crash();
       else network.isolate(member.machine.name);
       await zoo.simulation.runFor(random.integer(60_000));
       network.heal();
@@ -124,8 +124,8 @@ describe('three servers, a second apart', () => {
     let attempts = 0;
     zoo.simulation.onEvent((event) => {
       if (event.kind === 'connect' && event.from === 'zoo1' && event.port === QUORUM_PORT) attempts++;
-      if (event.kind === 'log') rows.push([wholeMs(event.atMs), event.machine, event.message]);
-      if (event.kind === 'listen') rows.push([wholeMs(event.atMs), event.machine, `listens on ${event.port}`]);
+      if (event.kind === 'log') rows.push([formatRoundedMs(event.atMs), event.machine, event.message]);
+      if (event.kind === 'listen') rows.push([formatRoundedMs(event.atMs), event.machine, `listens on ${event.port}`]);
     });
     for (const id of [1, 2, 3]) {
       await zoo.settle(zoo.member(id).start());
@@ -225,7 +225,7 @@ describe('a leader that is not heard', () => {
     let last = `${zoo.members.map(stateOf)}`;
     zoo.simulation.onEvent(({ atMs }) => {
       const states = zoo.members.map(stateOf);
-      if (`${states}` !== last) rows.set(wholeMs(atMs), states);
+      if (`${states}` !== last) rows.set(formatRoundedMs(atMs), states);
       last = `${states}`;
     });
     befall(zoo.leader as SimulatedMember, zoo);
@@ -239,10 +239,10 @@ describe('a leader that is not heard', () => {
     const rows = await rowsAfter(({ machine }) => machine.freeze(15_000));
     const [first, ...shown] = TEXT.table('| ms | zoo1 | zoo2 | zoo3 |');
     expect(first).toEqual([
-      wholeMs(10_000),
+      formatRoundedMs(10_000),
       'follows 3',
       'follows 3',
-      `leads, and stands still until ${wholeMs(25_000)}`,
+      `leads, and stands still until ${formatRoundedMs(25_000)}`,
     ]);
     expect(shown.map((cells) => cells.map((cell) => cell.replaceAll('*', '')))).toEqual(rows);
     const [from, to] = rows.slice(-3).map(([at = '']) => Number(at.replace(' ', ''))) as [number, number];

@@ -8,7 +8,7 @@ import type { PeerConfiguration } from '#08-cluster-startup/config/configuration
 import type { Role, Roles } from '#08-cluster-startup/role.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
-import { Restore, RestoreError } from '#29-zab/member/ensemble-restore.js';
+import { EnsembleRestore, RestoreError } from '#29-zab/member/ensemble-restore.js';
 import type { Database } from '#32-storage/database.js';
 
 interface Peer {
@@ -23,7 +23,7 @@ interface Peer {
 
 export class MemberRestore {
   /** From the moment when this server steps down until it is known what has come of it. */
-  pending: Restore | null = null;
+  pending: EnsembleRestore | null = null;
   private readonly peer: Peer;
   private leader: Role | null = null;
 
@@ -32,7 +32,7 @@ export class MemberRestore {
   }
 
   /** @returns the same roles; that of a leader can be ended from here */
-  watch(roles: Roles): Roles {
+  wrapRoles(roles: Roles): Roles {
     return {
       ...roles,
       leading: (vote) => {
@@ -43,7 +43,7 @@ export class MemberRestore {
   }
 
   /** Null when this server leads, and serves. */
-  get refusal(): string | null {
+  get rejectionReason(): string | null {
     const { state, server, currentVote } = this.peer;
     if (state === 'leading' && server !== null && this.pending === null) return null;
     if (state === 'leading' || currentVote === null) return 'The ensemble has no leader that serves; try again later';
@@ -57,15 +57,15 @@ export class MemberRestore {
     const data = await peer.database.readReplacementAsync(snapshot);
     // The state may have changed during the read.
     this.requireLeading();
-    const restore = new Restore(data);
-    const { server, peer: limits } = peer.configuration;
+    const restore = new EnsembleRestore(data);
+    const { server, peer: quorumConfig } = peer.configuration;
     // While it leads, it is for that role to give up.
-    const limitSearch = (): Timer =>
-      peer.world.clock.schedule(limits.initLimitTicks * server.tickTimeMs, () => {
-        if (peer.state === 'looking') this.giveUp('No leader was elected');
-        else timer = limitSearch();
+    const scheduleElectionTimeout = (): Timer =>
+      peer.world.clock.schedule(quorumConfig.initLimitTicks * server.tickTimeMs, () => {
+        if (peer.state === 'looking') this.abort('No leader was elected');
+        else timer = scheduleElectionTimeout();
       });
-    let timer = limitSearch();
+    let timer = scheduleElectionTimeout();
     peer.world.log.info('no longer leading: the next epoch is to begin with a snapshot that somebody has sent');
     this.pending = restore;
     this.leader?.stop();
@@ -78,12 +78,12 @@ export class MemberRestore {
   }
 
   private requireLeading(): void {
-    const { refusal } = this;
-    if (refusal !== null) throw new RestoreError(refusal);
+    const { rejectionReason } = this;
+    if (rejectionReason !== null) throw new RestoreError(rejectionReason);
   }
 
-  giveUp(why: string): void {
-    void this.pending?.giveUp(why);
+  abort(reason: string): void {
+    void this.pending?.abort(reason);
     this.pending = null;
   }
 }

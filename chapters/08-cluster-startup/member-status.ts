@@ -3,7 +3,7 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 
 /** The first two are about its network to the other members: clients still reach it. */
-export type MemberOrder = 'cut off' | 'heal' | 'drop clients';
+export type MemberCommand = 'cut off' | 'heal' | 'drop clients';
 
 export interface MemberStatus {
   readonly state: PeerState;
@@ -13,7 +13,7 @@ export interface MemberStatus {
   /** The last transaction in its log. */
   readonly zxid: Zxid;
   readonly connections: number;
-  readonly isCutOff: boolean;
+  readonly isPartitioned: boolean;
   /** How many orders it has carried out. */
-  readonly orders: number;
+  readonly commandCount: number;
 }

@@ -9,38 +9,38 @@
  */
 import type { Disk } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import { sortLogNames, sortSnapshotNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { makeDirectory } from '#32-storage/database.js';
+import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
+import { ensureDirectory } from '#32-storage/database.js';
 
-type Folders = Pick<ServerConfig, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
+type DataDirs = Pick<ServerConfig, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
 
-const INITIALIZE = 'initialize';
-const MARK = 'data-missing';
+const INITIALIZE_FILE = 'initialize';
+const MARKER_FILE = 'data-missing';
 
 /**
  * To be called before the data are read: a start writes the first ones.
- * @param isEmptyFine whether an empty folder is taken for a new one
+ * @param allowEmpty whether an empty folder is taken for a new one
  * @returns whether this server must not vote yet
  */
-export function lacksData(disk: Disk, folders: Folders, isEmptyFine: boolean): boolean {
-  const { dataDir, dataLogDir, autocreateDataDir } = folders;
-  const isNew = removeIfThere(disk, dataLogDir, INITIALIZE);
-  const directory = `${dataDir}/${VERSION_FOLDER}`;
-  if (isNew || isEmptyFine) {
-    dataHaveCome(disk, folders);
+export function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolean): boolean {
+  const { dataDir, dataLogDir, autocreateDataDir } = dirs;
+  const isNew = removeIfExists(disk, dataLogDir, INITIALIZE_FILE);
+  const directory = `${dataDir}/${VERSION_DIR}`;
+  if (isNew || allowEmpty) {
+    clearMissingDataMarker(disk, dirs);
     return false;
   }
-  if (disk.exists(`${directory}/${MARK}`)) return true;
-  if (hasData(disk, directory) || hasData(disk, `${dataLogDir}/${VERSION_FOLDER}`)) return false;
-  makeDirectory(disk, directory, autocreateDataDir);
-  disk.open(`${directory}/${MARK}`, 'create').close();
+  if (disk.exists(`${directory}/${MARKER_FILE}`)) return true;
+  if (hasData(disk, directory) || hasData(disk, `${dataLogDir}/${VERSION_DIR}`)) return false;
+  ensureDirectory(disk, directory, autocreateDataDir);
+  disk.open(`${directory}/${MARKER_FILE}`, 'create').close();
   disk.syncDirectory(directory);
   return true;
 }
 
 /** From now on it may vote. */
-export function dataHaveCome(disk: Disk, { dataDir }: Folders): void {
-  removeIfThere(disk, `${dataDir}/${VERSION_FOLDER}`, MARK);
+export function clearMissingDataMarker(disk: Disk, { dataDir }: DataDirs): void {
+  removeIfExists(disk, `${dataDir}/${VERSION_DIR}`, MARKER_FILE);
 }
 
 function hasData(disk: Disk, directory: string): boolean {
@@ -49,7 +49,7 @@ function hasData(disk: Disk, directory: string): boolean {
   return sortSnapshotNames(names).length + sortLogNames(names).length > 0;
 }
 
-function removeIfThere(disk: Disk, directory: string, name: string): boolean {
+function removeIfExists(disk: Disk, directory: string, name: string): boolean {
   const path = `${directory}/${name}`;
   if (!disk.exists(path)) return false;
   disk.remove(path);

@@ -4,9 +4,13 @@
  */
 import type { Clock, Log, World } from '#00-introduction/world.js';
 import { AccessControl } from '#03-acl/access-control.js';
-import { NO_LOGIN, type SaslAnswer } from '#03-acl/sasl-login.js';
+import { SASL_DISABLED, type SaslResult } from '#03-acl/sasl-login.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import { type FourLetterWords, fourLetterAnswer, type WordAnswer } from '#07-standalone-startup/four-letter-words.js';
+import {
+  type FourLetterResponse,
+  type FourLetterWords,
+  runFourLetterWord,
+} from '#07-standalone-startup/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { ServerStats } from '#12-request-processors/stats/server-stats.js';
@@ -23,69 +27,69 @@ export class NotServingServer implements CnxnServer {
   private readonly config: ServerConfig;
   private readonly cnxns: ServerCnxnFactory;
   private readonly words: FourLetterWords;
-  private readonly failed: (error: unknown) => void;
+  private readonly onFailure: (error: unknown) => void;
 
-  /** @param failed is told when something is wrong with the program itself */
+  /** @param onFailure is told when something is wrong with the program itself */
   constructor(
     { log, clock }: Pick<World, 'log' | 'clock'>,
     config: ServerConfig,
     cnxns: ServerCnxnFactory,
     words: FourLetterWords,
-    failed: (error: unknown) => void,
+    onFailure: (error: unknown) => void,
   ) {
     this.log = log;
     this.clock = clock;
     this.config = config;
     this.cnxns = cnxns;
     this.words = words;
-    this.failed = failed;
+    this.onFailure = onFailure;
     this.access = new AccessControl(config);
     this.maxFrameBytes = config.juteMaxBufferBytes;
     this.maxElementBytes = config.juteMaxBufferBytes;
   }
 
-  connectSession(cnxn: ServerCnxn): void {
+  processConnectRequest(cnxn: ServerCnxn): void {
     cnxn.close();
   }
 
-  answerWord(word: string): WordAnswer | null {
-    return fourLetterAnswer(this.words, this.config.fourLetterWordsWhitelist, word, null);
+  executeFourLetterWord(word: string): FourLetterResponse | null {
+    return runFourLetterWord(this.words, this.config.fourLetterWordsWhitelist, word, null);
   }
 
-  closed(cnxn: ServerCnxn): void {
+  onClosed(cnxn: ServerCnxn): void {
     this.cnxns.remove(cnxn);
   }
 
   fail(error: unknown): void {
-    this.failed(error);
+    this.onFailure(error);
   }
 
-  needsFlush(cnxn: ServerCnxn): void {
-    this.cnxns.needsFlush(cnxn);
+  scheduleFlush(cnxn: ServerCnxn): void {
+    this.cnxns.scheduleFlush(cnxn);
   }
 
-  turnDone(): void {
+  flushReplies(): void {
     this.cnxns.flush();
   }
 
-  paused(cnxn: ServerCnxn): void {
-    this.cnxns.paused(cnxn);
+  onPaused(cnxn: ServerCnxn): void {
+    this.cnxns.onPaused(cnxn);
   }
 
-  ended(cnxn: ServerCnxn): void {
-    this.cnxns.limitTimeWithoutSession(cnxn);
+  onClosing(cnxn: ServerCnxn): void {
+    this.cnxns.startSessionlessTimer(cnxn);
   }
 
   // There are no sessions here, so there are no requests.
   touch(): void {}
   submit(): void {}
-  hasRoomFor(): boolean {
+  checkRequestSize(): boolean {
     return true;
   }
   authenticate(): boolean {
     return false;
   }
-  logIn(): SaslAnswer {
-    return NO_LOGIN;
+  processSasl(): SaslResult {
+    return SASL_DISABLED;
   }
 }

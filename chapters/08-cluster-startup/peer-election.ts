@@ -12,7 +12,7 @@ export interface FastElectingPeer extends ElectingPeer {
 }
 
 /** Begins to listen at once. The first search waits until that works. */
-export function fastLeaderElection(peer: FastElectingPeer): Election {
+export function createFastLeaderElection(peer: FastElectingPeer): Election {
   const { world, configuration } = peer;
   const { minNotificationIntervalMs, maxNotificationIntervalMs } = configuration.peer;
   const election = new FastLeaderElection(

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { endingAfter } from '#testing/harness/platform.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { exitStatusAfter } from '#testing/harness/platform.node.js';
 import { proves } from '#testing/harness/proves.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
@@ -35,24 +35,24 @@ describe('three processes', () => {
     try {
       expect(one.logText()).toContain('Server 1, beside servers 2, 3, looks for a leader.\n');
       // Which of two that have met first elect the greater one depends on how fast they start; all agree in the end.
-      await Promise.all(servers.map((server) => server.logged(/serving clients as (the leader|follower)/)));
+      await Promise.all(servers.map((server) => server.waitForLog(/serving clients as (the leader|follower)/)));
       const leader = servers.find((server) => server.logText().includes('serving clients as the leader'));
       expect(leader).toBeDefined();
       for (const server of servers) {
         const mode = server === leader ? 'leader' : 'follower';
-        expect(await fourLetterWord(server.port, 'srvr')).toContain(`\nMode: ${mode}\n`);
-        expect(await fourLetterWord(server.port, 'ruok')).toBe('imok');
+        expect(await sendFourLetterWord(server.port, 'srvr')).toContain(`\nMode: ${mode}\n`);
+        expect(await sendFourLetterWord(server.port, 'ruok')).toBe('imok');
       }
 
       await leader?.kill('SIGKILL');
       const others = servers.filter((server) => server !== leader);
-      await Promise.all(others.map((server) => server.logged(/looking for a leader, round/, 2)));
+      await Promise.all(others.map((server) => server.waitForLog(/looking for a leader, round/, 2)));
       const [newFollower, newLeader] = others as [ZoowalkProcess, ZoowalkProcess];
-      await newLeader.logged(/serving clients as the leader, in epoch 2/);
-      await newFollower.logged(/serving clients as follower, in epoch 2/);
+      await newLeader.waitForLog(/serving clients as the leader, in epoch 2/);
+      await newFollower.waitForLog(/serving clients as follower, in epoch 2/);
 
       const endings = await Promise.all(others.map((server) => server.kill('SIGTERM')));
-      expect(endings).toEqual(others.map(() => endingAfter('SIGTERM')));
+      expect(endings).toEqual(others.map(() => exitStatusAfter('SIGTERM')));
     } finally {
       await Promise.all([one, two, three].map((server) => server[Symbol.asyncDispose]()));
     }
@@ -62,16 +62,16 @@ describe('three processes', () => {
 describe('one process', () => {
   test('alone among three looks on, and stops when told to', async () => {
     await using server = await start(await ensembleOf(3), 2);
-    await server.logged(/no leader yet; asking again/);
-    expect(await fourLetterWord(server.port, 'srvr')).toMatch(/^This ZooKeeper instance is not currently serving/);
-    expect(await server.kill('SIGTERM')).toEqual(endingAfter('SIGTERM'));
+    await server.waitForLog(/no leader yet; asking again/);
+    expect(await sendFourLetterWord(server.port, 'srvr')).toMatch(/^This ZooKeeper instance is not currently serving/);
+    expect(await server.kill('SIGTERM')).toEqual(exitStatusAfter('SIGTERM'));
   });
 
   test('as the only member of its ensemble leads', async () => {
     await using server = await start({ ...(await ensembleOf(1)), standaloneEnabled: 'false' }, 1);
     expect(server.logText()).toContain('Server 1, beside no others, looks for a leader.\n');
-    await server.logged(/serving clients as the leader/);
-    expect(await server.kill('SIGINT')).toEqual(endingAfter('SIGINT'));
+    await server.waitForLog(/serving clients as the leader/);
+    expect(await server.kill('SIGINT')).toEqual(exitStatusAfter('SIGINT'));
   });
 
   test('whose port for votes is taken tries three times, then ends with 14', async () => {
@@ -102,8 +102,8 @@ describe('one process', () => {
         'quorumListenOnAllIPs=true if others reach this machine by it\n',
     );
     await using other = await start({ ...config, quorumListenOnAllIPs: 'true' }, 1);
-    await other.logged(/no leader yet; asking again/);
-    expect(await other.kill('SIGTERM')).toEqual(endingAfter('SIGTERM'));
+    await other.waitForLog(/no leader yet; asking again/);
+    expect(await other.kill('SIGTERM')).toEqual(exitStatusAfter('SIGTERM'));
     proves('CF-39', 'QC-13');
   });
 

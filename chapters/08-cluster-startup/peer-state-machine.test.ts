@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { InvariantViolation, invariant } from '#00-introduction/invariant.js';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
-import { PeerStateMachine, type PeerStateParts } from '#08-cluster-startup/peer-state-machine.js';
+import { type PeerStateDependencies, PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
 import type { Election, Role } from '#08-cluster-startup/role.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import { serverId } from '#14-leader-election/server-id.js';
@@ -47,12 +47,12 @@ class Scripted {
   readonly machine: PeerStateMachine;
   readonly life: Promise<void>;
 
-  constructor({ id = 1n, role = 'participant' as PeerRole, parts = {} as Partial<PeerStateParts> } = {}) {
+  constructor({ id = 1n, role = 'participant' as PeerRole, parts = {} as Partial<PeerStateDependencies> } = {}) {
     this.machine = new PeerStateMachine({
       world: this.simulation.machine('server').world,
       id: serverId(id),
       role: () => role,
-      makeElection: () => this.makeElection(),
+      createElection: () => this.makeElection(),
       roles: {
         leading: (vote) => this.begin(vote),
         following: (vote) => this.begin(vote),
@@ -188,7 +188,7 @@ describe('a peer', () => {
 
 describe('a peer whose roles end too soon', () => {
   /** How long it waits before it looks, after each of so many roles. */
-  async function pausesAfter(lastedMs: readonly number[], parts: Partial<PeerStateParts> = {}, role?: PeerRole) {
+  async function pausesAfter(lastedMs: readonly number[], parts: Partial<PeerStateDependencies> = {}, role?: PeerRole) {
     const peer = new Scripted({ parts, ...(role ? { role } : {}) });
     await peer.runFor();
     const pausesMs: number[] = [];
@@ -281,7 +281,7 @@ describe('a peer that is stopped', () => {
       world: parts.simulation.machine('other').world,
       id: serverId(1n),
       role: () => 'participant',
-      makeElection: () => expect.unreachable(),
+      createElection: () => expect.unreachable(),
       roles: { leading: never, following: never, observing: never },
       tickTimeMs: TICK_MS,
       observerElectionDelayMs: 0,

@@ -15,13 +15,13 @@ import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 
-export interface PeerStateParts {
+export interface PeerStateDependencies {
   readonly world: Pick<World, 'clock' | 'random' | 'log'>;
   readonly id: ServerId;
   /** By the configuration in force. */
   readonly role: () => PeerRole;
   /** Makes another one; the one before was shut down. */
-  readonly makeElection: () => Election;
+  readonly createElection: () => Election;
   readonly roles: Roles;
   readonly tickTimeMs: number;
   /** An observer waits a random part of this before it looks again, so that not all of them come at once. */
@@ -29,31 +29,31 @@ export interface PeerStateParts {
 }
 
 /** The pause after the first role that ended too soon; it doubles each time. */
-const FIRST_PAUSE_MS = 100;
+const INITIAL_BACKOFF_MS = 100;
 
 export class PeerStateMachine {
-  private readonly parts: PeerStateParts;
+  private readonly deps: PeerStateDependencies;
   private election: Election | null = null;
   private role: Role | null = null;
-  private pause: { readonly timer: Timer; readonly end: () => void } | null = null;
+  private pendingSleep: { readonly timer: Timer; readonly wake: () => void } | null = null;
   private isStopped = false;
   /** How many roles have ended too soon, one after the other. */
-  private shortRoles = 0;
-  private presentState: PeerState = 'looking';
-  private presentVote: Vote | null = null;
-  private life: Promise<void> | null = null;
+  private shortRoleCount = 0;
+  private currentState: PeerState = 'looking';
+  private currentVote: Vote | null = null;
+  private mainLoop: Promise<void> | null = null;
 
-  constructor(parts: PeerStateParts) {
-    this.parts = parts;
+  constructor(deps: PeerStateDependencies) {
+    this.deps = deps;
   }
 
   get state(): PeerState {
-    return this.presentState;
+    return this.currentState;
   }
 
   /** The vote under which this server acts; null while it looks. */
   get vote(): Vote | null {
-    return this.presentVote;
+    return this.currentVote;
   }
 
   /**
@@ -61,8 +61,8 @@ export class PeerStateMachine {
    * @throws {InvariantViolation | DiskError | NetworkError} (as a rejection) what a server can't go on from
    */
   run(): Promise<void> {
-    this.life ??= this.live();
-    return this.life;
+    this.mainLoop ??= this.runLoop();
+    return this.mainLoop;
   }
 
   /**
@@ -71,19 +71,19 @@ export class PeerStateMachine {
    * @lab 08.1
    */
   elected(vote: Vote): void {
-    invariant('elected-while-looking', this.presentState === 'looking');
-    const state = this.stateUnder(vote);
-    this.presentState = state;
-    this.presentVote = { ...vote, state };
+    invariant('elected-while-looking', this.currentState === 'looking');
+    const state = this.stateForVote(vote);
+    this.currentState = state;
+    this.currentVote = { ...vote, state };
   }
 
   /**
    * What this server is to do under the leader of a vote.
    * @lab 08.1 helper
    */
-  private stateUnder(vote: Vote): PeerState {
-    if (vote.leader === this.parts.id) return 'leading';
-    return this.parts.role() === 'participant' ? 'following' : 'observing';
+  private stateForVote(vote: Vote): PeerState {
+    if (vote.leader === this.deps.id) return 'leading';
+    return this.deps.role() === 'participant' ? 'following' : 'observing';
   }
 
   // ------------------------------------------------------------------------------- what `run` is made of
@@ -95,11 +95,11 @@ export class PeerStateMachine {
    * @throws what the election throws: without one, a server can't go on
    * @lab 08.2
    */
-  async look(): Promise<void> {
-    this.election ??= this.parts.makeElection();
+  async lookForLeader(): Promise<void> {
+    this.election ??= this.deps.createElection();
     const vote = await this.election.lookForLeader();
     if (vote === null) this.election = null;
-    else if (this.presentState === 'looking') this.elected(vote);
+    else if (this.currentState === 'looking') this.elected(vote);
   }
 
   /**
@@ -109,20 +109,20 @@ export class PeerStateMachine {
    * @throws that reason
    * @lab 08.3
    */
-  async act(vote: Vote): Promise<void> {
+  async runRole(vote: Vote): Promise<void> {
     const { state } = vote;
     invariant('one-role-at-a-time', this.role === null && state !== 'looking');
     try {
-      this.role = this.parts.roles[state](vote);
+      this.role = this.deps.roles[state](vote);
       await this.role.run();
     } catch (error) {
       if (isFatal(error)) throw error;
-      this.parts.world.log.warn(`${state} under server ${vote.leader} has failed`, error);
+      this.deps.world.log.warn(`${state} under server ${vote.leader} has failed`, error);
     } finally {
       this.role = null;
     }
-    this.presentState = 'looking';
-    this.presentVote = null;
+    this.currentState = 'looking';
+    this.currentVote = null;
   }
 
   /**
@@ -130,33 +130,34 @@ export class PeerStateMachine {
    * random time below a limit, which is 100 ms after the first, doubles with each that follows on it, and stays within a
    * tick. An observer adds a random time below its own delay, however long it has observed.
    * @param state the one that has ended
-   * @param lastedMs how long it was
+   * @param roleDurationMs how long it was
    * @returns milliseconds
    * @lab 08.4
    */
-  pauseMs(state: PeerState, lastedMs: number): number {
-    const { tickTimeMs, observerElectionDelayMs } = this.parts;
-    this.shortRoles = lastedMs < tickTimeMs ? this.shortRoles + 1 : 0;
-    const limitMs = this.shortRoles === 0 ? 0 : Math.min(FIRST_PAUSE_MS * 2 ** (this.shortRoles - 1), tickTimeMs);
+  backoffMs(state: PeerState, roleDurationMs: number): number {
+    const { tickTimeMs, observerElectionDelayMs } = this.deps;
+    this.shortRoleCount = roleDurationMs < tickTimeMs ? this.shortRoleCount + 1 : 0;
+    const limitMs =
+      this.shortRoleCount === 0 ? 0 : Math.min(INITIAL_BACKOFF_MS * 2 ** (this.shortRoleCount - 1), tickTimeMs);
     return this.randomBelow(limitMs) + (state === 'observing' ? this.randomBelow(observerElectionDelayMs) : 0);
   }
 
   /**
    * The life of a peer until it is stopped: it looks while it has no leader, acts while it has one, and pauses after each
-   * role (`rest`).
-   * @throws what `look` and `act` throw
+   * role (`sleep`).
+   * @throws what `lookForLeader` and `runRole` throw
    * @lab 08.5
    */
-  private async live(): Promise<void> {
-    const { clock } = this.parts.world;
+  private async runLoop(): Promise<void> {
+    const { clock } = this.deps.world;
     while (!this.isStopped) {
       const { vote } = this;
       if (vote === null) {
-        await this.look();
+        await this.lookForLeader();
       } else {
-        const beganMs = clock.monotonicMs();
-        await this.act(vote);
-        await this.rest(this.pauseMs(vote.state, clock.monotonicMs() - beganMs));
+        const startMs = clock.monotonicMs();
+        await this.runRole(vote);
+        await this.sleep(this.backoffMs(vote.state, clock.monotonicMs() - startMs));
       }
     }
   }
@@ -178,27 +179,27 @@ export class PeerStateMachine {
     this.isStopped = true;
     this.election?.shutdown();
     this.role?.stop();
-    this.pause?.end();
-    await this.life?.catch(() => {});
+    this.pendingSleep?.wake();
+    await this.mainLoop?.catch(() => {});
   }
 
   /** A whole number from 0 up to, not including, a limit; 0 when that is 0. */
   private randomBelow(limit: number): number {
-    return limit === 0 ? 0 : this.parts.world.random.integer(limit);
+    return limit === 0 ? 0 : this.deps.world.random.integer(limit);
   }
 
   /** Waits, at the longest until the server is stopped. */
-  private async rest(forMs: number): Promise<void> {
-    if (forMs === 0 || this.isStopped) return;
+  private async sleep(durationMs: number): Promise<void> {
+    if (durationMs === 0 || this.isStopped) return;
     await new Promise<void>((resolve) => {
-      const timer = this.parts.world.clock.schedule(forMs, resolve);
-      const end = (): void => {
+      const timer = this.deps.world.clock.schedule(durationMs, resolve);
+      const wake = (): void => {
         timer.cancel();
         resolve();
       };
-      this.pause = { timer, end };
+      this.pendingSleep = { timer, wake };
     });
-    this.pause = null;
+    this.pendingSleep = null;
   }
 }
 

@@ -13,8 +13,8 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { proves } from '#testing/harness/proves.js';
@@ -67,7 +67,7 @@ class ScriptedEnsemble {
   readonly peers = new Map<bigint, ScriptedPeer>();
 
   constructor() {
-    Object.assign(this.simulation.network.conditions, CALM_NETWORK);
+    Object.assign(this.simulation.network.conditions, IDEAL_NETWORK);
   }
 
   machine(id: bigint): SimulatedMachine {
@@ -101,8 +101,8 @@ class ScriptedEnsemble {
         warnings: [],
       },
       {
-        words: fourLetterWords({ environment: () => new Map([['host.name', `zoo${id}`]]) }),
-        makeElection: () => {
+        words: createFourLetterWords({ environment: () => new Map([['host.name', `zoo${id}`]]) }),
+        createElection: () => {
           const election = new ScriptedElection();
           elections.push(election);
           return election;
@@ -267,7 +267,10 @@ describe('the end of a peer', () => {
     const ensemble = new ScriptedEnsemble();
     const { configuration } = ensemble.make(1n).peer;
     const failing = new QuorumPeer(ensemble.machine(2n).world, configuration, {
-      makeElection: () => ({ lookForLeader: () => Promise.reject(new DiskError('EIO', '/data')), shutdown: () => {} }),
+      createElection: () => ({
+        lookForLeader: () => Promise.reject(new DiskError('EIO', '/data')),
+        shutdown: () => {},
+      }),
     });
     await ensemble.simulation.settle(failing.start());
     expect(await ensemble.simulation.settle(failing.failed)).toMatchObject({ code: 'EIO' });
@@ -281,7 +284,7 @@ describe('a newer configuration that another server goes by', () => {
   test('is taken over by a peer that looks, and it looks again', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
-    peer.learnConfig(NEWER);
+    peer.processNewerConfig(NEWER);
     await ensemble.simulation.runFor(0);
     expect(peer.verifier.version).toBe(0x1_0000_0005n);
     expect(peer.verifier.allMembers.size).toBe(4);
@@ -295,7 +298,7 @@ describe('a newer configuration that another server goes by', () => {
   test('with the same servers does not end the search', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
-    peer.learnConfig(`${SERVERS}\nversion=100000005`);
+    peer.processNewerConfig(`${SERVERS}\nversion=100000005`);
     await ensemble.simulation.runFor(0);
     expect(peer.verifier.version).toBe(0x1_0000_0005n);
     expect(elections).toHaveLength(1);
@@ -309,7 +312,7 @@ describe('a newer configuration that another server goes by', () => {
   ])('is passed over when it is %s', async (_, text) => {
     const ensemble = new ScriptedEnsemble();
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
-    peer.learnConfig(text);
+    peer.processNewerConfig(text);
     await ensemble.simulation.runFor(0);
     expect(peer.verifier.toText()).toContain('server.3=zoo3:2888:3888:participant');
     expect(elections).toHaveLength(1);
@@ -319,7 +322,7 @@ describe('a newer configuration that another server goes by', () => {
     const ensemble = new ScriptedEnsemble();
     const two = SERVERS.replace(/\nserver\.3.*/, '');
     const { peer } = await ensemble.start(1n, { servers: two, askOracle: () => true, reconfigEnabled: true });
-    peer.learnConfig(`${two}\nversion=1`);
+    peer.processNewerConfig(`${two}\nversion=1`);
     expect(peer.verifier.version).toBe(1n);
     expect(peer.verifier.containsQuorum(new Set([serverId(1n)]))).toBe(true);
   });
@@ -327,11 +330,11 @@ describe('a newer configuration that another server goes by', () => {
   test('is passed over by a peer that has a leader, or whose ensemble must not be changed', async () => {
     const ensemble = new ScriptedEnsemble();
     const fixed = await ensemble.start(1n);
-    fixed.peer.learnConfig(NEWER);
+    fixed.peer.processNewerConfig(NEWER);
     const following = await ensemble.start(2n, { reconfigEnabled: true });
     following.election.elect(3n);
     await ensemble.simulation.runFor(0);
-    following.peer.learnConfig(NEWER);
+    following.peer.processNewerConfig(NEWER);
     await ensemble.simulation.runFor(0);
     for (const { peer } of [fixed, following]) expect(peer.verifier.allMembers.size).toBe(3);
   });

@@ -18,14 +18,14 @@ import { maxElementBytes, ZooKeeperServer } from '#07-standalone-startup/zookeep
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { MemberRestore } from '#08-cluster-startup/member-restore.js';
 import type { MemberStatus } from '#08-cluster-startup/member-status.js';
-import { dataHaveCome, lacksData } from '#08-cluster-startup/missing-data.js';
+import { clearMissingDataMarker, detectMissingData } from '#08-cluster-startup/missing-data.js';
 import { NotServingServer } from '#08-cluster-startup/not-serving-server.js';
-import { fastLeaderElection } from '#08-cluster-startup/peer-election.js';
+import { createFastLeaderElection } from '#08-cluster-startup/peer-election.js';
 import { PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
-import { readOnlyWhileLooking } from '#08-cluster-startup/read-only-mode.js';
-import { MovableElection } from '#08-cluster-startup/reconfigurable-election.js';
+import { withReadOnlyMode } from '#08-cluster-startup/read-only-mode.js';
+import { ReconfigurableElection } from '#08-cluster-startup/reconfigurable-election.js';
 import type { Election, Roles } from '#08-cluster-startup/role.js';
-import { auditServer } from '#12-request-processors/audit/audit-log.js';
+import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -34,18 +34,18 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { UNKNOWN_ZXID } from '#15-fast-leader-election/fast-leader-election.js';
 import { Leader } from '#17-leader/leader.js';
-import { following } from '#18-follower/follower.js';
+import { createFollowerType } from '#18-follower/follower.js';
 import { Learner } from '#18-follower/learner.js';
-import { observing } from '#19-observer/observer.js';
+import { observerType } from '#19-observer/observer.js';
 import { ObserverMaster } from '#19-observer/observer-master.js';
-import { type SnapshotFileName, VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { type SnapshotFileName, VERSION_DIR } from '#20-data-files/file-names.js';
 import { ConfigurationFiles, type QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
 import { Membership } from '#25-production-ensemble/membership.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 export interface QuorumPeerOptions {
   /** The four-letter words that it answers. Default: none. */
@@ -53,21 +53,21 @@ export interface QuorumPeerOptions {
   /** Default: that of the world, which is for the other servers, too. */
   readonly clientNetworks?: ClientNetworks;
   /** Makes an election, as often as one is needed. Default: fast leader election. */
-  readonly makeElection?: (peer: QuorumPeer) => Election;
+  readonly createElection?: (peer: QuorumPeer) => Election;
   /** What it does in the states. Default: it leads, follows and observes. */
   readonly roles?: (peer: QuorumPeer) => Roles;
 }
 
-const LACKS_DATA =
+const MISSING_DATA_WARNING =
   'there are no data, and with db.autocreate=false this server does not vote until a leader has sent them; if the whole ' +
   'ensemble is new, put an empty file named initialize into dataLogDir of each server, and start it again';
 
-const SENT_CONFIGURATION = 'the configuration of another server';
+const RECEIVED_CONFIG_NAME = 'the configuration of another server';
 
 /** Of a server without a zoo.cfg. */
-const IN_MEMORY: QueuedConfigurationStore = {
-  keepProposed: () => {},
-  keepInForce: () => {},
+const NO_OP_CONFIGURATION_STORE: QueuedConfigurationStore = {
+  saveProposed: () => {},
+  saveCommitted: () => {},
   pending: null,
   probe: async () => null,
 };
@@ -83,22 +83,22 @@ export class QuorumPeer implements ElectingPeer {
 
   private readonly options: QuorumPeerOptions;
   private readonly configurationStore: QueuedConfigurationStore;
-  private readonly states: PeerStateMachine;
+  private readonly stateMachine: PeerStateMachine;
   private readonly cnxns: ServerCnxnFactory;
-  private readonly restoring = new MemberRestore(this);
+  private readonly memberRestore = new MemberRestore(this);
   /**
    * A leader's state changes only when its log is durable, and a hung disk can delay that indefinitely. Meanwhile it must not
    * tell the others that it leads, or they keep trying to follow it instead of electing a successor.
    */
   private hasSteppedDown = false;
-  private stored: { readonly database: Database; readonly epochs: Epochs } | null = null;
+  private storage: { readonly database: Database; readonly epochs: Epochs } | null = null;
   /** That of the leader, once this server is in step with it. */
   private establishedEpoch: bigint | null = null;
   /** It has lost its data, or may have: its vote counts for nothing. */
-  private lacksData = false;
+  private isMissingData = false;
   /** For the next leader, if it was named by the last one. */
-  private designated: Vote | null = null;
-  private election: MovableElection | null = null;
+  private designatedVote: Vote | null = null;
+  private election: ReconfigurableElection | null = null;
   private stopping: Promise<void> | null = null;
   private reportFailure!: (error: Error) => void;
 
@@ -109,27 +109,29 @@ export class QuorumPeer implements ElectingPeer {
     this.id = configuration.myId;
     this.metrics = new MemberMetrics(world.clock);
     const { quorum, lastSeenQuorum } = configuration;
-    this.configurationStore = this.makeConfigurationStore();
-    this.membership = new Membership(quorum, lastSeenQuorum, this.configurationStore, (before) => this.moved(before));
+    this.configurationStore = this.createConfigurationStore();
+    this.membership = new Membership(quorum, lastSeenQuorum, this.configurationStore, (previous) =>
+      this.onConfigChange(previous),
+    );
     this.cnxns = new ServerCnxnFactory(world, configuration.server, options.clientNetworks);
     this.failed = new Promise((resolve) => {
       this.reportFailure = resolve;
     });
-    this.states = new PeerStateMachine({
+    this.stateMachine = new PeerStateMachine({
       world,
       id: this.id,
       role: () => this.role,
-      makeElection: () => {
-        this.election = new MovableElection(
-          () => this.makeElection(),
+      createElection: () => {
+        this.election = new ReconfigurableElection(
+          () => this.createElection(),
           () => {
-            this.metrics.searchBegins();
-            return this.takeDesignated();
+            this.metrics.onElectionStart();
+            return this.consumeDesignatedVote();
           },
         );
         return this.election;
       },
-      roles: this.restoring.watch((options.roles ?? rolesOfServer)(this)),
+      roles: this.memberRestore.wrapRoles((options.roles ?? createServerRoles)(this)),
       tickTimeMs: configuration.server.tickTimeMs,
       observerElectionDelayMs: configuration.peer.observerElectionDelayMs,
     });
@@ -147,8 +149,8 @@ export class QuorumPeer implements ElectingPeer {
     const { server } = this.configuration;
     try {
       const address = await this.cnxns.open();
-      this.lacksData = lacksData(world.disk, server, this.configuration.peer.autocreateDb);
-      if (this.lacksData) world.log.warn(LACKS_DATA);
+      this.isMissingData = detectMissingData(world.disk, server, this.configuration.peer.autocreateDb);
+      if (this.isMissingData) world.log.warn(MISSING_DATA_WARNING);
       // Not to be followed by a snapshot: what is last in the log may never have been committed, and would be for ever then.
       const settings = {
         ...server,
@@ -159,18 +161,18 @@ export class QuorumPeer implements ElectingPeer {
       const database = await openDatabase(world, settings);
       await database.makeDurable();
       const { lastLoggedZxid } = database;
-      const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_FOLDER}`, lastLoggedZxid);
-      this.stored = { database, epochs };
+      const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_DIR}`, lastLoggedZxid);
+      this.storage = { database, epochs };
       world.log.info(
         `server ${id} of ${this.verifier.allMembers.size}, ${this.role === 'observer' ? 'an observer' : 'a participant'}, with zxid 0x${hex(lastLoggedZxid)} ` +
           `and epoch ${epochs.current}`,
       );
       this.serveNobody();
-      this.states.run().catch((error) => this.fail(error));
-      auditServer(world.log, server, 'serverStart', 'success');
+      this.stateMachine.run().catch((error) => this.fail(error));
+      auditServerEvent(world.log, server, 'serverStart', 'success');
       return address;
     } catch (error) {
-      auditServer(world.log, server, 'serverStart', 'failure');
+      auditServerEvent(world.log, server, 'serverStart', 'failure');
       await this.stop();
       throw error;
     }
@@ -182,8 +184,8 @@ export class QuorumPeer implements ElectingPeer {
   }
 
   /** Why `restore` is not for this server now; null when it is. */
-  get restoreRefusal(): string | null {
-    return this.restoring.refusal;
+  get restoreRejectionReason(): string | null {
+    return this.memberRestore.rejectionReason;
   }
 
   /**
@@ -193,7 +195,7 @@ export class QuorumPeer implements ElectingPeer {
    * @throws {RecoveryError | RestoreError} (as a rejection)
    */
   restore(snapshot: SnapshotFileName): Promise<Zxid> {
-    return this.restoring.run(snapshot);
+    return this.memberRestore.run(snapshot);
   }
 
   /** Leaves the ensemble, and closes connections and files. */
@@ -203,13 +205,13 @@ export class QuorumPeer implements ElectingPeer {
   }
 
   private async close(): Promise<void> {
-    const { world, configuration, stored } = this;
-    if (stored !== null) auditServer(world.log, configuration.server, 'serverStop', 'invoked');
-    await this.states.stop();
-    this.restoring.giveUp('This server stops');
+    const { world, configuration, storage } = this;
+    if (storage !== null) auditServerEvent(world.log, configuration.server, 'serverStop', 'invoked');
+    await this.stateMachine.stop();
+    this.memberRestore.abort('This server stops');
     await this.cnxns.close();
     await this.configurationStore.pending?.catch(() => {});
-    await this.stored?.database.close();
+    await this.storage?.database.close();
   }
 
   private fail(error: unknown): void {
@@ -225,7 +227,7 @@ export class QuorumPeer implements ElectingPeer {
 
   /** The configuration in force. */
   get verifier(): QuorumVerifier {
-    return this.membership.inForce;
+    return this.membership.committed;
   }
 
   /** One that was proposed later, if there is one. */
@@ -238,18 +240,18 @@ export class QuorumPeer implements ElectingPeer {
   }
 
   get state(): PeerState {
-    return this.states.state;
+    return this.stateMachine.state;
   }
 
   /** Under whom this server is, with its state; null while it is looking, or has stepped down as leader. */
   get currentVote(): Vote | null {
-    const { vote } = this.states;
+    const { vote } = this.stateMachine;
     if (this.hasSteppedDown) return null;
     return vote && { ...vote, peerEpoch: this.establishedEpoch ?? vote.peerEpoch };
   }
 
   /** For people who look on. */
-  get report(): Omit<MemberStatus, 'isCutOff' | 'orders'> {
+  get report(): Omit<MemberStatus, 'isPartitioned' | 'commandCount'> {
     const { state, cnxns, epochs, database } = this;
     return {
       state,
@@ -262,23 +264,23 @@ export class QuorumPeer implements ElectingPeer {
 
   /** Who serves the clients; null while nobody does. */
   get server(): ZooKeeperServer | null {
-    const { served } = this.cnxns;
-    return served instanceof ZooKeeperServer ? served : null;
+    const { currentServer } = this.cnxns;
+    return currentServer instanceof ZooKeeperServer ? currentServer : null;
   }
 
   get database(): Database {
-    return this.started.database;
+    return this.loadedStorage.database;
   }
 
   get epochs(): Epochs {
-    return this.started.epochs;
+    return this.loadedStorage.epochs;
   }
 
   // ------------------------------------------------------------------------------------- for its roles
 
   get member(): EnsembleMember {
     const { world, id, membership, cnxns, database, epochs, metrics } = this;
-    const { server, peer: limits, quorumOptions } = this.configuration;
+    const { server: serverConfig, peer: quorumConfig, quorumOptions } = this.configuration;
     return {
       ...{
         world,
@@ -286,29 +288,29 @@ export class QuorumPeer implements ElectingPeer {
         verifier: membership,
         membership,
         quorumOptions,
-        server,
-        limits,
+        serverConfig,
+        quorumConfig,
         cnxns,
         database,
         epochs,
         metrics,
       },
       configurationStore: this.configurationStore,
-      words: this.options.words ?? new Map(),
-      restore: this.restoring.pending,
-      serveNobody: () => {
+      fourLetterWords: this.options.words ?? new Map(),
+      restore: this.memberRestore.pending,
+      stopServing: () => {
         this.hasSteppedDown = this.state === 'leading';
         this.serveNobody();
       },
-      established: (epoch) => {
+      onEpochEstablished: (epoch) => {
         this.establishedEpoch = epoch;
-        metrics.serves(this.state === 'leading');
-        if (this.lacksData) dataHaveCome(world.disk, server);
-        this.lacksData = false;
+        metrics.onStartServing(this.state === 'leading');
+        if (this.isMissingData) clearMissingDataMarker(world.disk, serverConfig);
+        this.isMissingData = false;
       },
-      designate: (leader) => {
+      designateLeader: (leader) => {
         const vote = this.currentVote;
-        this.designated = vote && { ...vote, leader, state: 'looking' };
+        this.designatedVote = vote && { ...vote, leader, state: 'looking' };
       },
     };
   }
@@ -316,46 +318,48 @@ export class QuorumPeer implements ElectingPeer {
   private serveNobody(): void {
     const { world, cnxns, configuration, options } = this;
     const { words = new Map() } = options;
-    this.metrics.servesNobody();
-    cnxns.serve(new NotServingServer(world, configuration.server, cnxns, words, (error) => this.fail(error)));
+    this.metrics.onStopServing();
+    cnxns.setZooKeeperServer(
+      new NotServingServer(world, configuration.server, cnxns, words, (error) => this.fail(error)),
+    );
   }
 
   // --------------------------------------------------------------------------------- for the election
 
-  private makeElection(): Election {
-    const election = (this.options.makeElection ?? fastLeaderElection)(this);
+  private createElection(): Election {
+    const election = (this.options.createElection ?? createFastLeaderElection)(this);
     if (!this.configuration.server.readOnlyModeEnabled) return election;
-    return readOnlyWhileLooking(election, { member: () => this.member, failed: (error) => this.fail(error) });
+    return withReadOnlyMode(election, { member: () => this.member, onFailure: (error) => this.fail(error) });
   }
 
   /** The last transaction in its log. */
   lastLoggedZxid(): Zxid {
-    if (this.lacksData) return UNKNOWN_ZXID;
+    if (this.isMissingData) return UNKNOWN_ZXID;
     // A snapshot that it is about to restore counts as one more. It was the leader, so nobody else of its epoch has that many.
-    return zxid(this.database.lastLoggedZxid + (this.standsAgain ? 1n : 0n));
+    return zxid(this.database.lastLoggedZxid + (this.seeksReelection ? 1n : 0n));
   }
 
-  get standsAgain(): boolean {
-    return this.restoring.pending !== null;
+  get seeksReelection(): boolean {
+    return this.memberRestore.pending !== null;
   }
 
   /** The epoch that it has last taken part in. */
   currentEpoch(): bigint {
-    return this.started.epochs.current;
+    return this.loadedStorage.epochs.current;
   }
 
   /** A search has ended. The state changes at once. */
   elected(vote: Vote): void {
     this.establishedEpoch = null;
     this.hasSteppedDown = false;
-    this.metrics.searchEnds();
-    if (vote.leader !== this.id) this.restoring.giveUp(`Server ${vote.leader} was elected meanwhile`);
-    this.states.elected(vote);
+    this.metrics.onElectionEnd();
+    if (vote.leader !== this.id) this.memberRestore.abort(`Server ${vote.leader} was elected meanwhile`);
+    this.stateMachine.elected(vote);
   }
 
-  private takeDesignated(): Vote | null {
-    const vote = this.designated;
-    this.designated = null;
+  private consumeDesignatedVote(): Vote | null {
+    const vote = this.designatedVote;
+    this.designatedVote = null;
     if (vote !== null) this.elected(vote);
     return vote;
   }
@@ -365,19 +369,19 @@ export class QuorumPeer implements ElectingPeer {
    * was away when they did, and takes it over.
    * @apache server.quorum.QuorumPeer#processReconfig
    */
-  learnConfig(text: string): void {
+  processNewerConfig(text: string): void {
     const { peer, quorumOptions } = this.configuration;
     if (!peer.reconfigEnabled || this.state !== 'looking') return;
     try {
-      const newer = parseQuorum(text, SENT_CONFIGURATION, quorumOptions);
+      const newer = parseQuorum(text, RECEIVED_CONFIG_NAME, quorumOptions);
       if (newer.version <= this.verifier.version) return;
-      if (newer.votingMembers.size === 0) throw new ConfigError(`${SENT_CONFIGURATION} names no server that votes`);
-      const { inForce, proposed } = this.membership;
+      if (newer.votingMembers.size === 0) throw new ConfigError(`${RECEIVED_CONFIG_NAME} names no server that votes`);
+      const { committed, proposed } = this.membership;
       this.membership.activate(newer);
       // The search would go on asking for a quorum of a proposal that is overtaken now.
-      if (newer.equals(inForce) && this.membership.proposed === proposed) return;
+      if (newer.equals(committed) && this.membership.proposed === proposed) return;
       this.world.log.info(`the ensemble has changed: looking again, among\n${text}`);
-      this.states.restartElection();
+      this.stateMachine.restartElection();
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       this.world.log.warn('a configuration that another server has sent is passed over', error);
@@ -386,38 +390,51 @@ export class QuorumPeer implements ElectingPeer {
 
   // ------------------------------------------------------------------------- when the ensemble changes
 
-  private makeConfigurationStore(): QueuedConfigurationStore {
+  private createConfigurationStore(): QueuedConfigurationStore {
     const { world, id, configuration } = this;
-    const { configFile: zooCfg, quorum: inForce, server } = configuration;
-    if (zooCfg === null) return IN_MEMORY;
+    const { configFile: zooCfg, quorum: committed, server } = configuration;
+    if (zooCfg === null) return NO_OP_CONFIGURATION_STORE;
     const { clientPort: port, clientPortAddress: host } = server;
     const clientAddress = port === NO_PORT ? null : { host, port };
-    return new ConfigurationFiles(world, { id, zooCfg, inForce, clientAddress, failed: (error) => this.fail(error) });
+    return new ConfigurationFiles(world, {
+      id,
+      zooCfg,
+      committed,
+      clientAddress,
+      onFailure: (error) => this.fail(error),
+    });
   }
 
   /** Another configuration is in force: this server may be at other addresses in it. */
-  private moved(before: QuorumVerifier): void {
-    const [was, is] = [before, this.verifier].map((configuration) => configuration.allMembers.get(this.id));
-    if (!is) return;
-    if (is.clientAddress !== null) void this.cnxns.moveTo(is.clientAddress);
-    const electionOf = (server = this.configuration.quorum.allMembers.get(this.id)): string =>
-      (server?.addresses ?? []).map(({ election }) => addressText(election)).join();
+  private onConfigChange(previous: QuorumVerifier): void {
+    const [oldServer, newServer] = [previous, this.verifier].map((configuration) =>
+      configuration.allMembers.get(this.id),
+    );
+    if (!newServer) return;
+    if (newServer.clientAddress !== null) void this.cnxns.reconfigure(newServer.clientAddress);
+    const electionAddressKey = (server = this.configuration.quorum.allMembers.get(this.id)): string =>
+      (server?.addresses ?? []).map(({ election }) => formatAddress(election)).join();
     // One that looks begins again in any case.
-    if (electionOf(was) !== electionOf(is) && this.state !== 'looking') this.election?.move();
+    if (electionAddressKey(oldServer) !== electionAddressKey(newServer) && this.state !== 'looking')
+      this.election?.rebind();
   }
 
-  private get started(): NonNullable<QuorumPeer['stored']> {
-    if (this.stored === null) throw new Error('the peer has not been started');
-    return this.stored;
+  private get loadedStorage(): NonNullable<QuorumPeer['storage']> {
+    if (this.storage === null) throw new Error('the peer has not been started');
+    return this.storage;
   }
 }
 
-export const rolesOfServer = (peer: Pick<QuorumPeer, 'member'>): Roles => ({
+export const createServerRoles = (peer: Pick<QuorumPeer, 'member'>): Roles => ({
   leading: () => new Leader(peer.member),
   following: (vote) => {
     const { member } = peer;
-    const isMaster = member.limits.observerMasterPort > 0;
-    return new Learner(member, vote, following(isMaster ? (place) => new ObserverMaster(place) : undefined));
+    const isMaster = member.quorumConfig.observerMasterPort > 0;
+    return new Learner(
+      member,
+      vote,
+      createFollowerType(isMaster ? (context) => new ObserverMaster(context) : undefined),
+    );
   },
-  observing: (vote) => new Learner(peer.member, vote, observing),
+  observing: (vote) => new Learner(peer.member, vote, observerType),
 });

@@ -8,34 +8,34 @@ import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js
 import type { Election } from '#08-cluster-startup/role.js';
 import { ReadOnlyChain } from '#12-request-processors/read-only-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { memberReport } from '#29-zab/member/member-report.js';
-import { memberServer } from '#29-zab/member/quorum-zookeeper-server.js';
+import { createMemberReport } from '#29-zab/member/member-report.js';
+import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 
 /** An ordinary election takes less, and a tick is what the network may need to come back. */
-const LEAST_GRACE_MS = 2000;
+const MIN_GRACE_MS = 2000;
 
-export interface CutOffPeer {
+export interface ReadOnlyModePeer {
   member(): EnsembleMember;
   /** Told when something is wrong with the program itself. */
-  failed(error: unknown): void;
+  onFailure(error: unknown): void;
 }
 
 /** @param election is what it was, besides */
-export function readOnlyWhileLooking(election: Election, peer: CutOffPeer): Election {
+export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): Election {
   return {
     async lookForLeader() {
       const member = peer.member();
-      const graceMs = Math.max(LEAST_GRACE_MS, member.server.tickTimeMs);
+      const graceMs = Math.max(MIN_GRACE_MS, member.serverConfig.tickTimeMs);
       let server: ZooKeeperServer | null = null;
       const timer = member.world.clock.schedule(graceMs, () => {
-        server = serveReadOnly(member, (error) => peer.failed(error));
+        server = startReadOnlyServer(member, (error) => peer.onFailure(error));
       });
       try {
         return await election.lookForLeader();
       } finally {
         timer.cancel();
         if (server !== null) {
-          member.serveNobody();
+          member.stopServing();
           (server as ZooKeeperServer).stop();
         }
       }
@@ -45,11 +45,15 @@ export function readOnlyWhileLooking(election: Election, peer: CutOffPeer): Elec
 }
 
 /** No other server is there to know of its sessions. */
-function serveReadOnly(member: EnsembleMember, failed: (error: unknown) => void): ZooKeeperServer {
-  const limits = { ...member.limits, localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
+function startReadOnlyServer(member: EnsembleMember, onFailure: (error: unknown) => void): ZooKeeperServer {
+  const quorumConfig = { ...member.quorumConfig, localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
   const { size } = member.database.sessionTimeoutsMs;
-  const report = memberReport(member, { state: 'looking' });
-  const server = memberServer({ ...member, limits }, (owner) => new ReadOnlyChain(owner, report, size), failed);
+  const report = createMemberReport(member, { state: 'looking' });
+  const server = createQuorumZooKeeperServer(
+    { ...member, quorumConfig },
+    (owner) => new ReadOnlyChain(owner, report, size),
+    onFailure,
+  );
   member.world.log.warn('no leader is to be found: serving clients that are content with reading');
   server.start();
   return server;

@@ -5,27 +5,27 @@
 import type { Election } from '#08-cluster-startup/role.js';
 import type { Vote } from '#14-leader-election/vote.js';
 
-export class MovableElection implements Election {
-  private readonly make: () => Election;
-  private readonly takeDesignated: () => Vote | null;
+export class ReconfigurableElection implements Election {
+  private readonly createElection: () => Election;
+  private readonly consumeDesignatedVote: () => Vote | null;
   private election: Election;
 
-  /** @param takeDesignated gives the vote for a leader that was named, once; else null */
-  constructor(make: () => Election, takeDesignated: () => Vote | null) {
-    this.make = make;
-    this.takeDesignated = takeDesignated;
-    this.election = make();
+  /** @param consumeDesignatedVote gives the vote for a leader that was named, once; else null */
+  constructor(createElection: () => Election, consumeDesignatedVote: () => Vote | null) {
+    this.createElection = createElection;
+    this.consumeDesignatedVote = consumeDesignatedVote;
+    this.election = createElection();
   }
 
   lookForLeader(): Promise<Vote | null> {
-    const vote = this.takeDesignated();
+    const vote = this.consumeDesignatedVote();
     return vote === null ? this.election.lookForLeader() : Promise.resolve(vote);
   }
 
   /** To be called while nobody is looked for: others are answered at the new addresses from now on. */
-  move(): void {
+  rebind(): void {
     this.election.shutdown();
-    this.election = this.make();
+    this.election = this.createElection();
   }
 
   shutdown(): void {

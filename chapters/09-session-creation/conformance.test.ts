@@ -7,13 +7,13 @@ import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protoco
 import { connectRaw } from '#testing/clients/raw-connection.node.js';
 import { handshake, openSession } from '#testing/clients/raw-session.node.js';
 import { createNode, createRequest, exists } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const nobodys = sessionId(0x1234n);
 
 describeServers('the handshake', (server) => {
-  const running = startedOnce(server, { config: { tickTime: '1000' } });
+  const running = useSharedServer(server, { config: { tickTime: '1000' } });
 
   test('a new session: 45 bytes there, 37 back', async () => {
     using connection = await connectRaw(running.port);
@@ -92,12 +92,12 @@ describeServers('the handshake', (server) => {
   test('a frame that is too short for a ConnectRequest ends the connection', async () => {
     using connection = await connectRaw(running.port);
     connection.send(Buffer.alloc(3));
-    expect(await connection.receiveRest()).toHaveLength(0);
+    expect(await connection.receiveRemaining()).toHaveLength(0);
   });
 });
 
 describeServers('going on with a session', (server) => {
-  const running = startedOnce(server, { config: { tickTime: '1000' } });
+  const running = useSharedServer(server, { config: { tickTime: '1000' } });
 
   test('id and password give the session back, on a new connection', async () => {
     using before = await openSession(running.port, { timeoutMs: 15_000 });
@@ -154,14 +154,14 @@ describeServers('going on with a session', (server) => {
       const response = await handshake(connection, claim(session.id));
       expect(response).toMatchObject({ protocolVersion: 0, timeOut: 0, sessionId: NO_SESSION, readOnly: false });
       expect(response.passwd?.equals(Buffer.alloc(16))).toBe(true);
-      expect(await connection.receiveRest()).toHaveLength(0);
+      expect(await connection.receiveRemaining()).toHaveLength(0);
       proves('HS-3', 'SE-07');
     });
   }
 });
 
 describeServers('the end of a session', (server) => {
-  const running = startedOnce(server, { config: { tickTime: '100', maxSessionTimeout: '40000' } });
+  const running = useSharedServer(server, { config: { tickTime: '100', maxSessionTimeout: '40000' } });
   /** Long enough that a busy machine finishes a test's setup before the session expires. */
   const SHORT = { timeoutMs: 3000 };
 
@@ -183,7 +183,7 @@ describeServers('the end of a session', (server) => {
     await createNode(closing, '/mine', { flags: 1 });
     const { err, zxid: closedAt } = await closing.call('closeSession', null);
     expect(err).toBe(0);
-    expect(await closing.connection.receiveRest()).toHaveLength(0);
+    expect(await closing.connection.receiveRemaining()).toHaveLength(0);
     expect(closedAt).toBeGreaterThan(0n);
     expect(await exists(watching, '/mine')).toBeNull();
     proves('CS-1', 'OP-32', 'FR-03');

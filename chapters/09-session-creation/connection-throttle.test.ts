@@ -37,7 +37,7 @@ function throttleWith(settings: Partial<ConnectionThrottleSettings>): Connection
 /** @returns how many of so many clients are let in */
 function clients(throttle: ConnectionThrottle, count: number, isNew = true, isLocal = false): number {
   let letIn = 0;
-  for (let i = 0; i < count; i++) if (throttle.letsIn(isNew, isLocal)) letIn++;
+  for (let i = 0; i < count; i++) if (throttle.checkLimit(isNew, isLocal)) letIn++;
   return letIn;
 }
 
@@ -104,7 +104,7 @@ describe('turning away at random', () => {
     for (const chance of [0.3, 0.6, 0.9, 1, 1]) {
       nowMs += 11;
       clients(throttle, 3);
-      expect(throttle.dropChance).toBeCloseTo(chance);
+      expect(throttle.dropProbability).toBeCloseTo(chance);
     }
     proves('CT-01');
   });
@@ -114,11 +114,11 @@ describe('turning away at random', () => {
     clients(throttle, 4);
     nowMs += 11;
     clients(throttle, 1);
-    expect(throttle.dropChance).toBeCloseTo(0.3);
+    expect(throttle.dropProbability).toBeCloseTo(0.3);
     for (const chance of [0.2, 0.1, 0, 0]) {
       nowMs += 3000;
       clients(throttle, 1);
-      expect(throttle.dropChance).toBeCloseTo(chance);
+      expect(throttle.dropProbability).toBeCloseTo(chance);
     }
   });
 
@@ -129,8 +129,8 @@ describe('turning away at random', () => {
     clients(throttle, 1);
     nowMs += 3000;
     drawn = 0.29;
-    expect([throttle.letsIn(true), throttle.deficit]).toEqual([false, 1]);
+    expect([throttle.checkLimit(true), throttle.deficit]).toEqual([false, 1]);
     drawn = 0.31;
-    expect([throttle.letsIn(true), throttle.deficit]).toEqual([true, 2]);
+    expect([throttle.checkLimit(true), throttle.deficit]).toEqual([true, 2]);
   });
 });

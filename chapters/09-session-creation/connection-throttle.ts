@@ -41,9 +41,9 @@ export class ConnectionThrottle {
   private readonly renewWeight: number;
   private readonly localWeight: number;
   private tokens: number;
-  private filledAtMs: number;
-  private changedAtMs: number;
-  private chance = 0;
+  private lastRefillMs: number;
+  private lastAdjustmentMs: number;
+  private probability = 0;
 
   constructor(
     { clock, random }: { readonly clock: Clock; readonly random: Random },
@@ -61,19 +61,19 @@ export class ConnectionThrottle {
     this.maxTokens = settings.connectionThrottleTokens * this.globalWeight;
     this.fillCount = settings.connectionThrottleFillCount * this.globalWeight;
     this.tokens = this.maxTokens;
-    this.filledAtMs = clock.monotonicMs();
-    this.changedAtMs = this.filledAtMs;
+    this.lastRefillMs = clock.monotonicMs();
+    this.lastAdjustmentMs = this.lastRefillMs;
   }
 
   /**
    * @param isNew whether the client asks for a new session, or for one that it has had
    * @param isLocal whether other servers are not to know a new one
    */
-  letsIn(isNew: boolean, isLocal = false): boolean {
+  checkLimit(isNew: boolean, isLocal = false): boolean {
     if (this.maxTokens === 0) return true;
     const nowMs = this.clock.monotonicMs();
-    this.fill(nowMs);
-    if (this.settings.connectionThrottleFreezeTimeMs !== -1 && this.turnsAwayAtRandom(nowMs)) return false;
+    this.refill(nowMs);
+    if (this.settings.connectionThrottleFreezeTimeMs !== -1 && this.shouldDropRandomly(nowMs)) return false;
     const newWeight = isLocal ? this.localWeight : this.globalWeight;
     const needed = isNew ? newWeight : this.renewWeight;
     if (this.tokens < needed) return false;
@@ -87,30 +87,31 @@ export class ConnectionThrottle {
   }
 
   /** How likely a client is turned away at random: 0 to 1. */
-  get dropChance(): number {
-    return this.chance;
+  get dropProbability(): number {
+    return this.probability;
   }
 
-  private fill(nowMs: number): void {
+  private refill(nowMs: number): void {
     const { connectionThrottleFillTimeMs: fillTimeMs } = this.settings;
-    const passedMs = nowMs - this.filledAtMs;
-    if (passedMs <= fillTimeMs) return;
-    this.tokens = Math.min(this.tokens + Math.floor((passedMs * this.fillCount) / fillTimeMs), this.maxTokens);
-    this.filledAtMs = nowMs;
+    const elapsedMs = nowMs - this.lastRefillMs;
+    if (elapsedMs <= fillTimeMs) return;
+    this.tokens = Math.min(this.tokens + Math.floor((elapsedMs * this.fillCount) / fillTimeMs), this.maxTokens);
+    this.lastRefillMs = nowMs;
   }
 
-  private turnsAwayAtRandom(nowMs: number): boolean {
+  private shouldDropRandomly(nowMs: number): boolean {
     const {
       connectionThrottleFreezeTimeMs: freezeTimeMs,
       connectionThrottleDropIncrease: increase,
       connectionThrottleDropDecrease: decrease,
       connectionThrottleDecreaseRatio: ratio,
     } = this.settings;
-    if (nowMs - this.changedAtMs > freezeTimeMs) {
-      if (this.tokens === 0) this.chance = Math.min(this.chance + increase, 1);
-      else if (this.deficit <= Math.round(this.maxTokens * ratio)) this.chance = Math.max(this.chance - decrease, 0);
-      this.changedAtMs = nowMs;
+    if (nowMs - this.lastAdjustmentMs > freezeTimeMs) {
+      if (this.tokens === 0) this.probability = Math.min(this.probability + increase, 1);
+      else if (this.deficit <= Math.round(this.maxTokens * ratio))
+        this.probability = Math.max(this.probability - decrease, 0);
+      this.lastAdjustmentMs = nowMs;
     }
-    return this.random.integer(RANDOM_RANGE) / RANDOM_RANGE < this.chance;
+    return this.random.integer(RANDOM_RANGE) / RANDOM_RANGE < this.probability;
   }
 }

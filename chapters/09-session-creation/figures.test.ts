@@ -4,15 +4,15 @@ import { expect, test } from 'vitest';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sessionPassword } from '#09-session-creation/session-handshake.js';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
-import { CALM_NETWORK, type NetworkConditions, ORDINARY_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
+import { DEFAULT_NETWORK, IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
+import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const SEED = 11;
-const DATA = `/data/${VERSION_FOLDER}`;
+const DATA = `/data/${VERSION_DIR}`;
 const ASKED = { sessionTimeoutMs: 6000 };
 
 function says(sentence: string): void {
@@ -21,7 +21,7 @@ function says(sentence: string): void {
 
 const msBetween = (fromMs = Number.NaN, toMs = Number.NaN): number => Math.round(toMs - fromMs);
 
-async function start(seed = SEED, network: NetworkConditions = CALM_NETWORK, config = {}): Promise<SimulatedServer> {
+async function start(seed = SEED, network: NetworkConditions = IDEAL_NETWORK, config = {}): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed, network, config: { tickTimeMs: 2000, ...config } });
   await zoo.settle(zoo.start());
   return zoo;
@@ -77,7 +77,7 @@ test('how long a connection may be broken', async () => {
   for (const length of lengths) {
     const { zoo } = await cableIsPulled(1000 * Number.parseFloat(length));
     const [came] = packets(zoo, HANDSHAKE, 10_000);
-    rows.push([length, came ? grouped(Math.round(came.atMs)) : '', hasLeader(zoo) ? 'goes on' : 'over']);
+    rows.push([length, came ? formatThousands(Math.round(came.atMs)) : '', hasLeader(zoo) ? 'goes on' : 'over']);
   }
   expect(TEXT.table('| interruption | `w1` is back at | its session |')).toEqual(rows);
   const kept = rows.filter(([, , session]) => session === 'goes on').map(([length]) => length);
@@ -149,7 +149,7 @@ test('a disk that takes 50 ms: a new session waits for it, one that is resumed d
 
 test('a hundred clients: what it costs when they come, and when they come back', async () => {
   const costs: string[][] = [];
-  for (const network of [CALM_NETWORK, ORDINARY_NETWORK]) {
+  for (const network of [IDEAL_NETWORK, DEFAULT_NETWORK]) {
     const zoo = await start(SEED, network);
     let syncs = 0;
     zoo.simulation.onEvent(({ kind }) => {
@@ -159,7 +159,7 @@ test('a hundred clients: what it costs when they come, and when they come back',
     await zoo.settle(Promise.all(names.map((name) => zoo.connect(name, { sessionTimeoutMs: 10_000 }))));
     const transactions = zoo.server?.lastZxid ?? 0n;
     costs.push([`${transactions}`, `${syncs}`]);
-    if (network === CALM_NETWORK) continue;
+    if (network === IDEAL_NETWORK) continue;
     zoo.kill();
     await zoo.settle(zoo.restart());
     syncs = 0;
@@ -243,7 +243,7 @@ test('a session that is being closed is not given back', async () => {
 test('two hundred clients at once, with and without a bucket of tokens', async () => {
   const allAreIn = async (connectionThrottleTokens: number): Promise<SimulatedServer> => {
     const filling = { connectionThrottleFillTimeMs: 20, connectionThrottleFillCount: 1 };
-    const zoo = await start(SEED, CALM_NETWORK, { connectionThrottleTokens, ...filling });
+    const zoo = await start(SEED, IDEAL_NETWORK, { connectionThrottleTokens, ...filling });
     const names = Array.from({ length: 200 }, (_, index) => `w${index}`);
     await zoo.settle(Promise.all(names.map((name) => zoo.connect(name, { sessionTimeoutMs: 30_000 }))));
     return zoo;

@@ -34,7 +34,7 @@ const RESERVED_FOR_CONTAINERS = -0x8000000000000000n;
  */
 export function firstSessionId(startMs: number, serverId: number): SessionId {
   const time = BigInt.asUintN(40, BigInt(Math.trunc(startMs))) << 16n;
-  return notReserved(BigInt.asIntN(64, time | (BigInt(serverId) << 56n)));
+  return skipReserved(BigInt.asIntN(64, time | (BigInt(serverId) << 56n)));
 }
 
 /**
@@ -43,7 +43,7 @@ export function firstSessionId(startMs: number, serverId: number): SessionId {
  * @lab 09.1
  */
 export function nextSessionId(id: SessionId): SessionId {
-  return notReserved(id - belowServerId(id) + belowServerId(id + 1n));
+  return skipReserved(id - low56Bits(id) + low56Bits(id + 1n));
 }
 
 /**
@@ -55,10 +55,10 @@ export function serverIdOf(id: SessionId): number {
 }
 
 /** @lab 09.1 helper */
-const belowServerId = (id: bigint): bigint => BigInt.asUintN(56, id);
+const low56Bits = (id: bigint): bigint => BigInt.asUintN(56, id);
 
 /** @lab 09.1 helper */
-const notReserved = (id: bigint): SessionId =>
+const skipReserved = (id: bigint): SessionId =>
   sessionId(id === RESERVED_FOR_CONTAINERS || id === NO_SESSION ? id + 1n : id);
 
 /** What a server finds in its data when it starts. */
@@ -119,9 +119,9 @@ const STATE_BITS = 48;
 export function sessionPassword(id: SessionId): Buffer {
   const password = Buffer.alloc(SESSION_PASSWORD_BYTES);
   let state = BigInt.asUintN(STATE_BITS, id ^ SESSION_SALT ^ MULTIPLIER);
-  for (let at = 0; at < SESSION_PASSWORD_BYTES; at += 4) {
+  for (let offset = 0; offset < SESSION_PASSWORD_BYTES; offset += 4) {
     state = BigInt.asUintN(STATE_BITS, state * MULTIPLIER + INCREMENT);
-    password.writeUInt32LE(Number(state >> 16n), at);
+    password.writeUInt32LE(Number(state >> 16n), offset);
   }
   return password;
 }
@@ -157,11 +157,11 @@ export interface HandshakeServer<S extends KnownSession> {
 }
 
 /** Why a client has to try another server. */
-export type ElsewhereReason = 'server is behind' | 'server is read-only';
+export type RejectionReason = 'server is behind' | 'server is read-only';
 
 export type HandshakeDecision<S extends KnownSession> =
   /** This server can't say: the client has to try another one. */
-  | { readonly kind: 'ask elsewhere'; readonly because: ElsewhereReason }
+  | { readonly kind: 'ask elsewhere'; readonly because: RejectionReason }
   /** The session that the client wants back is over, or it is not the client's. */
   | { readonly kind: 'expired' }
   | { readonly kind: 'new'; readonly timeoutMs: number }
@@ -173,10 +173,10 @@ export type HandshakeDecision<S extends KnownSession> =
  * @lab 09.4
  */
 export function negotiatedTimeoutMs(
-  askedMs: number,
+  requestedMs: number,
   { minSessionTimeoutMs, maxSessionTimeoutMs }: Pick<HandshakeServer<never>, `${'min' | 'max'}SessionTimeoutMs`>,
 ): number {
-  return Math.min(Math.max(askedMs, minSessionTimeoutMs), maxSessionTimeoutMs);
+  return Math.min(Math.max(requestedMs, minSessionTimeoutMs), maxSessionTimeoutMs);
 }
 
 /**
@@ -197,16 +197,16 @@ export function decideHandshake<S extends KnownSession>(
   request: ConnectRequest,
   server: HandshakeServer<S>,
 ): HandshakeDecision<S> {
-  const wantsBack = request.sessionId !== NO_SESSION;
-  if (server.isReadOnly && (!request.readOnly || wantsBack)) {
+  const isReconnect = request.sessionId !== NO_SESSION;
+  if (server.isReadOnly && (!request.readOnly || isReconnect)) {
     return { kind: 'ask elsewhere', because: 'server is read-only' };
   }
   if (request.lastZxidSeen > server.lastZxid) return { kind: 'ask elsewhere', because: 'server is behind' };
   const timeoutMs = negotiatedTimeoutMs(request.timeOut, server);
-  if (!wantsBack) return { kind: 'new', timeoutMs };
+  if (!isReconnect) return { kind: 'new', timeoutMs };
   const session = server.session(request.sessionId);
-  const isTheirs = isSessionPassword(request.sessionId, request.passwd);
-  if (!session || session.isClosing || !isTheirs) return { kind: 'expired' };
+  const isPasswordValid = isSessionPassword(request.sessionId, request.passwd);
+  if (!session || session.isClosing || !isPasswordValid) return { kind: 'expired' };
   return { kind: 'resumed', session, timeoutMs };
 }
 

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture } from '#testing/fixtures/client-fixture.js';
 
 test('the table of names has every method and property of a client', async () => {
   const page = readFileSync(new URL('../../site/the-client.md', import.meta.url), 'utf8');
   const table = page.split('## The names')[1] ?? '';
   const named = [...table.matchAll(/`client\.(\w+)`/g)].map(([, name]) => name);
-  const { zk } = await new Stage().pair();
+  const { zk } = await new ClientFixture().connectedPair();
   const own = new Set(Object.keys(zk));
   const members = Object.getOwnPropertyNames(ZooKeeper.prototype).filter((name) => !own.has(name));
   const helpers = ['constructor', 'world', 'submit', 'submitWithin', 'watcherOf'];

@@ -18,16 +18,16 @@ export interface FrameWriter {
 }
 
 export interface SocketHandler {
-  opened(): void;
+  onOpen(): void;
   /**
    * A frame has arrived; the archive is good during the call only.
    * @throws {ArchiveError | ProtocolError | MultiTypeError} when it makes no sense: the connection is then closed
    */
-  frame(archive: BinaryInputArchive): void;
+  onFrame(archive: BinaryInputArchive): void;
   /** It is not congested any more. */
-  drained(): void;
+  onDrain(): void;
   /** It is gone. Called once, last, and not after `close`. */
-  lost(reason: Error): void;
+  onConnectionLost(reason: Error): void;
 }
 
 /** First size of the memory for frames, and the size at which they are sent without waiting for the end of the turn. */
@@ -60,11 +60,11 @@ export class ClientCnxnSocket {
     this.input = new BinaryInputArchive(EMPTY, 0, 0, maxFrameBytes);
     this.connection = world.network.connect(address, {
       opened: () => {
-        if (!this.isClosed) handler.opened();
+        if (!this.isClosed) handler.onOpen();
       },
       data: (chunk) => this.receive(chunk),
       drained: () => {
-        if (!this.isClosed) handler.drained();
+        if (!this.isClosed) handler.onDrain();
       },
       closed: (error) => this.fail(error ?? new Error('the server closed the connection')),
     });
@@ -98,7 +98,7 @@ export class ClientCnxnSocket {
   fail(reason: Error): void {
     if (this.isClosed) return;
     this.close();
-    this.handler.lost(reason);
+    this.handler.onConnectionLost(reason);
   }
 
   /** Ends it. The handler hears nothing any more. */
@@ -115,12 +115,12 @@ export class ClientCnxnSocket {
     try {
       parser.push(chunk);
       while (!this.isClosed && parser.next()) {
-        input.reset(parser.memory, parser.start, parser.end);
-        this.handler.frame(input);
+        input.reset(parser.buffer, parser.start, parser.end);
+        this.handler.onFrame(input);
       }
-      parser.holdRest();
+      parser.saveRemainder();
     } catch (error) {
-      if (!isFaultOfPeer(error)) throw error;
+      if (!isPeerProtocolError(error)) throw error;
       this.fail(error);
     }
   }
@@ -137,15 +137,15 @@ export class ClientCnxnSocket {
   private flush(): void {
     const { output } = this;
     if (this.isClosed || output.position === 0) return;
-    const isTaken = this.connection.write(output.bytes());
-    if (isTaken && output.capacityBytes <= 2 * BATCH_BYTES) output.reset();
+    const isFlushed = this.connection.write(output.bytes());
+    if (isFlushed && output.capacityBytes <= 2 * BATCH_BYTES) output.reset();
     else output.replaceMemory(BATCH_BYTES);
   }
 }
 
 const EMPTY = Buffer.alloc(0);
 
-function isFaultOfPeer(error: unknown): error is Error {
+function isPeerProtocolError(error: unknown): error is Error {
   return (
     error instanceof ProtocolError ||
     error instanceof ArchiveError ||

@@ -17,17 +17,17 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { connect } from '#10-client-cnxn/connect.js';
 import { nextXid } from '#10-client-cnxn/outstanding-requests.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
-import { ROUGH_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { dataReply, Stage, stat } from '#testing/fixtures/client-fixture.js';
-import type { ScriptedConnection, SentRequest } from '#testing/fixtures/scripted-server.js';
+import { FAULTY_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { ClientFixture, replyWithData, stat } from '#testing/fixtures/client-fixture.js';
+import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scripted-server.js';
 import { proves } from '#testing/harness/proves.js';
 
 describe('the handshake', () => {
   test('is what Apache sends, and takes an answer of 37 or 36 bytes', async () => {
     for (const withByte of [true, false]) {
-      const stage = new Stage();
-      const { zk, server } = await stage.pair({
-        onConnect: (connection) => connection.grant(20_000, sessionId(0x77n), Buffer.alloc(16, 9), withByte),
+      const stage = new ClientFixture();
+      const { zk, server } = await stage.connectedPair({
+        onConnect: (connection) => connection.acceptSession(20_000, sessionId(0x77n), Buffer.alloc(16, 9), withByte),
       });
       expect(server.last.connectRequestBytes).toBe(45);
       expect(server.last.connectRequest).toEqual({
@@ -45,20 +45,20 @@ describe('the handshake', () => {
   });
 
   test('nothing else is sent before the answer', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const server = await stage.server({ onConnect: () => {} });
     const connecting = connect(stage.world, 'server', { auth: [{ scheme: 'digest', auth: 'u:p' }] });
     await stage.runFor(100);
     expect(server.last.connectRequest).not.toBeNull();
     expect(server.last.requests).toEqual([]);
-    server.last.grant(30_000);
+    server.last.acceptSession(30_000);
     await stage.simulation.settle(connecting);
     await stage.runFor(10);
     expect(server.last.requests.map(({ xid, type }) => [xid, type])).toEqual([[-4, OpCode.auth]]);
   });
 
   test('a server that closes without an answer: the next one is asked', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const rude = await stage.server({ onConnect: (connection) => connection.connection.destroy() }, 'rude');
     const kind = await stage.server({}, 'kind');
     const zk = await stage.connect('rude,kind');
@@ -69,11 +69,11 @@ describe('the handshake', () => {
   });
 
   test('a server that does not answer is given up when its part of the time-out is over', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const mute = { onConnect: () => {} };
     const servers = [await stage.server(mute, 'a'), await stage.server(mute, 'b'), await stage.server(mute, 'c')];
     const failing = connect(stage.world, 'a,b,c', { sessionTimeoutMs: 30_000, connectTimeoutMs: 90_000 });
-    stage.note('connect', failing);
+    stage.recordOutcome('connect', failing);
     const triedAfter: number[] = [];
     for (let seconds = 0; seconds < 25; seconds++) {
       await stage.runFor(1000);
@@ -90,7 +90,7 @@ describe('the handshake', () => {
 
 describe('connect', () => {
   test('says why it failed', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     stage.simulation.machine('server');
     await expect(stage.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
       /^no server of "server" gave a session within 5000 ms; the last failure: cannot connect to server:2181: connection refused/,
@@ -105,7 +105,7 @@ describe('connect', () => {
     ['HTTP', 'HTTP/1.1 400 Bad Request\r\n'],
     ['TLS', '\x15\x03\x03\0\x02\x02\x46'],
   ])('says so when what answers speaks %s', async (_, answer) => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     await stage.server({ onConnect: (connection) => connection.send(Buffer.from(answer, 'latin1')) });
     await expect(stage.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
       'server:2181: what answers there is no ZooKeeper without TLS; is the port right?',
@@ -116,16 +116,16 @@ describe('connect', () => {
     ['server:0', 'is no port'],
     ['', 'the name of a server is missing'],
   ])('a wrong connect string, %j, is a rejection', async (text, message) => {
-    await expect(new Stage().connect(text)).rejects.toThrow(message);
+    await expect(new ClientFixture().connect(text)).rejects.toThrow(message);
   });
 });
 
 describe('requests', () => {
   test('of one turn leave in one write, numbered from 1', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const before = server.last.chunkCount;
-    for (let i = 0; i < 100; i++) stage.note('', zk.getData(`/n${i}`));
+    for (let i = 0; i < 100; i++) stage.recordOutcome('', zk.getData(`/n${i}`));
     await stage.runFor(10);
     expect(server.last.chunkCount - before).toBe(1);
     expect(server.last.requests.map(({ xid }) => xid)).toEqual(Array.from({ length: 100 }, (_, i) => i + 1));
@@ -142,18 +142,18 @@ describe('requests', () => {
   });
 
   test('a reply out of order closes the connection; all that were sent fail', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
-    for (const path of ['/a', '/b', '/c']) stage.note(path, zk.getData(path));
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
+    for (const path of ['/a', '/b', '/c']) stage.recordOutcome(path, zk.getData(path));
     await stage.runFor(10);
-    stage.seen.length = 0;
-    server.last.together(() => {
-      dataReply(server.last, 1, 'a');
-      dataReply(server.last, 3, 'c');
-      dataReply(server.last, 2, 'b');
+    stage.observed.length = 0;
+    server.last.sendBatched(() => {
+      replyWithData(server.last, 1, 'a');
+      replyWithData(server.last, 3, 'c');
+      replyWithData(server.last, 2, 'b');
     });
     await stage.runFor(10);
-    expect(stage.seen).toEqual([
+    expect(stage.observed).toEqual([
       '/a ok',
       '/b ConnectionLoss for /b, unknown',
       '/c ConnectionLoss for /c, unknown',
@@ -171,23 +171,23 @@ describe('requests', () => {
     ['a negative length', (c) => c.send(Buffer.from('ffffffff', 'hex')), 'Unreasonable length of a frame'],
     ['a frame without a header', (c) => c.sendFrame((archive) => archive.writeInt(1)), 'bytes expected'],
   ])('%s closes the connection', async (_, send, message) => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
-    stage.note('read', zk.getData('/a'));
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
+    stage.recordOutcome('read', zk.getData('/a'));
     await stage.runFor(10);
-    stage.seen.length = 0;
+    stage.observed.length = 0;
     send(server.last);
     await stage.runFor(10);
-    expect(stage.seen).toEqual([expect.stringMatching(/^read ConnectionLoss for \/a/), 'Disconnected']);
+    expect(stage.observed).toEqual([expect.stringMatching(/^read ConnectionLoss for \/a/), 'Disconnected']);
     expect(stage.log.at(-1)).toContain(message);
     await stage.runFor(5000);
-    expect(stage.seen.at(-1)).toBe('SyncConnected');
+    expect(stage.observed.at(-1)).toBe('SyncConnected');
     proves('FR-02');
   });
 
   test('a reply that nobody waits for closes the connection', async () => {
-    const stage = new Stage();
-    const { server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { server } = await stage.connectedPair();
     server.last.reply(1, 5);
     await stage.runFor(10);
     expect(stage.log.at(-1)).toContain('a reply with the number 1 came, but no request waits for one');
@@ -195,35 +195,35 @@ describe('requests', () => {
   });
 
   test('an event that no server sends closes the connection', async () => {
-    const stage = new Stage();
-    const { server } = await stage.pair();
-    server.last.event('None', '/a');
+    const stage = new ClientFixture();
+    const { server } = await stage.connectedPair();
+    server.last.sendEvent('None', '/a');
     await stage.runFor(10);
     expect(stage.log.at(-1)).toContain('an event of type -1');
   });
 
   test('one that can not be written any more fails alone', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
-      onRequest: (connection, { xid }) => dataReply(connection, xid, ''),
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
     });
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
     const acl = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
-    stage.note('a', zk.getData('/a'));
-    stage.note('acl', zk.setACL('/b', acl));
-    stage.note('c', zk.getData('/c'));
+    stage.recordOutcome('a', zk.getData('/a'));
+    stage.recordOutcome('acl', zk.setACL('/b', acl));
+    stage.recordOutcome('c', zk.getData('/c'));
     // The server is asked later, and with what is there then.
     acl[0] = Object.assign(acl[0] as object, { id: undefined }) as never;
     await stage.until(() => zk.state === 'SyncConnected');
     await stage.runFor(10);
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.getData, OpCode.getData]);
-    expect(stage.seen.filter((text) => / ok$/.test(text))).toEqual(['a ok', 'c ok']);
-    expect(stage.seen.find((text) => text.startsWith('acl'))).toContain('TypeError');
+    expect(stage.observed.filter((text) => / ok$/.test(text))).toEqual(['a ok', 'c ok']);
+    expect(stage.observed.find((text) => text.startsWith('acl'))).toContain('TypeError');
   });
 
   test('a server that does not read is not sent more and more', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const server = await stage.server({
       onRequest: (connection, { xid }) => connection.reply(xid, 5, 0, SetDataResponse, { stat }),
     });
@@ -255,10 +255,10 @@ describe('requests', () => {
   });
 
   test('that were sent fail before those that still wait for it', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     server.last.connection.pause();
-    for (let i = 0; i < 100; i++) stage.note(String(i), zk.setData('/big', Buffer.alloc(100_000)));
+    for (let i = 0; i < 100; i++) stage.recordOutcome(String(i), zk.setData('/big', Buffer.alloc(100_000)));
     await stage.runFor(50);
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
@@ -267,64 +267,64 @@ describe('requests', () => {
       { length: 100 },
       (_, i) => `${i} ConnectionLoss for /big, ${i < 11 ? 'unknown' : 'notDone'}`,
     );
-    expect(stage.seen).toEqual(['SyncConnected', ...expected, 'Disconnected']);
+    expect(stage.observed).toEqual(['SyncConnected', ...expected, 'Disconnected']);
   });
 });
 
 describe('results and events', () => {
   test('of one chunk reach the program in the order of the chunk', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const read = async (path: string) => {
       const { data } = await zk.getData(path, { watch: stage.watcher });
       // As deep in promises as a program may be.
       for (let i = 0; i < 20; i++) await Promise.resolve();
-      stage.seen.push(`${path} ${data}`);
+      stage.observed.push(`${path} ${data}`);
     };
     const reads = [read('/a'), read('/b'), read('/c')];
     await stage.runFor(10);
-    stage.seen.length = 0;
-    server.last.together(() => {
-      dataReply(server.last, 1, '1');
-      server.last.event('NodeDataChanged', '/a');
-      dataReply(server.last, 2, '2');
-      server.last.event('NodeDeleted', '/b');
-      server.last.event('NodeCreated', '/b');
-      dataReply(server.last, 3, '3');
+    stage.observed.length = 0;
+    server.last.sendBatched(() => {
+      replyWithData(server.last, 1, '1');
+      server.last.sendEvent('NodeDataChanged', '/a');
+      replyWithData(server.last, 2, '2');
+      server.last.sendEvent('NodeDeleted', '/b');
+      server.last.sendEvent('NodeCreated', '/b');
+      replyWithData(server.last, 3, '3');
     });
     await stage.simulation.settle(Promise.all(reads));
-    expect(stage.seen).toEqual(['/a 1', 'NodeDataChanged /a', '/b 2', 'NodeDeleted /b', '/c 3']);
+    expect(stage.observed).toEqual(['/a 1', 'NodeDataChanged /a', '/b 2', 'NodeDeleted /b', '/c 3']);
     proves('CL-18', 'FR-05');
   });
 
   test('a watch that throws is noted, the others are called', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const broken = () => {
       throw new Error('broken');
     };
-    stage.note('1', zk.getData('/a', { watch: broken }));
-    stage.note('2', zk.getData('/a', { watch: stage.watcher }));
+    stage.recordOutcome('1', zk.getData('/a', { watch: broken }));
+    stage.recordOutcome('2', zk.getData('/a', { watch: stage.watcher }));
     await stage.runFor(10);
-    dataReply(server.last, 1, '');
-    dataReply(server.last, 2, '');
-    server.last.event('NodeDataChanged', '/a');
+    replyWithData(server.last, 1, '');
+    replyWithData(server.last, 2, '');
+    server.last.sendEvent('NodeDataChanged', '/a');
     await stage.runFor(10);
-    expect(stage.seen).toEqual(['SyncConnected', '1 ok', '2 ok', 'NodeDataChanged /a']);
+    expect(stage.observed).toEqual(['SyncConnected', '1 ok', '2 ok', 'NodeDataChanged /a']);
     expect(stage.log.at(-1)).toContain('a watch threw an error when it was told NodeDataChanged /a');
   });
 
   test('a watch may be an async function: when it fails, that is noted, but not at the end', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const readAgain = async (): Promise<void> => {
-      stage.seen.push('reading');
+      stage.observed.push('reading');
       await zk.getData('/a', { watch: readAgain });
     };
-    stage.note('1', readAgain());
+    stage.recordOutcome('1', readAgain());
     await stage.runFor(10);
-    dataReply(server.last, 1, '');
-    server.last.event('NodeDataChanged', '/a');
+    replyWithData(server.last, 1, '');
+    server.last.sendEvent('NodeDataChanged', '/a');
     await stage.runFor(10);
     server.last.connection.destroy();
     await stage.until(() => server.connections.length === 2);
@@ -341,18 +341,21 @@ describe('results and events', () => {
   });
 
   test('session events go to the default watcher and to all watches', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const other: string[] = [];
-    stage.note('read', zk.getData('/a', { watch: ({ type, state, path }) => other.push(`${type} ${state} ${path}`) }));
+    stage.recordOutcome(
+      'read',
+      zk.getData('/a', { watch: ({ type, state, path }) => other.push(`${type} ${state} ${path}`) }),
+    );
     await stage.runFor(10);
-    dataReply(server.last, 1, '');
+    replyWithData(server.last, 1, '');
     await stage.runFor(10);
     server.last.connection.destroy();
     await stage.until(() => server.connections.length === 2);
     await stage.runFor(100);
     expect(other).toEqual(['None Disconnected null', 'None SyncConnected null']);
-    expect(stage.seen).toEqual(['SyncConnected', 'read ok', 'Disconnected', 'SyncConnected']);
+    expect(stage.observed).toEqual(['SyncConnected', 'read ok', 'Disconnected', 'SyncConnected']);
     proves('CL-12');
   });
 });
@@ -363,8 +366,8 @@ describe('a connection that is idle', () => {
       [6000, 2000],
       [90_000, 10_000],
     ] as const) {
-      const stage = new Stage();
-      const { server } = await stage.pair({ onConnect: (connection) => connection.grant(timeoutMs) });
+      const stage = new ClientFixture();
+      const { server } = await stage.connectedPair({ onConnect: (connection) => connection.acceptSession(timeoutMs) });
       await stage.runFor(intervalMs - 50);
       expect(server.last.pingCount).toBe(0);
       await stage.runFor(100);
@@ -377,8 +380,10 @@ describe('a connection that is idle', () => {
   });
 
   test('is not pinged while requests are sent', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
+    });
     for (let i = 0; i < 30; i++) {
       await stage.simulation.settle(zk.getData('/a'));
       await stage.runFor(2000);
@@ -388,8 +393,8 @@ describe('a connection that is idle', () => {
   });
 
   test('is given up when nothing came for two thirds of the time-out', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair();
     const other = await stage.server({}, 'other');
     stage.simulation.network.partition('client', 'server');
     await stage.runFor(19_000);
@@ -402,8 +407,8 @@ describe('a connection that is idle', () => {
   });
 
   test('is not given up because the program itself stood still', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     await stage.runFor(1000);
     stage.simulation.machine('client').freeze(25_000);
     await stage.runFor(60_000);
@@ -415,33 +420,33 @@ describe('a connection that is idle', () => {
   });
 
   test('is given up before the session may be over, also by a program that stood still until just then', async () => {
-    const stage = new Stage();
-    await stage.pair();
+    const stage = new ClientFixture();
+    await stage.connectedPair();
     stage.simulation.network.partition('client', 'server');
     stage.simulation.machine('client').freeze(29_000);
     await stage.runFor(30_010);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected']);
   });
 });
 
 describe('a lost connection', () => {
   test('fails what was sent, then tells Disconnected, then goes on with the session on the next server', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const first = await stage.server({}, 'one');
     const second = await stage.server({}, 'two');
     const zk = await stage.connect('one,two');
     const [server, next] = first.connections.length === 1 ? [first, second] : [second, first];
-    stage.note('1', zk.setData('/a', ''));
+    stage.recordOutcome('1', zk.setData('/a', ''));
     await stage.runFor(10);
     server.last.reply(1, 42, 0, SetDataResponse, { stat });
-    server.last.event('NodeCreated', '/nobody', 99);
-    stage.note('2', zk.getData('/b'));
+    server.last.sendEvent('NodeCreated', '/nobody', 99);
+    stage.recordOutcome('2', zk.getData('/b'));
     await stage.runFor(10);
     server.last.connection.destroy();
-    stage.note('3', zk.getData('/c'));
+    stage.recordOutcome('3', zk.getData('/c'));
     await stage.until(() => next.connections.length === 1 && zk.state === 'SyncConnected');
     await stage.runFor(10);
-    expect(stage.seen).toEqual([
+    expect(stage.observed).toEqual([
       'SyncConnected',
       '1 ok',
       '2 ConnectionLoss for /b, unknown',
@@ -459,19 +464,19 @@ describe('a lost connection', () => {
 
   test('before each attempt there is a pause, of random length when a server had answered before', async () => {
     const startsOf = async (seed: number, isReached: boolean): Promise<number[]> => {
-      const stage = new Stage(seed);
+      const stage = new ClientFixture(seed);
       const starts: number[] = [];
       stage.simulation.machine('server');
       stage.simulation.onEvent(({ kind }) => {
         if (kind === 'connect') starts.push(stage.simulation.nowMs);
       });
       if (isReached) {
-        const { server } = await stage.pair();
+        const { server } = await stage.connectedPair();
         stage.simulation.machine('server').kill();
         await stage.until(() => !server.last.isOpen || starts.length > 1);
         starts.length = 0;
       } else {
-        stage.note('connect', connect(stage.world, 'server'));
+        stage.recordOutcome('connect', connect(stage.world, 'server'));
       }
       await stage.until(() => starts.length === 5);
       return starts.map((at, i) => Math.round(at - (starts[i - 1] ?? at))).slice(1);
@@ -492,7 +497,7 @@ describe('a lost connection', () => {
 
   test('of the servers, the next one is tried without the pause that comes after a whole round', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const stage = new Stage(seed);
+      const stage = new ClientFixture(seed);
       stage.simulation.machine('dead');
       const server = await stage.server({}, 'live');
       const zk = await stage.connect('dead,live');
@@ -510,41 +515,43 @@ describe('a lost connection', () => {
   });
 
   test('requests that wait for a connection fail with the attempt that failed', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
     stage.simulation.machine('server').kill();
-    stage.note('waiting', zk.getData('/a'));
+    stage.recordOutcome('waiting', zk.getData('/a'));
     await stage.runFor(3000);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected', 'waiting ConnectionLoss for /a, notDone']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'waiting ConnectionLoss for /a, notDone']);
     proves('CL-08');
   });
 
   test('requests that wait for a connection are sent when there is one', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
+    });
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
-    stage.note('waiting', zk.getData('/a'));
+    stage.recordOutcome('waiting', zk.getData('/a'));
     await stage.runFor(3000);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected', 'waiting ok']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected', 'waiting ok']);
   });
 
   test('who the client is, and then its watches, come before all else on the new connection', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => answer(connection, xid, type),
     });
     zk.addAuthInfo('digest', 'u:p');
     const watch = stage.watcher;
-    stage.note('data', zk.getData('/data', { watch }));
-    stage.note('exist', zk.exists('/exist', { watch }));
-    stage.note('child', zk.getData('/failed', { watch }));
+    stage.recordOutcome('data', zk.getData('/data', { watch }));
+    stage.recordOutcome('exist', zk.exists('/exist', { watch }));
+    stage.recordOutcome('child', zk.getData('/failed', { watch }));
     await stage.runFor(10);
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
-    stage.note('queued', zk.getData('/queued'));
+    stage.recordOutcome('queued', zk.getData('/queued'));
     await stage.until(() => server.connections.length === 2 && server.last.requests.length === 3);
     const [auth, setWatches, queued] = server.last.requests;
     expect(auth).toMatchObject({ xid: -4, type: OpCode.auth });
@@ -565,12 +572,12 @@ describe('a lost connection', () => {
   });
 
   test('watches that stay are set again with SetWatches2', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => answer(connection, xid, type),
     });
-    stage.note('1', zk.addWatch('/p', { watch: stage.watcher }));
-    stage.note('2', zk.addWatch('/r', { watch: stage.watcher, recursive: true }));
+    stage.recordOutcome('1', zk.addWatch('/p', { watch: stage.watcher }));
+    stage.recordOutcome('2', zk.addWatch('/r', { watch: stage.watcher, recursive: true }));
     await stage.runFor(10);
     server.last.connection.destroy();
     await stage.until(() => server.connections.length === 2 && server.last.requests.length === 1);
@@ -587,7 +594,7 @@ describe('a lost connection', () => {
 /** Good replies to what the tests above ask. */
 function answer(connection: ScriptedConnection, xid: number, type: number): void {
   if (type === OpCode.getData && connection.requests.length === 4) connection.reply(xid, 5, ErrorCode.NoNode);
-  else if (type === OpCode.getData) dataReply(connection, xid, '');
+  else if (type === OpCode.getData) replyWithData(connection, xid, '');
   else if (type === OpCode.exists) connection.reply(xid, 5, ErrorCode.NoNode);
   else if (type === OpCode.addWatch) connection.sendFrame((archive) => archive.writeRaw(addWatchReply(xid)));
   else connection.reply(xid, 5);
@@ -602,18 +609,19 @@ function addWatchReply(xid: number): Buffer {
 
 describe('a session that has expired', () => {
   test('is told once, fails everything, and is not tried again', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
-      onConnect: (connection, request) => (request.sessionId === 0n ? connection.grant(30_000) : connection.refuse()),
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
+      onConnect: (connection, request) =>
+        request.sessionId === 0n ? connection.acceptSession(30_000) : connection.rejectSession(),
     });
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
-    stage.note('queued', zk.getData('/a'));
+    stage.recordOutcome('queued', zk.getData('/a'));
     await stage.until(() => zk.state === 'Expired');
-    stage.note('later', zk.getData('/b'));
+    stage.recordOutcome('later', zk.getData('/b'));
     await stage.simulation.settle(zk.close());
     await stage.runFor(60_000);
-    expect(stage.seen).toEqual([
+    expect(stage.observed).toEqual([
       'SyncConnected',
       'Disconnected',
       'queued SessionExpired for /a, notDone',
@@ -625,21 +633,21 @@ describe('a session that has expired', () => {
   });
 
   test('is found out without a server, a third of the time-out after it', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const lastHeardMs = stage.simulation.nowMs;
     stage.simulation.machine('server').kill();
     await stage.until(() => zk.state === 'Expired');
     expect(Math.round((stage.simulation.nowMs - lastHeardMs) / 100)).toBe(400);
     await stage.runFor(10);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected', 'Expired']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Expired']);
     expect(server.connections).toHaveLength(1);
     proves('CL-09');
   });
 
   test('is not found out when a server was reached in between', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     for (let i = 0; i < 10; i++) {
       await stage.runFor(15_000);
       server.last.connection.destroy();
@@ -647,12 +655,12 @@ describe('a session that has expired', () => {
       await stage.until(() => zk.state === 'SyncConnected');
     }
     await stage.runFor(60_000);
-    expect(stage.seen).not.toContain('Expired');
+    expect(stage.observed).not.toContain('Expired');
   });
 
   test('handed over and expired: connect says so', async () => {
-    const stage = new Stage();
-    await stage.server({ onConnect: (connection) => connection.refuse() });
+    const stage = new ClientFixture();
+    await stage.server({ onConnect: (connection) => connection.rejectSession() });
     const session = { id: sessionId(7n), password: Buffer.alloc(16, 1) };
     await expect(stage.connect('server', { session })).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
     proves('CL-26');
@@ -661,18 +669,18 @@ describe('a session that has expired', () => {
 
 describe('a wrong proof of who the client is', () => {
   test('is the end of the client', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => {
         if (type === OpCode.auth) connection.reply(xid, 0, ErrorCode.AuthFailed);
       },
     });
-    stage.note('sent', zk.getData('/a'));
+    stage.recordOutcome('sent', zk.getData('/a'));
     zk.addAuthInfo('digest', 'u:wrong');
     await stage.runFor(10);
-    stage.note('later', zk.getData('/b'));
+    stage.recordOutcome('later', zk.getData('/b'));
     await stage.runFor(60_000);
-    expect(stage.seen).toEqual([
+    expect(stage.observed).toEqual([
       'SyncConnected',
       'sent AuthFailed for /a, unknown',
       'AuthFailed',
@@ -688,7 +696,7 @@ describe('on a rough network', () => {
   test('replies are in order, events come before what follows them, and what fails fails with ConnectionLoss', async () => {
     let lostInAll = 0;
     for (let seed = 0; seed < 20; seed++) {
-      const stage = new Stage(seed, { ...ROUGH_NETWORK, breakChance: 0, holdWriteChance: 1 / 2 });
+      const stage = new ClientFixture(seed, { ...FAULTY_NETWORK, resetProbability: 0, deferWriteProbability: 1 / 2 });
       const { network, random } = stage.simulation;
       let version = 0;
       const server = await stage.server({ onRequest: setData });
@@ -722,13 +730,13 @@ describe('on a rough network', () => {
       const seen = server.connections.map(({ connectRequest }) => connectRequest?.lastZxidSeen ?? 0n);
       expect(seen).toEqual([...seen].sort((a, b) => Number(a - b)));
 
-      function setData(connection: ScriptedConnection, { xid, type, body }: SentRequest): void {
+      function setData(connection: ScriptedConnection, { xid, type, body }: ReceivedRequest): void {
         if (type !== OpCode.setData) {
           connection.sendFrame((archive) => archive.writeRaw(addWatchReply(xid)));
           return;
         }
         version++;
-        connection.event('NodeDataChanged', `/${version}`);
+        connection.sendEvent('NodeDataChanged', `/${version}`);
         const { data } = SetDataRequest.read(new BinaryInputArchive(body));
         const reply = { stat: { ...stat, version, mtime: Number(data) } };
         connection.reply(xid, 1000 + version, 0, SetDataResponse, reply);

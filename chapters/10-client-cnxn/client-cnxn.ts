@@ -35,17 +35,17 @@ import { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
 import { Heartbeat } from '#10-client-cnxn/heartbeat.js';
 import { HostProvider } from '#10-client-cnxn/host-provider.js';
 import { OutstandingRequests } from '#10-client-cnxn/outstanding-requests.js';
-import { type CallOptions, limitCall } from '#10-client-cnxn/requests/call-limits.js';
+import { applyCallLimits, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import { type ClientRequest, Packet } from '#10-client-cnxn/requests/client-request.js';
 import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
-import { ConnectionFailures, throwRefusal } from '#10-client-cnxn/session/connection-failures.js';
-import { ClientLogin } from '#10-client-cnxn/session/sasl-client-login.js';
+import { ConnectionFailures, throwIfSessionRejected } from '#10-client-cnxn/session/connection-failures.js';
+import { SaslClientLogin } from '#10-client-cnxn/session/sasl-client-login.js';
 import { WritableServerSearch } from '#10-client-cnxn/session/writable-server-search.js';
 import { SessionExpiry } from '#10-client-cnxn/session-expiry.js';
 import { ClientWatchRegistry, type WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 import { SaslError } from '#security/sasl/digest-md5.js';
 
 type State =
@@ -60,7 +60,7 @@ type State =
       readonly kind: 'loggingIn';
       readonly socket: ClientCnxnSocket;
       readonly timer: Timer;
-      readonly login: ClientLogin;
+      readonly login: SaslClientLogin;
       readonly isReadOnly: boolean;
     }
   | {
@@ -74,10 +74,10 @@ type State =
   | { readonly kind: 'closed' }
   | { readonly kind: 'authFailed' };
 
-type EndState = 'expired' | 'closed' | 'authFailed';
+type TerminalState = 'expired' | 'closed' | 'authFailed';
 
 /** What `close` has begun. */
-interface Closing {
+interface PendingClose {
   readonly done: Promise<void>;
   readonly resolve: () => void;
   /** So many connections may fail before it is done without them. */
@@ -85,7 +85,7 @@ interface Closing {
 }
 
 /** So long a server may take for each step of a new connection when that is only needed to end the session. */
-const CLOSING_ATTEMPT_MS = 2000;
+const CLOSE_CONNECT_TIMEOUT_MS = 2000;
 
 /** @apache ClientCnxn */
 export class ClientCnxn {
@@ -104,12 +104,12 @@ export class ClientCnxn {
   /** Whether the ensemble knows the session: not what a server that can only be read from has made up. */
   private hasSession: boolean;
   private hasReachedServer = false;
-  private toldState: KeeperStateName = 'Disconnected';
+  private reportedState: KeeperStateName = 'Disconnected';
   /** Whether it changes to another server as soon as all that was sent is answered. */
-  private isLeaving = false;
+  private isSwitchingServer = false;
   /** Whether the session may have nodes that go with it. */
   private hasEphemerals: boolean;
-  private closing: Closing | null = null;
+  private closing: PendingClose | null = null;
 
   constructor(world: World, options: ClientCnxnOptions) {
     this.world = world;
@@ -126,7 +126,7 @@ export class ClientCnxn {
     this.hasEphemerals = this.hasSession;
     const expire = () => this.expire('no server was reached in time');
     this.expiry = new SessionExpiry(world.clock, options.sessionTimeoutMs, expire);
-    this.watchForExpiry();
+    this.armExpiryTimer();
     this.state = this.tryNextServer();
   }
 
@@ -146,7 +146,7 @@ export class ClientCnxn {
 
   get keeperState(): KeeperStateName {
     // After a long pause of the program its code may run before any timer does.
-    return this.state.kind === 'connected' && this.state.timer.isOverdue ? 'Disconnected' : this.toldState;
+    return this.state.kind === 'connected' && this.state.timer.isOverdue ? 'Disconnected' : this.reportedState;
   }
 
   /**
@@ -157,10 +157,10 @@ export class ClientCnxn {
   submit<T>(request: ClientRequest<T>, limits?: CallOptions): Promise<T> {
     return new Promise((resolve, reject) => {
       const packet = new Packet(request, resolve, reject) as Packet;
-      if (request.watch) packet.watchSettled = this.watches.expect(request.watch.path);
-      if (isEnd(this.state)) this.refuse(packet, endStates[this.state.kind].errorCode);
-      else if (this.closing) this.refuse(packet, ErrorCode.SessionExpired);
-      else this.accept(packet, limits);
+      if (request.watch) packet.onWatchSettled = this.watches.trackPending(request.watch.path);
+      if (isTerminal(this.state)) this.rejectPacket(packet, TERMINAL_STATES[this.state.kind].errorCode);
+      else if (this.closing) this.rejectPacket(packet, ErrorCode.SessionExpired);
+      else this.admit(packet, limits);
     });
   }
 
@@ -169,8 +169,8 @@ export class ClientCnxn {
    * @param path as the server knows it
    * @param watcher whose; by default, everybody's
    */
-  forgetWatches(kinds: readonly WatchKind[], path: string, watcher?: Watcher): void {
-    for (const [type, watchers] of this.watches.remove(kinds, path, watcher)) this.tellWatchers(type, path, watchers);
+  removeLocalWatches(kinds: readonly WatchKind[], path: string, watcher?: Watcher): void {
+    for (const [type, watchers] of this.watches.remove(kinds, path, watcher)) this.notifyWatchers(type, path, watchers);
   }
 
   /** Tells this server, and each later one, who the client is. */
@@ -182,7 +182,7 @@ export class ClientCnxn {
   /** Takes another list of servers. The client may change to another one, so that all have as many clients. */
   updateServers(addresses: readonly Address[]): void {
     const server = 'socket' in this.state ? this.state.socket.address : null;
-    if (this.hosts.update(addresses, server)) this.leave();
+    if (this.hosts.update(addresses, server)) this.switchServer();
   }
 
   /**
@@ -197,16 +197,16 @@ export class ClientCnxn {
     const { promise: done, resolve } = deferred();
     const isConnected = state.kind === 'connected';
     this.closing = { done, resolve, attemptsLeft: this.hosts.size + (isConnected ? 1 : 0) };
-    this.isLeaving = false;
+    this.isSwitchingServer = false;
     if (isConnected) this.sendCloseSession();
-    else if (state.kind !== 'associating' && !this.hasSession) this.end('closed');
-    else this.hurry(state);
+    else if (state.kind !== 'associating' && !this.hasSession) this.terminate('closed');
+    else this.expediteClose(state);
     return done;
   }
 
   /** Ends the client, and leaves the session to whoever takes it up. */
   abandon(): void {
-    if (!isEnd(this.state)) this.end('closed');
+    if (!isTerminal(this.state)) this.terminate('closed');
   }
 
   // ------------------------------------------------------------------------------ finding a server
@@ -226,35 +226,35 @@ export class ClientCnxn {
   }
 
   /** Somebody waits for the end of the session: no pause any more, and less patience. */
-  private hurry(state: Exclude<State, { kind: 'connected' | 'expired' | 'closed' }>): void {
+  private expediteClose(state: Exclude<State, { kind: 'connected' | 'expired' | 'closed' }>): void {
     this.stopTimer();
-    this.watchForExpiry();
+    this.armExpiryTimer();
     if (state.kind === 'authFailed') this.state = this.tryNextServer();
     else if (state.kind === 'waiting') this.state = this.open(state.address);
-    else this.state = { ...state, timer: this.limitConnecting(state.socket) };
+    else this.state = { ...state, timer: this.startConnectTimer(state.socket) };
   }
 
   private open(address: Address): State {
     const socket: ClientCnxnSocket = new ClientCnxnSocket(this.world, address, this.options.maxFrameBytes, {
-      opened: () => this.associate(socket),
-      frame: (archive) => this.receiveFrame(socket, archive),
-      drained: () => this.sendRequests(),
-      lost: (reason) => this.loseConnection(socket, reason),
+      onOpen: () => this.sendConnectRequest(socket),
+      onFrame: (archive) => this.receiveFrame(socket, archive),
+      onDrain: () => this.sendRequests(),
+      onConnectionLost: (reason) => this.onConnectionLost(socket, reason),
     });
-    return { kind: 'connecting', socket, timer: this.limitConnecting(socket) };
+    return { kind: 'connecting', socket, timer: this.startConnectTimer(socket) };
   }
 
   /** Each server has its share of the time, so that the last of them is asked before the session is over. */
-  private limitConnecting(socket: ClientCnxnSocket): Timer {
+  private startConnectTimer(socket: ClientCnxnSocket): Timer {
     const { timeoutMs } = this.expiry;
-    const leftMs = this.hasSession ? Math.min(timeoutMs, this.expiry.leftMs) : timeoutMs;
-    const shareMs = Math.ceil(leftMs / this.hosts.size);
-    const limitMs = this.closing ? Math.min(shareMs, CLOSING_ATTEMPT_MS) : shareMs;
+    const remainingMs = this.hasSession ? Math.min(timeoutMs, this.expiry.remainingMs) : timeoutMs;
+    const perServerMs = Math.ceil(remainingMs / this.hosts.size);
+    const limitMs = this.closing ? Math.min(perServerMs, CLOSE_CONNECT_TIMEOUT_MS) : perServerMs;
     return this.world.clock.schedule(limitMs, () => socket.fail(new Error(`no answer within ${limitMs} ms`)));
   }
 
   /** TCP is there: says who we are. Nothing else is sent before the answer, which may be that the session is over. */
-  private associate(socket: ClientCnxnSocket): void {
+  private sendConnectRequest(socket: ClientCnxnSocket): void {
     this.stopTimer();
     this.hasReachedServer = true;
     const request: ConnectRequest = {
@@ -267,10 +267,10 @@ export class ClientCnxn {
       readOnly: this.options.canBeReadOnly && !this.closing,
     };
     socket.send({ writeFrame: (archive) => ConnectRequest.write(archive, request) });
-    this.state = { kind: 'associating', socket, timer: this.limitConnecting(socket) };
+    this.state = { kind: 'associating', socket, timer: this.startConnectTimer(socket) };
   }
 
-  private takeSession(socket: ClientCnxnSocket, response: ConnectResponse): void {
+  private onConnectResponse(socket: ClientCnxnSocket, response: ConnectResponse): void {
     this.stopTimer();
     if (response.timeOut <= 0) {
       this.expire('the server says that it is over');
@@ -283,16 +283,16 @@ export class ClientCnxn {
     this.expiry.lastHeardMs = socket.lastHeardMs;
     const { sasl } = this.options;
     if (sasl === undefined) {
-      this.establish(socket, readOnly);
+      this.onConnected(socket, readOnly);
       return;
     }
-    this.watchForExpiry();
-    const login = new ClientLogin(socket, sasl, this.world.random);
-    this.state = { kind: 'loggingIn', socket, login, isReadOnly: readOnly, timer: this.limitConnecting(socket) };
+    this.armExpiryTimer();
+    const login = new SaslClientLogin(socket, sasl, this.world.random);
+    this.state = { kind: 'loggingIn', socket, login, isReadOnly: readOnly, timer: this.startConnectTimer(socket) };
   }
 
   /** The server knows the user, or says that it does not: then no other try would go better. */
-  private logIn(
+  private onSaslResponse(
     { socket, login, isReadOnly }: Extract<State, { kind: 'loggingIn' }>,
     archive: BinaryInputArchive,
   ): void {
@@ -300,54 +300,54 @@ export class ClientCnxn {
       if (!login.receive(archive)) return;
     } catch (error) {
       if (!(error instanceof SaslError)) throw error;
-      this.failures.note(socket.address, error, false);
+      this.failures.record(socket.address, error, false);
       if (!this.closing) this.failures.logLast(this.sessionName);
-      this.end(this.closing ? 'closed' : 'authFailed');
+      this.terminate(this.closing ? 'closed' : 'authFailed');
       return;
     }
     this.stopTimer();
-    this.establish(socket, isReadOnly);
+    this.onConnected(socket, isReadOnly);
   }
 
-  private establish(socket: ClientCnxnSocket, readOnly: boolean): void {
+  private onConnected(socket: ClientCnxnSocket, readOnly: boolean): void {
     const { timeoutMs: timeOut } = this.expiry;
     this.expiry.stop();
     this.hosts.onConnected();
-    this.failures.forget();
-    const search = readOnly && !this.closing ? this.searchWritableServer() : null;
+    this.failures.reset();
+    const search = readOnly && !this.closing ? this.startWritableServerSearch() : null;
     this.state = { kind: 'connected', socket, search, timer: new Heartbeat(this.world.clock, socket, timeOut) };
-    this.world.log.info(`${this.sessionName} is connected to ${addressText(socket.address)}, time-out ${timeOut} ms`);
+    this.world.log.info(`${this.sessionName} is connected to ${formatAddress(socket.address)}, time-out ${timeOut} ms`);
     // To end a session takes no more than its password.
-    if (!this.closing || this.requests.hasUnsent) this.introduce(socket);
+    if (!this.closing || this.requests.hasUnsent) this.primeConnection(socket);
     this.sendRequests();
     if (this.closing) this.sendCloseSession();
     else this.changeState(readOnly ? 'ConnectedReadOnly' : 'SyncConnected');
   }
 
   /** Who the client is, and what it watches. */
-  private introduce(socket: ClientCnxnSocket): void {
+  private primeConnection(socket: ClientCnxnSocket): void {
     for (const info of this.authInfos) socket.send(authFrame(info));
     this.requests.restoreWatches(socket);
   }
 
-  private searchWritableServer(): Timer {
+  private startWritableServerSearch(): Timer {
     const next = () => this.hosts.next().address;
     return new WritableServerSearch(this.world, next, (address) => {
       this.hosts.prefer(address);
-      this.leave();
+      this.switchServer();
     });
   }
 
   // ---------------------------------------------------------------------------------------- sending
 
-  private accept(packet: Packet, { signal, timeoutMs = this.options.requestTimeoutMs }: CallOptions = {}): void {
-    if (signal || timeoutMs !== undefined) limitCall(packet, { signal, timeoutMs }, this.world.clock);
-    if (packet.isGivenUp) return;
+  private admit(packet: Packet, { signal, timeoutMs = this.options.requestTimeoutMs }: CallOptions = {}): void {
+    if (signal || timeoutMs !== undefined) applyCallLimits(packet, { signal, timeoutMs }, this.world.clock);
+    if (packet.isCanceled) return;
     if (packet.request.createsEphemeral) this.hasEphemerals = true;
     this.enqueue(packet);
   }
 
-  private refuse(packet: Packet, code: ErrorCode): void {
+  private rejectPacket(packet: Packet, code: ErrorCode): void {
     packet.fail(code);
     this.deliveries.settle(packet);
   }
@@ -355,28 +355,28 @@ export class ClientCnxn {
   private enqueue(packet: Packet): void {
     this.requests.add(packet);
     if (this.state.kind === 'connected') this.sendRequests();
-    else this.watchForExpiry();
+    else this.armExpiryTimer();
   }
 
   private sendCloseSession(): void {
-    const request = { type: OpCode.closeSession, operation: 'close', readReply: ignore };
-    this.enqueue(new Packet<unknown>(request, ignore, ignore));
+    const request = { type: OpCode.closeSession, operation: 'close', readReply: noop };
+    this.enqueue(new Packet<unknown>(request, noop, noop));
   }
 
   private sendRequests(): void {
-    if (this.state.kind === 'connected' && !this.isLeaving) this.requests.send(this.state.socket);
+    if (this.state.kind === 'connected' && !this.isSwitchingServer) this.requests.send(this.state.socket);
   }
 
   // -------------------------------------------------------------------------------------- receiving
 
   private receiveFrame(socket: ClientCnxnSocket, archive: BinaryInputArchive): void {
     if (this.state.kind === 'associating') {
-      throwRefusal(archive);
-      this.takeSession(socket, readConnectResponse(archive));
+      throwIfSessionRejected(archive);
+      this.onConnectResponse(socket, readConnectResponse(archive));
       return;
     }
     if (this.state.kind === 'loggingIn') {
-      this.logIn(this.state, archive);
+      this.onSaslResponse(this.state, archive);
       return;
     }
     const header = ReplyHeader.read(archive);
@@ -386,15 +386,15 @@ export class ClientCnxn {
       case Xid.auth:
         if (header.err === ErrorCode.OK) return;
         if (this.closing) socket.fail(new Error('it does not take the proof of who the client is'));
-        else this.end('authFailed');
+        else this.terminate('authFailed');
         return;
       case Xid.notification:
         this.receiveEvent(WatcherEvent.read(archive));
         return;
       default: {
         const { request } = this.requests.receive(header, archive);
-        if (request.type === OpCode.closeSession) this.end('closed');
-        else if (this.isLeaving) this.leave();
+        if (request.type === OpCode.closeSession) this.terminate('closed');
+        else if (this.isSwitchingServer) this.switchServer();
       }
     }
   }
@@ -404,74 +404,80 @@ export class ClientCnxn {
     if (type === undefined || type === 'None' || event.path === null) {
       throw new ProtocolError(`an event of type ${event.type} came, which no server sends`);
     }
-    this.tellWatchers(type, event.path, this.watches.materialize(type, event.path));
+    this.notifyWatchers(type, event.path, this.watches.materialize(type, event.path));
   }
 
-  private tellWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>): void {
-    this.deliveries.tell({ type, state: 'SyncConnected', path: this.chroot.toClient(path) }, watchers);
+  private notifyWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>): void {
+    this.deliveries.queueEvent({ type, state: 'SyncConnected', path: this.chroot.toClient(path) }, watchers);
   }
 
   // ------------------------------------------------------------------------------------------ ends
 
   /** Changes to another server, when all that was sent is answered. So no request fails; new ones wait. */
-  private leave(): void {
-    if (isEnd(this.state) || this.closing) return;
-    this.isLeaving = this.requests.awaitsReply;
-    if (this.isLeaving) return;
+  private switchServer(): void {
+    if (isTerminal(this.state) || this.closing) return;
+    this.isSwitchingServer = this.requests.hasInFlight;
+    if (this.isSwitchingServer) return;
     this.stopTimer();
     if ('socket' in this.state) this.state.socket.close();
     this.reconnect();
   }
 
-  private loseConnection(socket: ClientCnxnSocket, reason: Error): void {
+  private onConnectionLost(socket: ClientCnxnSocket, reason: Error): void {
     const { kind } = this.state;
-    const isRefusal = kind === 'loggingIn' && !(reason instanceof NetworkError);
-    this.failures.note(socket.address, isRefusal ? hungUpAtLogin(reason) : reason, kind === 'associating');
+    const isLoginRejected = kind === 'loggingIn' && !(reason instanceof NetworkError);
+    this.failures.record(
+      socket.address,
+      isLoginRejected ? closedDuringLoginError(reason) : reason,
+      kind === 'associating',
+    );
     this.stopTimer();
     if (!this.closing) this.failures.logLast(this.sessionName);
     if (reason instanceof FrameLengthError && reason.lengthBytes > 0) {
       // Answers come in the order of the requests, so this was the answer to the first of them.
-      const why = `its answer has ${reason.lengthBytes} bytes, and the client takes ${this.options.maxFrameBytes} (maxFrameBytes)`;
-      this.requests.failNext(ErrorCode.ConnectionLoss, why);
+      const detail = `its answer has ${reason.lengthBytes} bytes, and the client takes ${this.options.maxFrameBytes} (maxFrameBytes)`;
+      this.requests.failNext(ErrorCode.ConnectionLoss, detail);
     }
     this.requests.fail(ErrorCode.ConnectionLoss);
     if (this.closing && !this.hasSession) {
-      this.end('closed');
+      this.terminate('closed');
       return;
     }
-    if (this.closing && --this.closing.attemptsLeft === 0) this.tellClosed();
+    if (this.closing && --this.closing.attemptsLeft === 0) this.notifyClosed();
     this.reconnect();
   }
 
   private reconnect(): void {
-    this.isLeaving = false;
+    this.isSwitchingServer = false;
     if (this.state.kind === 'connected') this.expiry.lastHeardMs = this.state.socket.lastHeardMs;
-    this.watchForExpiry();
+    this.armExpiryTimer();
     this.state = this.tryNextServer();
     if (!this.closing) this.changeState('Disconnected');
   }
 
-  private watchForExpiry(): void {
-    if (this.hasSession) this.expiry.watch(!this.isWaitedFor);
+  private armExpiryTimer(): void {
+    if (this.hasSession) this.expiry.start(!this.keepsProcessAlive);
   }
 
   /**
    * Whether the program can notice what becomes of the session. Then it runs on until a server is there again, or the
    * session is over; a client that was forgotten does not keep it from ending.
    */
-  private get isWaitedFor(): boolean {
+  private get keepsProcessAlive(): boolean {
     if (this.closing) return false;
     // These hear of the end, too.
     if (this.requests.hasUnsent || this.watches.hasSessionWatcher) return true;
-    return (this.hasEphemerals || this.watches.all().size > 0) && !this.hosts.all.every(this.options.isGone);
+    return (
+      (this.hasEphemerals || this.watches.all().size > 0) && !this.hosts.all.every(this.options.isPermanentlyClosed)
+    );
   }
 
-  private expire(why: string): void {
-    if (!this.closing) this.world.log.warn(`${this.sessionName} has expired: ${why}`);
-    this.end(this.closing ? 'closed' : 'expired');
+  private expire(reason: string): void {
+    if (!this.closing) this.world.log.warn(`${this.sessionName} has expired: ${reason}`);
+    this.terminate(this.closing ? 'closed' : 'expired');
   }
 
-  private end(kind: EndState): void {
+  private terminate(kind: TerminalState): void {
     this.stopTimer();
     this.expiry.stop();
     if ('socket' in this.state) {
@@ -479,20 +485,20 @@ export class ClientCnxn {
       this.state.socket.close();
     }
     this.state = { kind };
-    this.requests.fail(endStates[kind].errorCode);
-    if (this.closing) this.tellClosed();
-    else this.changeState(endStates[kind].keeperState);
+    this.requests.fail(TERMINAL_STATES[kind].errorCode);
+    if (this.closing) this.notifyClosed();
+    else this.changeState(TERMINAL_STATES[kind].keeperState);
   }
 
-  private tellClosed(): void {
+  private notifyClosed(): void {
     this.changeState('Closed');
     this.closing?.resolve();
   }
 
   private changeState(state: KeeperStateName): void {
-    if (this.toldState === state) return;
-    this.toldState = state;
-    this.deliveries.tell({ type: 'None', state, path: null }, this.watches.all());
+    if (this.reportedState === state) return;
+    this.reportedState = state;
+    this.deliveries.queueEvent({ type: 'None', state, path: null }, this.watches.all());
     this.options.onStateChange?.(state);
   }
 
@@ -506,15 +512,15 @@ export class ClientCnxn {
   }
 }
 
-const endStates: Readonly<Record<EndState, { keeperState: KeeperStateName; errorCode: ErrorCode }>> = {
+const TERMINAL_STATES: Readonly<Record<TerminalState, { keeperState: KeeperStateName; errorCode: ErrorCode }>> = {
   expired: { keeperState: 'Expired', errorCode: ErrorCode.SessionExpired },
   // As in Apache's client: after its end, a session is as good as expired.
   closed: { keeperState: 'Closed', errorCode: ErrorCode.SessionExpired },
   authFailed: { keeperState: 'AuthFailed', errorCode: ErrorCode.AuthFailed },
 };
 
-function isEnd(state: State): state is Extract<State, { kind: EndState }> {
-  return state.kind in endStates;
+function isTerminal(state: State): state is Extract<State, { kind: TerminalState }> {
+  return state.kind in TERMINAL_STATES;
 }
 
 function authFrame({ scheme, auth }: AuthInfo): FrameWriter {
@@ -526,15 +532,15 @@ function authFrame({ scheme, auth }: AuthInfo): FrameWriter {
   };
 }
 
-const hungUpAtLogin = ({ message }: Error): Error =>
+const closedDuringLoginError = ({ message }: Error): Error =>
   new Error(`${message} during the log-in by SASL; some do when the password is wrong`);
 
 function deferred(): { promise: Promise<void>; resolve: () => void } {
-  let resolve = ignore;
+  let resolve = noop;
   const promise = new Promise<void>((done) => {
     resolve = done;
   });
   return { promise, resolve };
 }
 
-const ignore = (): void => {};
+const noop = (): void => {};

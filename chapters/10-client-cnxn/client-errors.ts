@@ -42,8 +42,8 @@ export class OperationError extends KeeperException implements FailedOperation {
    */
   readonly isTooLong: boolean;
 
-  constructor(code: ErrorCode, failed: FailedOperation & { readonly isTooLong?: boolean }, why?: string) {
-    super(code, failed.path, why);
+  constructor(code: ErrorCode, failed: FailedOperation & { readonly isTooLong?: boolean }, detail?: string) {
+    super(code, failed.path, detail);
     this.operation = failed.operation;
     this.isSent = failed.isSent;
     this.outcome = failed.outcome;
@@ -62,8 +62,8 @@ export class AbortError extends Error implements FailedOperation {
   readonly outcome: Outcome;
 
   constructor(failed: FailedOperation, cause: unknown) {
-    const what = failed.path === undefined ? failed.operation : `${failed.operation} for ${failed.path}`;
-    super(`${what} was aborted${failed.isSent ? ' after it was sent' : ''}`, { cause });
+    const description = failed.path === undefined ? failed.operation : `${failed.operation} for ${failed.path}`;
+    super(`${description} was aborted${failed.isSent ? ' after it was sent' : ''}`, { cause });
     this.operation = failed.operation;
     this.path = failed.path;
     this.isSent = failed.isSent;

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 import type { ScriptedConnection, ScriptedServer, ScriptedServerOptions } from '#testing/fixtures/scripted-server.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -21,23 +21,23 @@ const typesOf = (connection: ScriptedConnection | undefined) => connection?.requ
 
 describe('close', () => {
   test('sends closeSession behind what was asked before, and waits for the answer', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
-    stage.note('before', zk.getData('/a'));
-    stage.note('close', zk.close());
-    stage.note('after', zk.getData('/b'));
-    stage.note('again', zk.close());
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
+    stage.recordOutcome('before', zk.getData('/a'));
+    stage.recordOutcome('close', zk.close());
+    stage.recordOutcome('after', zk.getData('/b'));
+    stage.recordOutcome('again', zk.close());
     await stage.runFor(10);
     expect(server.last.requests.map(({ xid, type }) => [xid, type])).toEqual([
       [1, OpCode.getData],
       [2, OpCode.closeSession],
     ]);
     expect(zk.state).toBe('SyncConnected');
-    dataReply(server.last, 1, '');
+    replyWithData(server.last, 1, '');
     server.last.reply(2, 6);
     server.last.connection.end();
     await stage.runFor(60_000);
-    expect(stage.seen).toEqual([
+    expect(stage.observed).toEqual([
       'SyncConnected',
       'after SessionExpired for /b, notDone',
       'before ok',
@@ -51,18 +51,18 @@ describe('close', () => {
   });
 
   test('is asked for again when the connection breaks before the answer', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => {
         if (type === OpCode.closeSession && server.connections.length > 1) connection.reply(xid, 7);
       },
     });
-    stage.note('sent', zk.getData('/a'));
-    stage.note('close', zk.close());
+    stage.recordOutcome('sent', zk.getData('/a'));
+    stage.recordOutcome('close', zk.close());
     await stage.runFor(10);
     server.last.connection.destroy();
     await stage.runFor(10);
-    expect(stage.seen).toEqual(['SyncConnected', 'sent ConnectionLoss for /a, unknown', 'close ok', 'Closed']);
+    expect(stage.observed).toEqual(['SyncConnected', 'sent ConnectionLoss for /a, unknown', 'close ok', 'Closed']);
     expect(typesOf(server.last)).toEqual([OpCode.closeSession]);
     expect(server.last.connectRequest?.sessionId).toBe(zk.sessionId);
     await stage.runFor(60_000);
@@ -70,8 +70,8 @@ describe('close', () => {
   });
 
   test('comes to an end when the server says nothing more', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair();
     stage.simulation.network.partition('client', 'server');
     await stage.simulation.settle(zk.close());
     // Two thirds of the time-out until the connection is given up, and one more try.
@@ -80,8 +80,8 @@ describe('close', () => {
   });
 
   test('between two connections ends the session without a pause, and without what only a longer life needs', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair(ENDS_SESSIONS);
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair(ENDS_SESSIONS);
     zk.addAuthInfo('digest', 'u:p');
     await stage.runFor(10);
     server.last.connection.destroy();
@@ -91,14 +91,14 @@ describe('close', () => {
     expect(stage.simulation.nowMs - startMs).toBeLessThan(10);
     expect(typesOf(server.last)).toEqual([OpCode.closeSession]);
     await stage.runFor(60_000);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
     expect(server.connections).toHaveLength(2);
     expect(stage.simulation.isIdle).toBe(true);
   });
 
   test('finds the one server that can be reached', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const stage = new Stage(seed);
+      const stage = new ClientFixture(seed);
       const servers = new Map<string, ScriptedServer>();
       for (const name of ['a', 'b', 'c']) servers.set(name, await stage.server(ENDS_SESSIONS, name));
       const zk = await stage.connect('a,b,c');
@@ -112,8 +112,8 @@ describe('close', () => {
   });
 
   test('without a server is done after one try, and ends the session when there is one again', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     stage.simulation.machine('server').kill();
     await stage.until(() => zk.state === 'Disconnected');
     const startMs = stage.simulation.nowMs;
@@ -128,24 +128,24 @@ describe('close', () => {
     expect(typesOf(again.last)).toEqual([OpCode.closeSession]);
     await stage.runFor(60_000);
     expect([server.connections.length, again.connections.length]).toEqual([1, 1]);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
     expect(stage.log.filter((line) => line.includes('refused'))).toEqual([]);
   });
 
   test('without a server for longer than the session lives gives up', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair();
     stage.simulation.machine('server').kill();
     await stage.until(() => zk.state === 'Disconnected');
     await stage.simulation.settle(zk.close());
     await stage.runFor(41_000);
     expect(stage.simulation.isIdle).toBe(true);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
   });
 
   test('is done when the server breaks each connection at the request for it', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: ({ connection }) => connection.destroy() });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({ onRequest: ({ connection }) => connection.destroy() });
     await stage.simulation.settle(zk.close());
     expect(server.connections).toHaveLength(2);
     await stage.runFor(41_000);
@@ -154,8 +154,8 @@ describe('close', () => {
   });
 
   test('after a wrong proof of who the client is ends the session all the same', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => {
         connection.reply(xid, 7, type === OpCode.auth ? ErrorCode.AuthFailed : ErrorCode.OK);
         connection.connection.end();
@@ -169,7 +169,7 @@ describe('close', () => {
   });
 
   test('is no part of a connect that gives up: a session of another client stays', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const server = await stage.server({ onConnect: () => {} });
     const session = { id: sessionId(7n), password: Buffer.alloc(16, 1) };
     await expect(stage.connect('server', { session, connectTimeoutMs: 1000 })).rejects.toThrow('gave a session');
@@ -179,11 +179,11 @@ describe('close', () => {
   });
 
   test('during the handshake ends the session that the server grants', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     let isFirst = true;
-    const { zk, server } = await stage.pair({
+    const { zk, server } = await stage.connectedPair({
       onConnect: (connection) => {
-        if (isFirst) connection.grant(30_000);
+        if (isFirst) connection.acceptSession(30_000);
         isFirst = false;
       },
       onRequest: (connection, { xid }) => connection.reply(xid, 7),
@@ -191,27 +191,27 @@ describe('close', () => {
     server.last.connection.destroy();
     await stage.until(() => server.connections.length === 2 && server.last.connectRequest !== null);
     const closing = zk.close();
-    server.last.grant(30_000);
+    server.last.acceptSession(30_000);
     await stage.simulation.settle(closing);
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.closeSession]);
     expect(zk.state).toBe('Closed');
   });
 
   test('during the handshake of a session that turns out to be over is a close all the same', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     let isFirst = true;
-    const { zk, server } = await stage.pair({
+    const { zk, server } = await stage.connectedPair({
       onConnect: (connection) => {
-        if (isFirst) connection.grant(30_000);
+        if (isFirst) connection.acceptSession(30_000);
         isFirst = false;
       },
     });
     server.last.connection.destroy();
     await stage.until(() => server.connections.length === 2 && server.last.connectRequest !== null);
     const closing = zk.close();
-    server.last.refuse();
+    server.last.rejectSession();
     await stage.simulation.settle(closing);
     await stage.runFor(10);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
   });
 });

@@ -13,13 +13,13 @@ import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { openGate } from '#testing/processes/switchable-proxy.node.js';
+import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
 const world = realWorld({ log: { info() {}, warn() {}, error() {} } });
 
@@ -99,7 +99,7 @@ class Events {
 }
 
 describeServers('every call', (server) => {
-  const running = startedOnce(server, { config: { extendedTypesEnabled: 'true' } });
+  const running = useSharedServer(server, { config: { extendedTypesEnabled: 'true' } });
   const at = (chroot = '') => `${running.host}:${running.port}${chroot}`;
 
   test('create, exists, getData, setData, getChildren, delete', async () => {
@@ -276,7 +276,7 @@ describeServers('every call', (server) => {
 const codeFromError = (error: unknown) => (error instanceof KeeperException ? error.code : error);
 
 describeServers('watches', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const at = () => `${running.host}:${running.port}`;
 
   test('are called once, for what they were set on', async () => {
@@ -366,7 +366,7 @@ describeServers('watches', (server) => {
 });
 
 describeServers('a session', (server) => {
-  const running = startedOnce(server, { config: { tickTime: '200' } });
+  const running = useSharedServer(server, { config: { tickTime: '200' } });
   const at = () => `${running.host}:${running.port}`;
 
   test('has the time-out that the server grants', async () => {
@@ -447,7 +447,7 @@ describeServers('a session', (server) => {
 });
 
 describeServers('who the client is', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
   const at = () => `${running.host}:${running.port}`;
 
   test('a wrong proof ends the client', async () => {
@@ -478,7 +478,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed and comes back 
     const apache = await startApacheServer();
     onTestFinished(() => apache[Symbol.asyncDispose]());
     // Apache 3.8.0 never answers a client that connects while it starts, so the gate holds the client back until then.
-    const gate = await openGate(apache.port);
+    const gate = await startSwitchableProxy(apache.port);
     onTestFinished(() => gate[Symbol.asyncDispose]());
     const events = new Events();
     const zk = await open(`127.0.0.1:${gate.port}`, { watcher: events.watcher });
@@ -493,7 +493,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed and comes back 
     await zk.getChildren('/', { watch: about });
 
     await apache.kill();
-    gate.shut();
+    gate.disconnect();
     await events.first(2);
     expect(events.seen).toEqual(['SyncConnected', 'Disconnected']);
     const lost = codeOf(zk.getData('/kept'));
@@ -502,7 +502,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed and comes back 
     const back = events.next('SyncConnected');
     const restarted = await startApacheServer({ dataDir: apache.dataDir });
     onTestFinished(() => restarted[Symbol.asyncDispose]());
-    gate.open(restarted.port);
+    gate.forwardTo(restarted.port);
     await back;
     expect(zk.sessionId).toBe(sessionId);
     expect((await zk.exists('/kept'))?.ephemeralOwner).toBe(sessionId);
@@ -510,7 +510,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed and comes back 
     await zk.create('/later');
     await zk.sync();
     expect(fired.seen).toEqual(['NodeDataChanged /kept', 'NodeCreated /later', 'NodeChildrenChanged /']);
-    expect(await fourLetterWord(restarted.port, 'wchs')).toContain('Total watches:0');
+    expect(await sendFourLetterWord(restarted.port, 'wchs')).toContain('Total watches:0');
     proves('CL-07', 'CL-08', 'CL-10', 'HS-7');
   });
 

@@ -35,21 +35,21 @@ export interface NodeConnectOptions extends ConnectOptions {
 export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
   if (options?.tls === undefined) return connectIn(world, connectString, options, isClosed);
-  const { tls: secure, ...others } = options;
-  const network = secure === false ? world.network : secureNetwork(world.log, secure);
-  return connectIn({ ...world, network }, connectString, others, isClosed);
+  const { tls: secure, ...connectOptions } = options;
+  const network = secure === false ? world.network : createTlsNetwork(world.log, secure);
+  return connectIn({ ...world, network }, connectString, connectOptions, isClosed);
 }
 
 /** @throws {InvalidArgumentError} a key or a certificate can't be read */
-function secureNetwork(log: Log, options: tls.ConnectionOptions | true): Network {
+function createTlsNetwork(log: Log, options: tls.ConnectionOptions | true): Network {
   if (options !== true && (typeof options !== 'object' || options === null)) {
     throw new InvalidArgumentError('tls must be true, false, or an object as tls.connect takes it');
   }
-  const own = options === true ? {} : options;
+  const tlsOptions = options === true ? {} : options;
   try {
     // Once for all connections, and at once if it can't be.
-    const secureContext = own.secureContext ?? tls.createSecureContext(own);
-    return new TlsNetwork(log, { keys: { current: {} }, options: { ...own, secureContext } });
+    const secureContext = tlsOptions.secureContext ?? tls.createSecureContext(tlsOptions);
+    return new TlsNetwork(log, { keys: { current: {} }, options: { ...tlsOptions, secureContext } });
   } catch (error) {
     throw new InvalidArgumentError(`tls: a key or a certificate can't be used: ${(error as Error).message}`);
   }

@@ -13,14 +13,21 @@ import {
   checkAuthInfo,
   checkOptions,
   checkSession,
-  WATCHER_OR_NONE,
+  NULLABLE_WATCHER_OPTION,
 } from '#10-client-cnxn/requests/request-arguments.js';
 import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { withStackOfCaller } from '#runtime/caller-stack.js';
-import { aBoolean, anything, aText, type OptionTable, required, wholeNumber } from '#runtime/option-validation.js';
+import { withCallerStack } from '#runtime/caller-stack.js';
+import {
+  aBoolean,
+  anything,
+  aString,
+  integerInRange,
+  type OptionSchema,
+  required,
+} from '#runtime/option-validation.js';
 
 export interface ConnectOptions {
   /** What to ask for; the server decides (`minSessionTimeout` to `maxSessionTimeout`). Default: 30 000. */
@@ -62,26 +69,26 @@ export interface SaslOptions {
 /** The protocol has an int for it. */
 const INT_MAX = 2 ** 31 - 1;
 
-const CONNECT_OPTIONS: OptionTable<ConnectOptions> = {
+const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
   sessionTimeoutMs: milliseconds(1),
   connectTimeoutMs: milliseconds(1),
   signal: CALL_OPTIONS.signal,
   requestTimeoutMs: milliseconds(1),
   retryDelayMs: milliseconds(0),
-  maxFrameBytes: wholeNumber(1, INT_MAX),
-  watcher: WATCHER_OR_NONE,
+  maxFrameBytes: integerInRange(1, INT_MAX),
+  watcher: NULLABLE_WATCHER_OPTION,
   canBeReadOnly: aBoolean,
   session: anything,
-  auth: { allowed: 'an array of proofs, each { scheme, auth }', matches: Array.isArray },
+  auth: { expected: 'an array of proofs, each { scheme, auth }', matches: Array.isArray },
   sasl: anything,
-  log: { allowed: 'an object with info, warn and error', matches: isLog },
+  log: { expected: 'an object with info, warn and error', matches: isLog },
 };
 
-const SASL_OPTIONS: OptionTable<SaslOptions> = {
-  username: required(aText),
-  password: required(aText),
+const SASL_OPTIONS: OptionSchema<SaslOptions> = {
+  username: required(aString),
+  password: required(aString),
   mechanism: {
-    allowed: '"DIGEST-MD5" (there is no Kerberos, GSSAPI; what it is for can be done with certificates: tls)',
+    expected: '"DIGEST-MD5" (there is no Kerberos, GSSAPI; what it is for can be done with certificates: tls)',
     matches: (value) => value === 'DIGEST-MD5',
   },
 };
@@ -92,7 +99,7 @@ const DEFAULT_RETRY_DELAY_MS = 1000;
 /**
  * Connects to an ensemble.
  * @param connectString `host:port,host:port/chroot`
- * @param isGone whether nobody will start the server there again
+ * @param isPermanentlyClosed whether nobody will start the server there again
  * @returns the client, once a server has given it a session
  * @throws {InvalidArgumentError} (as a rejection) when the connect string or an option is wrong
  * @throws {ConnectError} when no server did so in time; the message has the reason of the last failure
@@ -104,7 +111,7 @@ export async function connect(
   world: World,
   connectString: string,
   options: ConnectOptions = {},
-  isGone: (address: Address) => boolean = () => false,
+  isPermanentlyClosed: (address: Address) => boolean = () => false,
 ): Promise<ZooKeeper> {
   checkOptions('the options of connect', options, CONNECT_OPTIONS);
   const { sessionTimeoutMs = DEFAULT_SESSION_TIMEOUT_MS, connectTimeoutMs = sessionTimeoutMs } = options;
@@ -122,56 +129,56 @@ export async function connect(
     authInfos: options.auth ?? [],
     sasl: options.sasl,
     canBeReadOnly: options.canBeReadOnly ?? false,
-    isGone,
+    isPermanentlyClosed,
   };
-  const surroundings = { ...world, log: options.log ?? world.log };
-  const wait = { signal: options.signal, limitMs: connectTimeoutMs, connectString };
-  return new ZooKeeper(await withStackOfCaller(() => connected(surroundings, cnxnOptions, wait)));
+  const clientWorld = { ...world, log: options.log ?? world.log };
+  const limits = { signal: options.signal, limitMs: connectTimeoutMs, connectString };
+  return new ZooKeeper(await withCallerStack(() => openConnection(clientWorld, cnxnOptions, limits)));
 }
 
-interface Wait {
+interface ConnectLimits {
   readonly signal: AbortSignal | undefined;
   readonly limitMs: number;
   readonly connectString: string;
 }
 
-function connected(world: World, options: ClientCnxnOptions, { signal, limitMs, connectString }: Wait) {
+function openConnection(world: World, options: ClientCnxnOptions, { signal, limitMs, connectString }: ConnectLimits) {
   return new Promise<ClientCnxn>((resolve, reject) => {
-    let isDecided = false;
-    const decide = (): void => {
-      isDecided = true;
+    let isSettled = false;
+    const markSettled = (): void => {
+      isSettled = true;
       timer.cancel();
       signal?.removeEventListener('abort', abort);
     };
     const onStateChange = (state: KeeperStateName): void => {
-      if (isDecided || state === 'Disconnected') return;
-      decide();
+      if (isSettled || state === 'Disconnected') return;
+      markSettled();
       if (state === 'Expired') reject(new KeeperException(ErrorCode.SessionExpired));
-      else if (state === 'AuthFailed') reject(authFailed(cnxn.failures.last));
+      else if (state === 'AuthFailed') reject(authFailedError(cnxn.failures.last));
       else resolve(cnxn);
     };
-    const giveUp = (error: Error): void => {
-      decide();
+    const fail = (error: Error): void => {
+      markSettled();
       if (options.session) cnxn.abandon();
       else void cnxn.close();
       reject(error);
     };
-    const abort = (): void => giveUp(new AbortError(CONNECT, signal?.reason));
+    const abort = (): void => fail(new AbortError(CONNECT_OPERATION, signal?.reason));
     const cnxn = new ClientCnxn(world, { ...options, onStateChange });
     const timer = world.clock.schedule(limitMs, () => {
       const { last } = cnxn.failures;
       const reason = last ? `the last failure: ${last.message}` : 'none has answered';
-      giveUp(new ConnectError(`no server of "${connectString}" gave a session within ${limitMs} ms; ${reason}`));
+      fail(new ConnectError(`no server of "${connectString}" gave a session within ${limitMs} ms; ${reason}`));
     });
     if (signal?.aborted) abort();
     else signal?.addEventListener('abort', abort);
   });
 }
 
-const authFailed = (why: Error | null): KeeperException =>
-  new KeeperException(ErrorCode.AuthFailed, undefined, why?.message);
+const authFailedError = (cause: Error | null): KeeperException =>
+  new KeeperException(ErrorCode.AuthFailed, undefined, cause?.message);
 
-const CONNECT: FailedOperation = { operation: 'connect', path: undefined, isSent: false, outcome: 'notDone' };
+const CONNECT_OPERATION: FailedOperation = { operation: 'connect', path: undefined, isSent: false, outcome: 'notDone' };
 
 function isLog(value: unknown): value is Log {
   const log = value as Log | null;

@@ -20,7 +20,7 @@ export interface Settleable {
 export class DeliveryQueue {
   private readonly clock: Clock;
   private readonly log: Log;
-  private readonly waiting = new Fifo<Settleable | WatchCall>();
+  private readonly pending = new Fifo<Settleable | WatcherNotification>();
   private isScheduled = false;
 
   constructor(clock: Clock, log: Log) {
@@ -30,44 +30,44 @@ export class DeliveryQueue {
 
   /** Settles a request: now, unless an event has to go first. */
   settle(result: Settleable): void {
-    if (this.waiting.length === 0) result.settle();
-    else this.waiting.push(result);
+    if (this.pending.length === 0) result.settle();
+    else this.pending.push(result);
   }
 
   /** Calls the watchers with an event, at the end of the turn or later. */
-  tell(event: WatchedEvent, watchers: ReadonlySet<Watcher>): void {
-    this.waiting.push(new WatchCall(event, watchers));
+  queueEvent(event: WatchedEvent, watchers: ReadonlySet<Watcher>): void {
+    this.pending.push(new WatcherNotification(event, watchers));
     this.schedule();
   }
 
   private schedule(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
-    this.clock.atEndOfTurn(this.run);
+    this.clock.atEndOfTurn(this.drain);
   }
 
-  private readonly run = (): void => {
+  private readonly drain = (): void => {
     this.isScheduled = false;
     let hasSettled = false;
     for (;;) {
-      const next = this.waiting.peek();
+      const next = this.pending.peek();
       if (!next) return;
-      if (next instanceof WatchCall) {
+      if (next instanceof WatcherNotification) {
         if (hasSettled) {
           this.schedule();
           return;
         }
-        next.call(this.log);
+        next.dispatch(this.log);
       } else {
         next.settle();
         hasSettled = true;
       }
-      this.waiting.shift();
+      this.pending.shift();
     }
   };
 }
 
-class WatchCall {
+class WatcherNotification {
   private readonly event: WatchedEvent;
   private readonly watchers: ReadonlySet<Watcher>;
 
@@ -76,17 +76,17 @@ class WatchCall {
     this.watchers = watchers;
   }
 
-  call(log: Log): void {
+  dispatch(log: Log): void {
     const { type, state, path } = this.event;
-    const note = (error: unknown): void =>
+    const logError = (error: unknown): void =>
       log.error(`a watch threw an error when it was told ${type === 'None' ? state : `${type} ${path}`}`, error);
     for (const watcher of this.watchers) {
       try {
         const result: unknown = watcher(this.event);
         // What an async function asks for after the end is refused: that is no news.
-        if (result instanceof Promise) result.catch(state === 'Closed' ? () => {} : note);
+        if (result instanceof Promise) result.catch(state === 'Closed' ? () => {} : logError);
       } catch (error) {
-        note(error);
+        logError(error);
       }
     }
   }

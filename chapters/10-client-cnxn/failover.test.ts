@@ -4,7 +4,7 @@ import { ErrorCode, type KeeperException } from '#06-network-protocol/error-code
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture } from '#testing/fixtures/client-fixture.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
@@ -15,7 +15,7 @@ const codeOf = (error: KeeperException): ErrorCode => error.code;
 describe('of several servers', () => {
   test('each is asked once before any is asked again, however often it is named', async () => {
     for (let seed = 0; seed < 20; seed++) {
-      const stage = new Stage(seed);
+      const stage = new ClientFixture(seed);
       for (const name of ['a', 'b', 'c']) await stage.server({}, name);
       const asked: string[] = [];
       stage.simulation.onEvent((event) => {
@@ -32,7 +32,7 @@ describe('of several servers', () => {
 
   test('two may fall silent, and the session lives on with the third', async () => {
     for (let seed = 0; seed < 20; seed++) {
-      const stage = new Stage(seed);
+      const stage = new ClientFixture(seed);
       const servers = new Map([
         ['a', await stage.server({}, 'a')],
         ['b', await stage.server({}, 'b')],
@@ -57,7 +57,7 @@ describeWithPeers([peers.apacheServer], 'an ensemble [apache]', () => {
   test('whose member dies: session, ephemeral node and watches go on with another one', async () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], GENEROUS_LIMITS);
     await Promise.all([1, 2, 3].map((id) => zoo.startApache(id)));
-    await zoo.allServe();
+    await zoo.waitUntilServing();
     const members = [...zoo.members.values()];
     const servers = members.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join();
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { paidTwice } from '#10-client-cnxn/scenarios/paid-twice.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -31,7 +31,7 @@ test('how often an order is paid twice', async () => {
 });
 
 test('when it becomes silent', async () => {
-  const zoo = new SimulatedServer({ seed: 7, network: CALM_NETWORK, config: { tickTimeMs: 2000 } });
+  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK, config: { tickTimeMs: 2000 } });
   await zoo.settle(zoo.start());
   const w1 = await zoo.settle(zoo.connect('w1', { sessionTimeoutMs: 6000 }));
   const { simulation, transcript } = zoo;

@@ -32,10 +32,10 @@ export class Heartbeat implements Timer {
     this.timeoutMs = timeoutMs;
     this.readTimeoutMs = Math.floor((timeoutMs * 2) / 3);
     this.pingIntervalMs = Math.min(this.readTimeoutMs / 2, MAX_PING_INTERVAL_MS);
-    this.timer = this.next();
+    this.timer = this.scheduleNext();
   }
 
-  /** Whether the session may be over. True before `beat` notices, when the program has stood still. */
+  /** Whether the session may be over. True before `onTick` notices, when the program has stood still. */
   get isOverdue(): boolean {
     return this.clock.monotonicMs() - this.socket.lastHeardMs >= this.timeoutMs;
   }
@@ -46,31 +46,31 @@ export class Heartbeat implements Timer {
   }
 
   /** One timer for both. It is not moved by every frame: it looks when it fires what is due, and sets itself again. */
-  private next(): Timer {
+  private scheduleNext(): Timer {
     const { lastHeardMs, lastSendMs } = this.socket;
     const dueMs = Math.min(lastHeardMs + this.readTimeoutMs, lastSendMs + this.pingIntervalMs);
-    return this.at(dueMs);
+    return this.scheduleAt(dueMs);
   }
 
-  private at(dueMs: number): Timer {
+  private scheduleAt(dueMs: number): Timer {
     this.dueMs = dueMs;
-    return this.clock.schedule(Math.max(1, dueMs - this.clock.monotonicMs()), this.beat);
+    return this.clock.schedule(Math.max(1, dueMs - this.clock.monotonicMs()), this.onTick);
   }
 
-  private readonly beat = (): void => {
+  private readonly onTick = (): void => {
     const nowMs = this.clock.monotonicMs();
     if (nowMs - this.dueMs >= this.pingIntervalMs && !this.isOverdue) {
       this.socket.send(PING);
-      this.timer = this.at(Math.min(nowMs + this.pingIntervalMs, this.socket.lastHeardMs + this.timeoutMs));
+      this.timer = this.scheduleAt(Math.min(nowMs + this.pingIntervalMs, this.socket.lastHeardMs + this.timeoutMs));
       return;
     }
-    const silentMs = nowMs - this.socket.lastHeardMs;
-    if (silentMs >= this.readTimeoutMs) {
-      this.socket.fail(new Error(`not a word from the server for ${Math.floor(silentMs)} ms`));
+    const idleMs = nowMs - this.socket.lastHeardMs;
+    if (idleMs >= this.readTimeoutMs) {
+      this.socket.fail(new Error(`not a word from the server for ${Math.floor(idleMs)} ms`));
       return;
     }
     if (nowMs - this.socket.lastSendMs >= this.pingIntervalMs) this.socket.send(PING);
-    this.timer = this.next();
+    this.timer = this.scheduleNext();
   };
 }
 

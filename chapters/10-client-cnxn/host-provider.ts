@@ -7,29 +7,29 @@
  */
 import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Random } from '#00-introduction/world.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
-export interface Attempt {
+export interface ConnectAttempt {
   readonly address: Address;
   /** Whether a whole round has gone by without success: time for a pause. */
   readonly startsNewRound: boolean;
 }
 
 /** A client that leaves its server for the sake of balance: where it may go, before the rounds begin again. */
-interface Move {
-  readonly kept: Address[];
-  readonly added: Address[];
+interface Rebalance {
+  readonly oldServers: Address[];
+  readonly newServers: Address[];
   /** How often it takes one of those that were in the list before, while there are both. */
-  readonly keptChance: number;
+  readonly oldServerProbability: number;
 }
 
 export class HostProvider {
   private readonly random: Random;
   private addresses: readonly Address[];
-  private current = -1;
+  private currentIndex = -1;
   /** Where the round began: the last server that answered. */
-  private roundStart = -1;
-  private move: Move | null = null;
+  private roundStartIndex = -1;
+  private rebalance: Rebalance | null = null;
 
   constructor(addresses: readonly Address[], random: Random) {
     this.random = random;
@@ -44,28 +44,28 @@ export class HostProvider {
     return this.addresses;
   }
 
-  next(): Attempt {
-    const wasMoving = this.move !== null;
-    const target = this.nextOfMove();
+  next(): ConnectAttempt {
+    const wasRebalancing = this.rebalance !== null;
+    const target = this.nextRebalanceTarget();
     if (target) {
-      this.current = this.indexOf(target);
+      this.currentIndex = this.indexOf(target);
       return { address: target, startsNewRound: false };
     }
-    this.current = (this.current + 1) % this.addresses.length;
-    const startsNewRound = wasMoving || this.current === this.roundStart;
-    if (this.roundStart === -1) this.roundStart = 0;
-    return { address: this.addresses[this.current] as Address, startsNewRound };
+    this.currentIndex = (this.currentIndex + 1) % this.addresses.length;
+    const startsNewRound = wasRebalancing || this.currentIndex === this.roundStartIndex;
+    if (this.roundStartIndex === -1) this.roundStartIndex = 0;
+    return { address: this.addresses[this.currentIndex] as Address, startsNewRound };
   }
 
   /** The next attempt goes there. */
   prefer(address: Address): void {
-    this.move = { kept: [address], added: [], keptChance: 1 };
+    this.rebalance = { oldServers: [address], newServers: [], oldServerProbability: 1 };
   }
 
   /** The last attempt was a success. */
   onConnected(): void {
-    this.roundStart = this.current;
-    this.move = null;
+    this.roundStartIndex = this.currentIndex;
+    this.rebalance = null;
   }
 
   /**
@@ -79,46 +79,46 @@ export class HostProvider {
    * @returns whether the client has to leave that server
    */
   update(addresses: readonly Address[], server: Address | null): boolean {
-    const before = this.addresses;
-    const after = this.shuffled(addresses);
-    const mine = server ?? (before[Math.max(0, this.current)] as Address);
-    const kept = after.filter((address) => has(before, address));
-    const added = after.filter((address) => !has(before, address));
-    const isStillThere = has(after, mine);
-    const grows = after.length > before.length;
-    const stays = isStillThere && (!grows || this.happens(before.length / after.length));
+    const oldList = this.addresses;
+    const newList = this.shuffled(addresses);
+    const currentServer = server ?? (oldList[Math.max(0, this.currentIndex)] as Address);
+    const oldServers = newList.filter((address) => includesAddress(oldList, address));
+    const newServers = newList.filter((address) => !includesAddress(oldList, address));
+    const isStillListed = includesAddress(newList, currentServer);
+    const grows = newList.length > oldList.length;
+    const stays = isStillListed && (!grows || this.randomBoolean(oldList.length / newList.length));
     // Who has to move, and how many of them the kept servers lack to the level of the new list.
-    const moving = after.length * (before.length - kept.length);
-    const lacking = kept.length * (before.length - after.length);
-    const keptChance = grows || moving === 0 ? 0 : lacking / moving;
-    this.addresses = after;
-    this.current = stays ? this.indexOf(mine) : -1;
-    this.roundStart = this.current;
-    this.move = stays ? null : { kept, added, keptChance };
+    const displacedLoad = newList.length * (oldList.length - oldServers.length);
+    const oldServerDeficit = oldServers.length * (oldList.length - newList.length);
+    const oldServerProbability = grows || displacedLoad === 0 ? 0 : oldServerDeficit / displacedLoad;
+    this.addresses = newList;
+    this.currentIndex = stays ? this.indexOf(currentServer) : -1;
+    this.roundStartIndex = this.currentIndex;
+    this.rebalance = stays ? null : { oldServers, newServers, oldServerProbability };
     return !stays;
   }
 
-  private nextOfMove(): Address | undefined {
-    if (!this.move) return undefined;
-    const { kept, added, keptChance } = this.move;
-    const takesKept = added.length === 0 || (kept.length > 0 && this.happens(keptChance));
-    const target = (takesKept ? kept : added).shift();
-    if (!target) this.move = null;
+  private nextRebalanceTarget(): Address | undefined {
+    if (!this.rebalance) return undefined;
+    const { oldServers, newServers, oldServerProbability } = this.rebalance;
+    const useOldServer = newServers.length === 0 || (oldServers.length > 0 && this.randomBoolean(oldServerProbability));
+    const target = (useOldServer ? oldServers : newServers).shift();
+    if (!target) this.rebalance = null;
     return target;
   }
 
   private indexOf(address: Address): number {
-    return this.addresses.findIndex((other) => isSame(other, address));
+    return this.addresses.findIndex((other) => isSameAddress(other, address));
   }
 
-  private happens(chance: number): boolean {
-    return this.random.integer(2 ** 32) < chance * 2 ** 32;
+  private randomBoolean(probability: number): boolean {
+    return this.random.integer(2 ** 32) < probability * 2 ** 32;
   }
 
   /** Each once. */
   private shuffled(addresses: readonly Address[]): Address[] {
     invariant('client-knows-a-server', addresses.length > 0);
-    const result = [...new Map(addresses.map((address) => [addressText(address), address])).values()];
+    const result = [...new Map(addresses.map((address) => [formatAddress(address), address])).values()];
     for (let i = result.length - 1; i > 0; i--) {
       const j = this.random.integer(i + 1);
       [result[i], result[j]] = [result[j] as Address, result[i] as Address];
@@ -127,6 +127,7 @@ export class HostProvider {
   }
 }
 
-const isSame = (one: Address, other: Address): boolean => one.host === other.host && one.port === other.port;
-const has = (addresses: readonly Address[], address: Address): boolean =>
-  addresses.some((other) => isSame(other, address));
+const isSameAddress = (address: Address, other: Address): boolean =>
+  address.host === other.host && address.port === other.port;
+const includesAddress = (addresses: readonly Address[], address: Address): boolean =>
+  addresses.some((other) => isSameAddress(other, address));

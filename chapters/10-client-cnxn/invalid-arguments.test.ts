@@ -5,7 +5,7 @@ import { OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { connect } from '#10-client-cnxn/connect.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture } from '#testing/fixtures/client-fixture.js';
 import { proves } from '#testing/harness/proves.js';
 
 const ANYONE = { scheme: 'world', id: 'anyone' };
@@ -106,8 +106,8 @@ const calls: [string, unknown[], string][] = [
 
 const named = calls.map(([method, given, message]) => ({ method, given, message }));
 test.each(named)('$method: $message', async ({ method, given, message }) => {
-  const stage = new Stage();
-  const { zk, server } = await stage.pair();
+  const stage = new ClientFixture();
+  const { zk, server } = await stage.connectedPair();
   const call = async () =>
     await (zk as unknown as Record<string, (...given: unknown[]) => unknown>)[method]?.(...given);
   const error = await call().then(
@@ -122,7 +122,7 @@ test.each(named)('$method: $message', async ({ method, given, message }) => {
 });
 
 test('watch: true needs a default watcher', async () => {
-  const { zk } = await new Stage().pair();
+  const { zk } = await new ClientFixture().connectedPair();
   zk.setDefaultWatcher(null);
   await expect(zk.getData('/a', { watch: true })).rejects.toThrow('needs a default watcher');
 });
@@ -154,7 +154,7 @@ describe('connect', () => {
       'session: id must be the sessionId of another client',
     ],
   ])('with %j', async (given, message) => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const connecting = (connect as (...given: unknown[]) => Promise<unknown>)(stage.world, ...given);
     await expect(connecting).rejects.toThrow(InvalidArgumentError);
     await expect(connecting).rejects.toThrow(message);

@@ -7,11 +7,11 @@ import type { ConnectOptions } from '#10-client-cnxn/connect.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 describeServers('calls', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   async function open(chroot = '', options: ConnectOptions = {}): Promise<ZooKeeper> {
     const client = await connect(`${running.host}:${running.port}${chroot}`, options);

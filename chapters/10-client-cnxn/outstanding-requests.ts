@@ -39,7 +39,7 @@ export class OutstandingRequests {
   /** The latest change that a reply has told of. A server that does not know it yet refuses the client. */
   lastZxidSeen: Zxid = NO_ZXID;
   /** While the watches are being set again: of all changes up to here they have heard. Otherwise null. */
-  private restoringSince: Zxid | null = null;
+  private restoreFromZxid: Zxid | null = null;
   private readonly unsent = new Fifo<Packet>();
   /** Without a reply yet. */
   private readonly sent = new Fifo<Packet>();
@@ -57,7 +57,7 @@ export class OutstandingRequests {
     return this.unsent.length > 0;
   }
 
-  get awaitsReply(): boolean {
+  get hasInFlight(): boolean {
     return this.sent.length > 0;
   }
 
@@ -72,7 +72,7 @@ export class OutstandingRequests {
   send(socket: RequestSocket): void {
     while (this.unsent.length > 0 && !socket.isCongested) {
       const packet = this.unsent.shift() as Packet;
-      if (!packet.isGivenUp) this.transmit(socket, packet);
+      if (!packet.isCanceled) this.transmit(socket, packet);
     }
   }
 
@@ -133,14 +133,14 @@ export class OutstandingRequests {
    * Fails the one whose reply was due, if there is one, for a reason of its own.
    * @lab 10.3
    */
-  failNext(code: ErrorCode, why: string): void {
+  failNext(code: ErrorCode, detail: string): void {
     const packet = this.sent.shift();
-    if (packet) this.failOne(packet, code, why);
+    if (packet) this.failOne(packet, code, detail);
   }
 
   /** @lab 10.3 helper */
-  private failOne(packet: Packet, code: ErrorCode, why?: string): void {
-    packet.fail(code, why);
+  private failOne(packet: Packet, code: ErrorCode, detail?: string): void {
+    packet.fail(code, detail);
     this.deliveries.settle(packet);
   }
 
@@ -153,15 +153,15 @@ export class OutstandingRequests {
    * @lab 10.4
    */
   restoreWatches(socket: RequestSocket): void {
-    const since = this.restoringSince ?? this.lastZxidSeen;
-    const batches = [...setWatchesBatches(this.watches, since)];
-    this.restoringSince = batches.length > 0 ? since : null;
-    const restored = (): void => {
-      this.restoringSince = null;
+    const relativeZxid = this.restoreFromZxid ?? this.lastZxidSeen;
+    const batches = [...setWatchesBatches(this.watches, relativeZxid)];
+    this.restoreFromZxid = batches.length > 0 ? relativeZxid : null;
+    const onRestored = (): void => {
+      this.restoreFromZxid = null;
     };
     for (const batch of batches) {
-      const request = { ...batch, operation: 'setWatches', readReply: ignore };
-      this.transmit(socket, new Packet<unknown>(request, batch === batches.at(-1) ? restored : ignore, ignore));
+      const request = { ...batch, operation: 'setWatches', readReply: noop };
+      this.transmit(socket, new Packet<unknown>(request, batch === batches.at(-1) ? onRestored : noop, noop));
     }
   }
 }
@@ -171,4 +171,4 @@ export function nextXid(xid: number): number {
   return xid >= 2 ** 31 - 2 ? 1 : xid + 1;
 }
 
-const ignore = (): void => {};
+const noop = (): void => {};

@@ -7,7 +7,7 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { startServer } from '#commands/server/start-server.node.js';
-import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'forgotten-client-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -82,7 +82,7 @@ test.each([
     ${use}
     console.log('ready');`,
   );
-  const child = spawnTied(process.execPath, ['--import', tsx, program], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawnManaged(process.execPath, ['--import', tsx, program], { stdio: ['ignore', 'pipe', 'ignore'] });
   const exited = once(child, 'exit');
   await once(child.stdout as Readable, 'data');
   await server.close();

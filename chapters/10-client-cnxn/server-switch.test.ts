@@ -2,34 +2,34 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
-import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 import type { ScriptedServerOptions } from '#testing/fixtures/scripted-server.js';
 import { proves } from '#testing/harness/proves.js';
 
-const answering: ScriptedServerOptions = { onRequest: (connection, { xid }) => dataReply(connection, xid, '') };
+const answering: ScriptedServerOptions = { onRequest: (connection, { xid }) => replyWithData(connection, xid, '') };
 
 describe('another list of servers', () => {
   test('without its server: it goes when all is answered, and what is asked meanwhile waits', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const old = await stage.server({}, 'old');
     const other = await stage.server(answering, 'other');
     const zk = await stage.connect('old');
-    stage.note('sent', zk.getData('/a'));
+    stage.recordOutcome('sent', zk.getData('/a'));
     await stage.runFor(10);
     zk.updateServerList('other:2181');
-    stage.note('waiting', zk.getData('/b'));
+    stage.recordOutcome('waiting', zk.getData('/b'));
     await stage.runFor(2000);
     expect([old.last.requests.length, other.connections.length]).toEqual([1, 0]);
-    dataReply(old.last, 1, '');
-    await stage.until(() => stage.seen.includes('waiting ok'));
-    expect(stage.seen).toEqual(['SyncConnected', 'sent ok', 'Disconnected', 'SyncConnected', 'waiting ok']);
+    replyWithData(old.last, 1, '');
+    await stage.until(() => stage.observed.includes('waiting ok'));
+    expect(stage.observed).toEqual(['SyncConnected', 'sent ok', 'Disconnected', 'SyncConnected', 'waiting ok']);
     expect(other.last.connectRequest?.sessionId).toBe(zk.sessionId);
     expect(old.last.isOpen).toBe(false);
     proves('CL-16');
   });
 
   test('with its server, and no longer: it stays', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const server = await stage.server({}, 'old');
     const zk = await stage.connect('old/app');
     zk.updateServerList('old');
@@ -43,7 +43,7 @@ describe('another list of servers', () => {
   test.each([0, 5000])(
     '%i ms after its connection has broken: it asks none of the old ones any more',
     async (delayMs) => {
-      const stage = new Stage();
+      const stage = new ClientFixture();
       const old = await stage.server({}, 'old');
       const other = await stage.server({}, 'other');
       const zk = await stage.connect('old');
@@ -61,12 +61,12 @@ describe('another list of servers', () => {
 
 describe('a server that can only be read from', () => {
   test('is left for one that can write, which gives the session', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     let isCutOff = true;
     const options: ScriptedServerOptions = {
       ...answering,
       isReadOnly: () => isCutOff,
-      onConnect: (connection, { timeOut }) => connection.grant(timeOut, sessionId(isCutOff ? 7n : 8n)),
+      onConnect: (connection, { timeOut }) => connection.acceptSession(timeOut, sessionId(isCutOff ? 7n : 8n)),
     };
     const servers = [await stage.server(options, 'one'), await stage.server(options, 'two')];
     const zk = await stage.connect('one,two', { canBeReadOnly: true });
@@ -92,7 +92,7 @@ describe('a server that can only be read from', () => {
   });
 
   test('may give no new sessions: connect says why', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     await stage.server({ onConnect: (connection) => connection.reply(0, 0, ErrorCode.NotReadOnly) });
     await expect(stage.connect('server', { canBeReadOnly: true, connectTimeoutMs: 3000 })).rejects.toThrow(
       'server:2181: the server gives no session, NotReadOnly: it can only be read from',
@@ -100,8 +100,8 @@ describe('a server that can only be read from', () => {
   });
 
   test('is not taken by a client that did not ask for it', async () => {
-    const stage = new Stage();
-    const { server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { server } = await stage.connectedPair();
     expect(server.last.connectRequest?.readOnly).toBe(false);
   });
 });

@@ -16,25 +16,25 @@ export class SessionExpiry {
   /** When a server last said anything. */
   lastHeardMs: number;
   private readonly clock: Clock;
-  private readonly expire: () => void;
+  private readonly onExpire: () => void;
   private timer: Timer | null = null;
 
-  constructor(clock: Clock, timeoutMs: number, expire: () => void) {
+  constructor(clock: Clock, timeoutMs: number, onExpire: () => void) {
     this.clock = clock;
     this.timeoutMs = timeoutMs;
     this.lastHeardMs = clock.monotonicMs();
-    this.expire = expire;
+    this.onExpire = onExpire;
   }
 
-  get leftMs(): number {
+  get remainingMs(): number {
     const dueMs = this.lastHeardMs + Math.floor((this.timeoutMs * 4) / 3);
     return Math.max(0, dueMs - this.clock.monotonicMs());
   }
 
   /** @param isBackground whether the program may end before that */
-  watch(isBackground: boolean): void {
+  start(isBackground: boolean): void {
     this.stop();
-    this.timer = this.clock.schedule(this.leftMs, this.expire, isBackground);
+    this.timer = this.clock.schedule(this.remainingMs, this.onExpire, isBackground);
   }
 
   stop(): void {

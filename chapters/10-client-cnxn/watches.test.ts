@@ -4,14 +4,14 @@ import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { SetWatches } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 
 test('are set again where they were: below the chroot, but for the configuration', async () => {
-  const stage = new Stage();
-  const server = await stage.server({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+  const stage = new ClientFixture();
+  const server = await stage.server({ onRequest: (connection, { xid }) => replyWithData(connection, xid, '') });
   const zk = await stage.connect('server/app');
-  stage.note('data', zk.getData('/data', { watch: true }));
-  stage.note('config', zk.getConfig({ watch: true }));
+  stage.recordOutcome('data', zk.getData('/data', { watch: true }));
+  stage.recordOutcome('config', zk.getConfig({ watch: true }));
   await stage.runFor(10);
   server.last.connection.destroy();
   await stage.until(() => server.connections.length === 2 && server.last.requests.length === 1);
@@ -19,18 +19,18 @@ test('are set again where they were: below the chroot, but for the configuration
   expect(SetWatches.read(new BinaryInputArchive(setWatches?.body as Buffer))).toMatchObject({
     dataWatches: ['/app/data', '/zookeeper/config'],
   });
-  stage.seen.length = 0;
-  server.last.event('NodeDataChanged', '/app/data');
-  server.last.event('NodeDataChanged', '/zookeeper/config');
+  stage.observed.length = 0;
+  server.last.sendEvent('NodeDataChanged', '/app/data');
+  server.last.sendEvent('NodeDataChanged', '/zookeeper/config');
   await stage.runFor(10);
-  expect(stage.seen).toEqual(['NodeDataChanged /data', 'NodeDataChanged /zookeeper/config']);
+  expect(stage.observed).toEqual(['NodeDataChanged /data', 'NodeDataChanged /zookeeper/config']);
 });
 
 test('take several requests to be set again, and until all are answered they have heard of nothing new', async () => {
-  const stage = new Stage();
+  const stage = new ClientFixture();
   const server = await stage.server({
     onRequest: (connection, { xid, type }) => {
-      if (type === OpCode.getData) return dataReply(connection, xid, '');
+      if (type === OpCode.getData) return replyWithData(connection, xid, '');
       // The second connection ends when the first of them is answered.
       if (connection === server.connections[1] && connection.requests.length > 1) connection.connection.end();
       else connection.reply(xid, 90);
@@ -58,17 +58,19 @@ test('take several requests to be set again, and until all are answered they hav
 
 describe('taken away without a server', () => {
   test.each([true, false])('local: %s', async (local) => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
+    });
     await stage.simulation.settle(zk.getData('/a', { watch: stage.watcher }));
     await stage.runFor(10);
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
     stage.simulation.machine('server').kill();
-    stage.note('removed', zk.removeWatches('/a', { local }));
+    stage.recordOutcome('removed', zk.removeWatches('/a', { local }));
     await stage.runFor(3000);
     const expected = local ? ['removed ok', 'DataWatchRemoved /a'] : ['removed ConnectionLoss for /a, notDone'];
-    expect(stage.seen.slice(2)).toEqual(expected);
+    expect(stage.observed.slice(2)).toEqual(expected);
     const again = zk.removeWatches('/a', { local: true });
     if (local) await expect(again).rejects.toMatchObject({ code: ErrorCode.NoWatcher });
     else await stage.simulation.settle(again);
@@ -76,10 +78,10 @@ describe('taken away without a server', () => {
 });
 
 test('of one function, while another waits for the same: the server keeps its watch', async () => {
-  const stage = new Stage();
-  const { zk, server } = await stage.pair({
+  const stage = new ClientFixture();
+  const { zk, server } = await stage.connectedPair({
     onRequest: (connection, { xid, type }) =>
-      type === OpCode.getData ? dataReply(connection, xid, '') : connection.reply(xid, 5),
+      type === OpCode.getData ? replyWithData(connection, xid, '') : connection.reply(xid, 5),
   });
   const other = () => {};
   for (const watch of [stage.watcher, other]) await stage.simulation.settle(zk.getData('/a', { watch }));

@@ -29,9 +29,9 @@ import {
   checkAuthInfo,
   checkOptions,
   type Data,
+  NULLABLE_WATCHER_OPTION,
   type Reconfiguration,
   WATCH_OPTIONS,
-  WATCHER_OR_NONE,
   type WatchOptions,
 } from '#10-client-cnxn/requests/request-arguments.js';
 import {
@@ -43,20 +43,20 @@ import {
   setAclRequest,
   setDataRequest,
 } from '#10-client-cnxn/requests/write-requests.js';
-import { addressesFor } from '#10-client-cnxn/session/connect-string.js';
-import { followServers } from '#10-client-cnxn/session/ensemble-tracker.js';
+import { parseServerList } from '#10-client-cnxn/session/connect-string.js';
+import { trackEnsemble } from '#10-client-cnxn/session/ensemble-tracker.js';
 import {
-  lostSignal,
+  createLostSignal,
   onStatus,
   type SessionStatus,
-  STATUS,
+  STATUS_OPTION,
   statusOf,
-  untilStatus,
+  waitForStatus,
 } from '#10-client-cnxn/session/session-status.js';
 import { type ChangesOptions, watchChanges } from '#10-client-cnxn/watches/watch-changes.js';
 import { addWatchRequest, type RemoveWatchesOptions, removeWatches } from '#10-client-cnxn/watches/watch-requests.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
-import { withStackOfCaller } from '#runtime/caller-stack.js';
+import { withCallerStack } from '#runtime/caller-stack.js';
 import { aFunction, anArray } from '#runtime/option-validation.js';
 
 /** For `version`: whatever the version is. */
@@ -110,7 +110,7 @@ export class ZooKeeper {
    * ```
    */
   get lost(): AbortSignal {
-    this.lostSignal ??= lostSignal(this.cnxn);
+    this.lostSignal ??= createLostSignal(this.cnxn);
     return this.lostSignal;
   }
 
@@ -172,7 +172,7 @@ export class ZooKeeper {
    * @throws {OperationError} NoAuth, NoChildrenForEphemerals
    */
   ensurePath(path: string, options: CreateOptions & CallOptions = {}): Promise<void> {
-    return withStackOfCaller(() => {
+    return withCallerStack(() => {
       checkOptions('the options of ensurePath', options, CREATE_CALL_OPTIONS);
       return ensurePath(this.cnxn, path, options);
     });
@@ -183,7 +183,7 @@ export class ZooKeeper {
    * @throws {OperationError} NoNode, NoAuth
    */
   deleteRecursive(path: string, limits: CallOptions = {}): Promise<void> {
-    return withStackOfCaller(() => {
+    return withCallerStack(() => {
       checkOptions('the options of deleteRecursive', limits, CALL_OPTIONS);
       return deleteRecursive(this.cnxn, path, limits);
     });
@@ -352,7 +352,7 @@ export class ZooKeeper {
    * @throws {OperationError} NoWatcher when there is none
    */
   removeWatches(path: string, options: RemoveWatchesOptions = {}): Promise<void> {
-    return withStackOfCaller(() => removeWatches(this.cnxn, path, options));
+    return withCallerStack(() => removeWatches(this.cnxn, path, options));
   }
 
   /**
@@ -360,7 +360,7 @@ export class ZooKeeper {
    * @throws {InvalidArgumentError}
    */
   setDefaultWatcher(watcher: Watcher | null): void {
-    checkArgument('the default watcher', watcher, WATCHER_OR_NONE);
+    checkArgument('the default watcher', watcher, NULLABLE_WATCHER_OPTION);
     this.cnxn.watches.defaultWatcher = watcher;
   }
 
@@ -382,7 +382,7 @@ export class ZooKeeper {
    * @throws {InvalidArgumentError}
    */
   updateServerList(connectString: string): void {
-    this.cnxn.updateServers(addressesFor(this.cnxn.chroot, connectString));
+    this.cnxn.updateServers(parseServerList(this.cnxn.chroot, connectString));
   }
 
   /**
@@ -391,7 +391,7 @@ export class ZooKeeper {
    * @returns a function that ends it
    */
   followServerList(): () => void {
-    return followServers(this.cnxn);
+    return trackEnsemble(this.cnxn);
   }
 
   /**
@@ -420,10 +420,10 @@ export class ZooKeeper {
    * @throws {OperationError} SessionExpired or AuthFailed when that can never be any more
    */
   until(status: SessionStatus, limits: CallOptions = {}): Promise<void> {
-    return withStackOfCaller(() => {
-      checkArgument('status', status, STATUS);
+    return withCallerStack(() => {
+      checkArgument('status', status, STATUS_OPTION);
       checkOptions('the options of until', limits, CALL_OPTIONS);
-      return untilStatus(this.cnxn, status, limits);
+      return waitForStatus(this.cnxn, status, limits);
     });
   }
 
@@ -439,17 +439,17 @@ export class ZooKeeper {
   // ---------------------------------------------------------------------------------------- helpers
 
   /**
-   * @param options of the call, which `make` has checked
-   * @param make what it finds wrong with the call becomes a rejection, like all else that goes wrong
+   * @param options of the call, which `buildRequest` has checked
+   * @param buildRequest what it finds wrong with the call becomes a rejection, like all else that goes wrong
    */
-  private submit<T>(options: CallOptions | undefined, make: () => ClientRequest<T>): Promise<T> {
-    return withStackOfCaller(() => this.cnxn.submit(make(), options));
+  private submit<T>(options: CallOptions | undefined, buildRequest: () => ClientRequest<T>): Promise<T> {
+    return withCallerStack(() => this.cnxn.submit(buildRequest(), options));
   }
 
   /** The same for a call that has no options but its limits. */
-  private submitWithin<T>(limits: CallOptions | undefined, make: () => ClientRequest<T>): Promise<T> {
+  private submitWithin<T>(limits: CallOptions | undefined, buildRequest: () => ClientRequest<T>): Promise<T> {
     return this.submit(limits, () => {
-      const request = make();
+      const request = buildRequest();
       if (limits !== undefined) checkOptions(`the options of ${request.operation}`, limits, CALL_OPTIONS);
       return request;
     });

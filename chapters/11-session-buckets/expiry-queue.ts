@@ -55,7 +55,7 @@ export class ExpiryQueue<E> {
     const bucketMs = this.bucketAfter(nowMs + timeoutMs);
     const oldBucketMs = this.bucketOf.get(element);
     if (oldBucketMs === bucketMs) return true;
-    if (oldBucketMs !== undefined) this.leave(element, oldBucketMs);
+    if (oldBucketMs !== undefined) this.removeFromBucket(element, oldBucketMs);
     else if (this.expiring.has(element)) return false;
     this.bucketOf.set(element, bucketMs);
     const bucket = this.buckets.get(bucketMs);
@@ -76,7 +76,7 @@ export class ExpiryQueue<E> {
       return;
     }
     this.bucketOf.delete(element);
-    this.leave(element, bucketMs);
+    this.removeFromBucket(element, bucketMs);
   }
 
   /**
@@ -112,19 +112,19 @@ export class ExpiryQueue<E> {
   /**
    * Expires everything whose time has come, bucket by bucket, earliest first, however far the clock has jumped.
    *
-   * A bucket expires as a whole: from then on nothing brings its elements back, and `update` says so. `expired` may call
+   * A bucket expires as a whole: from then on nothing brings its elements back, and `update` says so. `onExpired` may call
    * `remove`, though, for any element, since the end of one may be the end of another: what was removed before its turn
    * is not told of. When an element is told of, the queue has forgotten it.
    * @param nowMs monotonic milliseconds
-   * @param expired called once for each element
+   * @param onExpired called once for each element
    * @lab 11.5
    */
-  expireDue(nowMs: number, expired: (element: E) => void): void {
+  expireDue(nowMs: number, onExpired: (element: E) => void): void {
     while (this.waitMs(nowMs) === 0) {
       this.expiring = new Set(this.poll(nowMs));
       for (const element of this.expiring) {
         this.expiring.delete(element);
-        expired(element);
+        onExpired(element);
       }
     }
   }
@@ -143,7 +143,7 @@ export class ExpiryQueue<E> {
    * A bucket that is left by its last element goes, too.
    * @lab 11.2 helper
    */
-  private leave(element: E, bucketMs: number): void {
+  private removeFromBucket(element: E, bucketMs: number): void {
     const bucket = this.buckets.get(bucketMs);
     if (bucket?.delete(element) && bucket.size === 0) this.buckets.delete(bucketMs);
   }

@@ -6,7 +6,7 @@ import { sessionExpiresTakesEphemerals } from '#11-session-buckets/scenarios/ses
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -116,7 +116,7 @@ describe('the queue', () => {
 
 describe('runs', () => {
   async function startedServer(): Promise<SimulatedServer> {
-    const zoo = new SimulatedServer({ seed: SEED, network: CALM_NETWORK, config: { tickTimeMs: TICK_MS } });
+    const zoo = new SimulatedServer({ seed: SEED, network: IDEAL_NETWORK, config: { tickTimeMs: TICK_MS } });
     await zoo.settle(zoo.start());
     return zoo;
   }

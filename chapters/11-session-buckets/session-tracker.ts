@@ -22,37 +22,37 @@ export interface Session {
 
 export class SessionTracker {
   private readonly clock: Clock;
-  private readonly expired: (session: Session) => void;
+  private readonly onExpired: (session: Session) => void;
   private readonly sessions = new Map<SessionId, Session>();
   private readonly queue: ExpiryQueue<Session>;
   private readonly tickTimeMs: number;
   private readonly horizonMs: (nowMs: number) => number;
-  private lastId: SessionId;
+  private nextId: SessionId;
   private timer: Timer | null = null;
 
   /**
    * @param tickTimeMs the width of a bucket
    * @param firstId the number of the first session made here
-   * @param expired called for each session that was silent for too long; it is marked closing before
+   * @param onExpired called for each session that was silent for too long; it is marked closing before
    * @param horizonMs the time up to which the activity of all clients is known; later deadlines wait. Default: now
    */
   constructor(
     clock: Clock,
     tickTimeMs: number,
     firstId: SessionId,
-    expired: (session: Session) => void,
+    onExpired: (session: Session) => void,
     horizonMs = (nowMs: number): number => nowMs,
   ) {
     this.clock = clock;
     this.tickTimeMs = tickTimeMs;
     this.horizonMs = horizonMs;
-    this.lastId = firstId;
-    this.expired = expired;
+    this.nextId = firstId;
+    this.onExpired = onExpired;
     this.queue = new ExpiryQueue(tickTimeMs, clock.monotonicMs());
   }
 
   start(): void {
-    this.waitForNextBucket();
+    this.scheduleNextExpiry();
   }
 
   stop(): void {
@@ -62,8 +62,8 @@ export class SessionTracker {
 
   /** A number that no session has had. */
   newId(): SessionId {
-    const id = this.lastId;
-    this.lastId = nextSessionId(id);
+    const id = this.nextId;
+    this.nextId = nextSessionId(id);
     return id;
   }
 
@@ -131,19 +131,19 @@ export class SessionTracker {
     return this.queue.entries();
   }
 
-  private waitForNextBucket(minWaitMs = 0): void {
+  private scheduleNextExpiry(minWaitMs = 0): void {
     const waitMs = Math.max(minWaitMs, this.queue.waitMs(this.clock.monotonicMs()));
     // First comes what has arrived: when the whole server stood still, its clients' pings wait to be read.
-    const expireAfterReading = (nowMs: number): void => {
+    const expireAfterPendingReads = (nowMs: number): void => {
       if (!this.isRunning) return;
       const horizonMs = Math.min(nowMs, this.horizonMs(nowMs));
       this.expireDue(horizonMs);
       // A bucket that was held back is already due, and would otherwise be polled in a busy loop.
-      if (this.isRunning) this.waitForNextBucket(horizonMs < nowMs ? this.tickTimeMs / 2 : 0);
+      if (this.isRunning) this.scheduleNextExpiry(horizonMs < nowMs ? this.tickTimeMs / 2 : 0);
     };
     this.timer = this.clock.schedule(waitMs, () => {
       const nowMs = this.clock.monotonicMs();
-      this.clock.atEndOfTurn(() => expireAfterReading(nowMs));
+      this.clock.atEndOfTurn(() => expireAfterPendingReads(nowMs));
     });
   }
 
@@ -151,7 +151,7 @@ export class SessionTracker {
     this.queue.expireDue(nowMs, (session) => {
       if (!this.isRunning) return;
       session.isClosing = true;
-      this.expired(session);
+      this.onExpired(session);
     });
   }
 

@@ -35,21 +35,29 @@ export const newRecord = (
   data: Buffer | null,
   acl: ACL[] | null,
   ephemeralOwner: SessionId,
-): ChangeRecord => copy(zxid, path, data, newStat(zxid, timeMs, ephemeralOwner), 0, acl, null);
+): ChangeRecord => createRecord(zxid, path, data, newStat(zxid, timeMs, ephemeralOwner), 0, acl, null);
 
 /** The record of the next transaction that touches a node, to be changed by whoever makes it. */
 export const nextRecord = (record: Readonly<ChangeRecord>, zxid: Zxid): ChangeRecord =>
-  copy(zxid, record.path, record.data, record, record.childCount, record.acl, record);
+  createRecord(zxid, record.path, record.data, record, record.childCount, record.acl, record);
 
 /** A node as it is: no transaction under way touches it. */
-export function recordInTree(tree: DataTree, node: DataNode): Readonly<ChangeRecord> {
-  const record = copy(tree.lastProcessedZxid, node.path, node.data, node, node.childCount, tree.acl(node), null);
+export function recordFromTree(tree: DataTree, node: DataNode): Readonly<ChangeRecord> {
+  const record = createRecord(
+    tree.lastProcessedZxid,
+    node.path,
+    node.data,
+    node,
+    node.childCount,
+    tree.acl(node),
+    null,
+  );
   if (tree.digest !== null) record.digest = tree.digest.of(node);
   return record;
 }
 
 /** Written out, since this is done for every write: to spread another object takes several times as long. */
-function copy(
+function createRecord(
   zxid: Zxid,
   path: string,
   data: Buffer | null,

@@ -4,7 +4,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode, createRequest, deleteNode, exists } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const NodeCreated = 1;
@@ -13,7 +13,7 @@ const NodeDeleted = 2;
 const PERSISTENT = 0;
 
 describeServers('containers and time to live', (server) => {
-  const running = startedOnce(server, {
+  const running = useSharedServer(server, {
     properties: { 'zookeeper.extendedTypesEnabled': 'true', 'znode.container.checkIntervalMs': '50' },
   });
 

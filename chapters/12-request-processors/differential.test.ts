@@ -12,7 +12,7 @@ import {
 } from '#testing/differential/differential-runner.node.js';
 import { generateSequence } from '#testing/differential/generate.js';
 import { knownDifferences } from '#testing/differential/known-differences.js';
-import { differentialReport } from '#testing/differential/report.js';
+import { formatDifferentialReport } from '#testing/differential/report.js';
 import { explainFailure } from '#testing/differential/transcript.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
@@ -36,13 +36,13 @@ describeWithPeers([peers.apacheServer], 'random requests', () => {
       const failure = await runner.run(sequence);
       if (failure) expect.fail(`With seed ${seed}:\n${await explainFailure(runner, sequence, failure)}`);
     }
-    context.annotate(differentialReport(runner));
-    for (const [about, { succeeded, failed }] of runner.answers) {
+    context.annotate(formatDifferentialReport(runner));
+    for (const [about, { succeeded, failed }] of runner.replyCounts) {
       if (about !== 'other numbers and bytes') expect(succeeded, about).toBeGreaterThan(0);
       if (mayFail(about)) expect(failed, about).toBeGreaterThan(0);
     }
     // A difference that is not there any more has to be taken out.
-    for (const { row } of knownDifferences) expect(runner.explained.get(row) ?? 0, row).toBeGreaterThan(0);
+    for (const { factId } of knownDifferences) expect(runner.explained.get(factId) ?? 0, factId).toBeGreaterThan(0);
   });
 });
 

@@ -12,12 +12,12 @@ import { setData } from '#12-request-processors/operations/set-data.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
 import { notThereYet } from '#12-request-processors/scenarios/not-there-yet.js';
-import { shownFiles } from '#simulator/cluster/server/data-views.js';
+import { toFileViews } from '#simulator/cluster/server/data-views.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
-import { newFinal, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
+import { newFinalProcessor, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -26,7 +26,7 @@ const TEXT = chapterText(import.meta.dirname);
 const fence = (lines: readonly string[]): string => `\`\`\`text\n${lines.join('\n')}\n\`\`\``;
 
 async function start(...names: string[]): Promise<{ zoo: SimulatedServer; clients: ZooKeeper[] }> {
-  const zoo = new SimulatedServer({ seed: 7, network: CALM_NETWORK });
+  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
   const clients: ZooKeeper[] = [];
   for (const name of names) clients.push(await zoo.settle(zoo.connect(name)));
@@ -49,7 +49,7 @@ const BEGIN = /^@\d+ {2}(0x\w+) {2}\d+ ms {2}session (0x\w+) {2}/;
 
 /** The transactions of the log as the text shows them; with the session by its client, when there are names. */
 function logged(zoo: SimulatedServer, first: string, names: Record<string, string> = {}): string[] {
-  const files = shownFiles(zoo.machine.disk, '/data/version-2').filter(({ path }) => path.includes('/log.'));
+  const files = toFileViews(zoo.machine.disk, '/data/version-2').filter(({ path }) => path.includes('/log.'));
   const lines = files.flatMap(({ lines }) => lines).filter((line) => BEGIN.test(line));
   const short = lines.map((line) =>
     line
@@ -90,9 +90,9 @@ test('seven requests in one write', async () => {
 
 test('the records of the seven requests', () => {
   const state = newState();
-  const session = state.open[0] as (typeof state.open)[0];
+  const session = state.openSessions[0] as (typeof state.openSessions)[0];
   const config = '/payout/config';
-  const done = { process: (request: Request): void => newFinal(state).process(request) };
+  const done = { process: (request: Request): void => newFinalProcessor(state).process(request) };
   const first = new PrepRequestProcessor(state, zxid(1n), done);
   for (const path of ['/payout', config]) first.process(newRequest(session, create, createRequest(path)));
   const prep = new PrepRequestProcessor(state, zxid(3n), { process() {} });

@@ -19,7 +19,13 @@ import { setData } from '#12-request-processors/operations/set-data.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
 import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
-import { newFinal, newRequest, newState, type Reply, TestRequester } from '#testing/fixtures/processor-fixtures.js';
+import {
+  newFinalProcessor,
+  newRequest,
+  newState,
+  type Reply,
+  TestRequester,
+} from '#testing/fixtures/processor-fixtures.js';
 import { proves } from '#testing/harness/proves.js';
 
 let state: ReturnType<typeof newState>;
@@ -33,9 +39,9 @@ let xid: number;
 
 beforeEach(() => {
   state = newState();
-  session = state.open[0] as Session;
+  session = state.openSessions[0] as Session;
   client = new TestRequester();
-  final = newFinal(state);
+  final = newFinalProcessor(state);
   underWay = [];
   xid = 0;
   prep = new PrepRequestProcessor(state, zxid(0n), { process: (request) => underWay.push(request) });
@@ -47,7 +53,7 @@ function send(operation: Operation, record: unknown, requester: TestRequester | 
   if (operation.kind === 'write') {
     requester?.order.add(request);
     prep.process(request);
-  } else if (requester?.order.isIdle !== false) final.read(request);
+  } else if (requester?.order.isIdle !== false) final.processRead(request);
   else requester.order.add(request);
 }
 
@@ -166,7 +172,7 @@ describe('a read', () => {
     const failing: ReadOperation<null> = {
       ...(ping as ReadOperation<null>),
       opcode: OpCode.getData,
-      answer() {
+      writeReply() {
         throw KeeperException.of(ErrorCode.NoAuth);
       },
     };
@@ -194,7 +200,7 @@ describe('a read', () => {
   test('for a fault of the program stops it', () => {
     const broken: ReadOperation<null> = {
       ...(ping as ReadOperation<null>),
-      answer() {
+      writeReply() {
         throw new TypeError('broken');
       },
     };
@@ -242,11 +248,11 @@ test('how long requests took is counted, from their arrival to the moment when t
   expect(state.stats.latencies).toMatchObject({ count: 0, min: 0, max: 0, average: 0 });
   ask(create, createRequest('/a'));
   state.clock.nowMs = 1010;
-  state.stats.repliesLeft(state.clock);
-  state.stats.repliesLeft(state.clock);
+  state.stats.onRepliesFlushed(state.clock);
+  state.stats.onRepliesFlushed(state.clock);
   ask(getData, { path: '/a', watch: false });
   state.clock.nowMs = 1030;
-  state.stats.repliesLeft(state.clock);
+  state.stats.onRepliesFlushed(state.clock);
   expect(state.stats.latencies).toMatchObject({ count: 2, min: 10, max: 30, average: 20 });
   expect(state.stats.updateLatencies).toMatchObject({ count: 1, sum: 10, lastMs: 10, lastReplyMs: 1010 });
   expect(state.stats.readLatencies).toMatchObject({ count: 1, sum: 30 });

@@ -17,7 +17,7 @@ export class FinalRequestProcessor implements RequestProcessor {
   private readonly state: ServerState;
   private readonly apply: (transaction: Transaction) => TxnResult;
   /** One that had to wait. Its session may be closing now: that was asked for later. */
-  private readonly answerRead = (request: Request): void => this.answer(request, false);
+  private readonly processQueuedRead = (request: Request): void => this.executeRead(request, false);
 
   /** @param apply does to the tree and the sessions what a transaction says */
   constructor(state: ServerState, apply: (transaction: Transaction) => TxnResult) {
@@ -27,35 +27,35 @@ export class FinalRequestProcessor implements RequestProcessor {
 
   /** A write, durable now. */
   process(request: Request): void {
-    this.answerWrite(request, request.txn === null ? null : this.apply(request.txn));
+    this.completeWrite(request, request.txn === null ? null : this.apply(request.txn));
   }
 
   /** What a request has waited for has happened. Reads of the same client that waited for it follow. */
-  answerWrite(request: Request, result: TxnResult | null): void {
+  completeWrite(request: Request, result: TxnResult | null): void {
     const { requester } = request;
-    this.state.inProcess.finished(request);
+    this.state.inProcess.onFinished(request);
     if (!requester) return;
-    if (result !== null) this.state.audit?.answered(request, result);
+    if (result !== null) this.state.audit?.logRequest(request, result);
     this.reply(request, result, requester);
-    this.state.stats.updateLatencies.answered(request.receivedMs);
-    requester.answered(request, this.state.tree.lastProcessedZxid);
-    requester.order.completed(request, this.answerRead);
+    this.state.stats.updateLatencies.onReplyWritten(request.receivedMs);
+    requester.onReplied(request, this.state.tree.lastProcessedZxid);
+    requester.order.onWriteCompleted(request, this.processQueuedRead);
   }
 
   /** A read that had to wait for more than the requests before it. */
-  answerAwaited(request: Request): void {
-    this.answerRead(request);
-    request.requester?.order.completed(request, this.answerRead);
+  completeSync(request: Request): void {
+    this.processQueuedRead(request);
+    request.requester?.order.onWriteCompleted(request, this.processQueuedRead);
   }
 
   /** A read that waits for nothing. */
-  read(request: Request): void {
-    this.answer(request, request.session.isClosing);
+  processRead(request: Request): void {
+    this.executeRead(request, request.session.isClosing);
   }
 
-  private answer(request: Request, isExpired: boolean): void {
+  private executeRead(request: Request, isExpired: boolean): void {
     const { requester, session, identities, record } = request;
-    this.state.inProcess.finished(request);
+    this.state.inProcess.onFinished(request);
     if (!requester || requester.isClosed) return;
     const operation = request.operation as ReadOperation;
     const client = { session, identities, watcher: requester };
@@ -68,21 +68,21 @@ export class FinalRequestProcessor implements RequestProcessor {
     }
     const reply = requester.beginReply(operation.replyXid ?? request.xid);
     try {
-      if (error === ErrorCode.OK) operation.answer(this.state, record, reply, client);
+      if (error === ErrorCode.OK) operation.writeReply(this.state, record, reply, client);
     } catch (failure) {
       error = errorCodeOf(failure);
     }
     requester.endReply(this.state.tree.lastProcessedZxid, error);
     this.state.stats.reads++;
-    this.state.stats.readLatencies.answered(request.receivedMs);
-    requester.answered(request, this.state.tree.lastProcessedZxid);
+    this.state.stats.readLatencies.onReplyWritten(request.receivedMs);
+    requester.onReplied(request, this.state.tree.lastProcessedZxid);
     if (operation.session === 'ends') requester.closeAfterReplies();
   }
 
   private reply(request: Request, result: TxnResult | null, requester: Requester): void {
     const operation = request.operation as WriteOperation;
     if (operation.session === 'begins') {
-      requester.sessionCreated(request.session);
+      requester.finishSessionInit(request.session);
       return;
     }
     if (result?.error === ErrorCode.SessionMoved) {
@@ -93,7 +93,7 @@ export class FinalRequestProcessor implements RequestProcessor {
     const reply = requester.beginReply(request.xid);
     // a multi tells its errors step by step
     const isError = result !== null && result.error !== ErrorCode.OK && result.type !== OpCode.multi;
-    if (result && !isError) operation.answer(result, reply);
+    if (result && !isError) operation.writeReply(result, reply);
     requester.endReply(this.state.tree.lastProcessedZxid, isError ? result.error : ErrorCode.OK);
     if (operation.session === 'ends') requester.closeAfterReplies();
   }

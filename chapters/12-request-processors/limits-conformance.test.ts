@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ConnectionClosedError, connectRaw, type RawConnection } from '#testing/clients/raw-connection.node.js';
 import { handshake, openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode, createRequest, setDataRequest, statOf } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 /** @returns null when the server closes the connection instead of answering */
@@ -42,7 +42,7 @@ for (const [key, row] of [
   ['maxCnxns', 'CF-11'],
 ] as const) {
   describeServers(`${key}=5`, (server) => {
-    const running = startedOnce(server, { config: { [key]: '5' } });
+    const running = useSharedServer(server, { config: { [key]: '5' } });
 
     test('lets five in, closes the sixth without a word, and lets one in for one that goes', async () => {
       const open = await untilRefused(running.port);
@@ -65,7 +65,7 @@ for (const [key, row] of [
 
 describeServers('connection_throttle_tokens=4', (server) => {
   const config = { connection_throttle_tokens: '4', connection_throttle_fill_time: '100000000' };
-  const running = startedOnce(server, { config });
+  const running = useSharedServer(server, { config });
 
   test('lets four sessions in, and closes the others without a word', async () => {
     const open = await untilRefused(running.port);
@@ -78,7 +78,7 @@ describeServers('connection_throttle_tokens=4', (server) => {
 
 describeServers('largeRequestMaxBytes=5000 for requests above 1000 bytes', (server) => {
   const config = { largeRequestMaxBytes: '5000', largeRequestThreshold: '1000' };
-  const running = startedOnce(server, { config });
+  const running = useSharedServer(server, { config });
 
   test('closes the connection of a request that is larger, and lets others have their turn again and again', async () => {
     using session = await openSession(running.port);
@@ -87,7 +87,7 @@ describeServers('largeRequestMaxBytes=5000 for requests above 1000 bytes', (serv
       expect((await session.ok('setData', setDataRequest('/n', 'x'.repeat(4000)))).stat.version).toBe(i);
     }
     session.send('setData', { path: '/n', data: Buffer.alloc(6000), version: -1 });
-    expect(await session.connection.receiveRest()).toHaveLength(0);
+    expect(await session.connection.receiveRemaining()).toHaveLength(0);
     using other = await openSession(running.port);
     expect(await statOf(other, '/n')).toMatchObject({ version: 5, dataLength: 4000 });
     proves('CT-04', 'CF-57');
@@ -106,7 +106,7 @@ const limits: readonly {
 ];
 for (const { what, config, rows } of limits) {
   describeServers(what, (server) => {
-    const running = startedOnce(server, { config });
+    const running = useSharedServer(server, { config });
 
     test('what several clients send without waiting is all done, in the order of each', async () => {
       const clients: RawSession[] = [];

@@ -25,7 +25,7 @@ import { PrepRequestProcessor } from '#12-request-processors/prep-request-proces
 import type { Request } from '#12-request-processors/request.js';
 import { createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#testing/clients/requests.js';
 import { describeTree } from '#testing/fixtures/model-tree.js';
-import { newFinal, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
+import { newFinalProcessor, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
 import { proves } from '#testing/harness/proves.js';
 
 const ALICE = sessionId(1n);
@@ -284,14 +284,14 @@ const anything: fc.Arbitrary<Asked> = fc.oneof(
 class SlowServer {
   readonly state = newState(3);
   private readonly underWay: Request[] = [];
-  private readonly final = newFinal(this.state);
+  private readonly final = newFinalProcessor(this.state);
   private readonly prep = new PrepRequestProcessor(this.state, zxid(0n), {
     process: (request) => this.underWay.push(request),
   });
 
   /** @returns what the transaction says */
   decide({ operation, record, client }: Asked) {
-    const session = this.state.open[client];
+    const session = this.state.openSessions[client];
     if (!session) throw new Error('no such session');
     const request = newRequest(session, operation, record);
     this.prep.process(request);
@@ -332,7 +332,7 @@ test('whatever is asked for, it is decided the same whether what came before is 
       expect(describeTree(slow.state.tree)).toEqual(describeTree(quick.state.tree));
       for (const { state } of [quick, slow]) {
         expect(state.changes.count).toBe(0);
-        expect(state.sessions.count).toBe(state.open.filter(({ isClosing }) => !isClosing).length);
+        expect(state.sessions.count).toBe(state.openSessions.filter(({ isClosing }) => !isClosing).length);
       }
     }),
     { numRuns: 500 },

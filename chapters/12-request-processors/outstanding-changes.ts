@@ -17,7 +17,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
-import { type ChangeRecord, nextRecord, recordInTree } from '#12-request-processors/change-record.js';
+import { type ChangeRecord, nextRecord, recordFromTree } from '#12-request-processors/change-record.js';
 
 export { type ChangeRecord, newRecord, nextRecord } from '#12-request-processors/change-record.js';
 
@@ -50,7 +50,7 @@ export class OutstandingChanges {
     const record = this.newest.get(path);
     if (record !== undefined) return record.exists ? record : undefined;
     const node = this.tree.get(path);
-    return node === undefined ? undefined : recordInTree(this.tree, node);
+    return node === undefined ? undefined : recordFromTree(this.tree, node);
   }
 
   /** @throws {KeeperException} NoNode */
@@ -81,12 +81,12 @@ export class OutstandingChanges {
    * @lab 12.1
    */
   addToChildCount(parent: Readonly<ChangeRecord>, zxid: Zxid, difference: 1 | -1): void {
-    const isOwn = parent.zxid === zxid;
-    const record = isOwn ? (parent as ChangeRecord) : nextRecord(parent, zxid);
+    const isSameTxn = parent.zxid === zxid;
+    const record = isSameTxn ? (parent as ChangeRecord) : nextRecord(parent, zxid);
     record.childCount += difference;
     if (difference === 1) record.cversion = (record.cversion + 1) | 0;
     record.pzxid = zxid;
-    if (!isOwn) this.add(record);
+    if (!isSameTxn) this.add(record);
   }
 
   /**
@@ -107,7 +107,7 @@ export class OutstandingChanges {
     } catch (error) {
       if (!(error instanceof KeeperException)) throw error;
       this.rollback();
-      return failed(error.code);
+      return errorTxn(error.code);
     }
   }
 
@@ -130,8 +130,8 @@ export class OutstandingChanges {
       } catch (error) {
         if (!(error instanceof KeeperException)) throw error;
         this.rollback();
-        bodies.push(failed(error.code));
-        while (bodies.length < steps.length) bodies.push(failed(ErrorCode.RuntimeInconsistency));
+        bodies.push(errorTxn(error.code));
+        while (bodies.length < steps.length) bodies.push(errorTxn(ErrorCode.RuntimeInconsistency));
         break;
       }
     }
@@ -189,7 +189,7 @@ export class OutstandingChanges {
       const record = records[i] as ChangeRecord;
       if (record.zxid !== zxid) break;
       // Only once for each node: a multi may write one of them thousands of times.
-      const before = digestSum !== null && record.isLast ? beforeTxn(record) : null;
+      const before = digestSum !== null && record.isLast ? recordBeforeTxn(record) : null;
       // With digests or without: else a node that is written without a break would keep its whole past.
       record.previous = null;
       if (digestSum === null || !record.isLast) continue;
@@ -201,12 +201,12 @@ export class OutstandingChanges {
   }
 
   /** Hands the digests of the nodes that a transaction has changed to the tree, which has them as they are in its records. */
-  giveDigests(zxid: Zxid): void {
+  transferDigests(zxid: Zxid): void {
     if (this.digestSum === null) return;
     for (let i = this.head; i < this.records.length; i++) {
       const record = this.records[i] as ChangeRecord;
       if (record.zxid > zxid) return;
-      if (record.exists && record.isLast) this.tree.giveDigest(record.path, record.digest);
+      if (record.exists && record.isLast) this.tree.setPrecalculatedDigest(record.path, record.digest);
     }
   }
 
@@ -234,7 +234,7 @@ export class OutstandingChanges {
  * What the node was before the transaction of a record: the transaction's own records in between are not the last ones.
  * @returns null: it was not there
  */
-function beforeTxn({ previous, zxid }: ChangeRecord): ChangeRecord | null {
+function recordBeforeTxn({ previous, zxid }: ChangeRecord): ChangeRecord | null {
   let before = previous;
   while (before !== null && before.zxid === zxid) {
     before.isLast = false;
@@ -244,4 +244,4 @@ function beforeTxn({ previous, zxid }: ChangeRecord): ChangeRecord | null {
 }
 
 /** @lab 12.2 helper */
-const failed = (err: ErrorCode): TxnBody => ({ type: OpCode.error, record: { err } });
+const errorTxn = (err: ErrorCode): TxnBody => ({ type: OpCode.error, record: { err } });

@@ -31,7 +31,7 @@ let session: Session;
 beforeEach(() => {
   state = newState(2);
   passedOn = [];
-  session = state.open[0] as Session;
+  session = state.openSessions[0] as Session;
   prep = new PrepRequestProcessor(state, LAST_ZXID, { process: (request) => passedOn.push(request) });
 });
 
@@ -208,11 +208,11 @@ describe('a session', () => {
     decide(create, createRequest('/p/b', { flags }));
     decide(create, createRequest('/gone', { flags }));
     decide(deleteNode, deleteRequest('/gone'));
-    decide(create, createRequest('/other', { flags }), state.open[1]);
+    decide(create, createRequest('/other', { flags }), state.openSessions[1]);
     expect(decide(closeSession, null)).toEqual({ type: OpCode.closeSession, record: { paths2Delete: ['/a', '/p/b'] } });
     expect([state.changes.find('/a'), state.changes.find('/p')?.childCount]).toEqual([undefined, 0]);
     expect(state.changes.find('/other')).toBeDefined();
-    expect(errorOf(decide(deleteNode, deleteRequest('/p'), state.open[1]))).toBeNull();
+    expect(errorOf(decide(deleteNode, deleteRequest('/p'), state.openSessions[1]))).toBeNull();
     proves('PR-06');
   });
 
@@ -222,7 +222,7 @@ describe('a session', () => {
     state = { ...state, closeSessionTxnEnabled: false };
     prep = new PrepRequestProcessor(state, LAST_ZXID, { process: (request) => passedOn.push(request) });
     decide(closeSession, null);
-    decide(create, createRequest('/b'), state.open[1]);
+    decide(create, createRequest('/b'), state.openSessions[1]);
     const digests = passedOn.map(({ txn }) => txn?.digest && 'digest');
     expect(digests).toEqual(['digest', 'digest', null, 'digest']);
   });

@@ -11,19 +11,19 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import type { Request } from '#12-request-processors/request.js';
-import type { DecidingState } from '#12-request-processors/server-state.js';
+import type { PrimaryState } from '#12-request-processors/server-state.js';
 
 export interface RequestProcessor<R = Request> {
   process(request: R): void;
 }
 
 export class PrepRequestProcessor implements RequestProcessor {
-  private readonly state: DecidingState;
+  private readonly state: PrimaryState;
   private readonly next: RequestProcessor;
   private lastZxid: Zxid;
 
   /** @param lastZxid the last one that was given out, as the data on disk tell */
-  constructor(state: DecidingState, lastZxid: Zxid, next: RequestProcessor) {
+  constructor(state: PrimaryState, lastZxid: Zxid, next: RequestProcessor) {
     this.state = state;
     this.lastZxid = lastZxid;
     this.next = next;

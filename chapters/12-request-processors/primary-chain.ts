@@ -23,24 +23,24 @@ import type { Operation } from '#12-request-processors/operations/operation.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
 import { PrepRequestProcessor, type RequestProcessor } from '#12-request-processors/prep-request-processor.js';
-import { type Request, requestOfServer } from '#12-request-processors/request.js';
+import { createInternalRequest, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
-import type { DecidingState } from '#12-request-processors/server-state.js';
+import type { PrimaryState } from '#12-request-processors/server-state.js';
 import { ExpiredSessions } from '#12-request-processors/sessions/expired-sessions.js';
 import type { Database } from '#32-storage/database.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 
-export interface DecidingSettings extends ContainerSettings, Pick<DecidingState, 'closeSessionTxnEnabled'> {
+export interface PrimarySettings extends ContainerSettings, Pick<PrimaryState, 'closeSessionTxnEnabled'> {
   readonly tickTimeMs: number;
   readonly enforceQuota: boolean;
 }
 
-export interface DecidingParts {
+export interface PrimaryChainDependencies {
   readonly mode: 'standalone' | 'leader';
   readonly serverId: bigint;
   readonly clock: Clock;
   readonly log: Log;
-  readonly settings: DecidingSettings;
+  readonly settings: PrimarySettings;
   readonly database: Database;
   /** The number after which transactions are counted on. */
   readonly lastZxid: Zxid;
@@ -48,46 +48,46 @@ export interface DecidingParts {
   /** What the role has to say of itself. */
   readonly report?: () => RoleReport;
   /** Calls back when nothing was ever acknowledged that this server does not know. Default: that is always so. */
-  readonly whenInStep?: (tell: () => void) => void;
+  readonly readBarrier?: (callback: () => void) => void;
   /** The time up to which the activity of all clients is known. Default: now, since they all connect to this server. */
   readonly expiryHorizonMs?: (nowMs: number) => number;
   /** Decides who is to be in the ensemble. Default: nobody may change that. */
-  readonly reconfigure?: DecidingState['reconfigure'];
+  readonly reconfigure?: PrimaryState['reconfigure'];
   /** Makes what writes pass through before the first processor. Default: nothing. */
   readonly beforePrep?: (prep: RequestProcessor) => RequestProcessor;
   /** Makes what is between the first processor and the last one. */
   readonly next: (final: RequestProcessor) => RequestProcessor;
 }
 
-export class DecidingChain implements RequestChain {
+export class PrimaryChain implements RequestChain {
   readonly mode: 'standalone' | 'leader';
-  readonly passesOnWrites = false;
-  readonly isOneOfSeveral: boolean;
+  readonly forwardsWrites = false;
+  readonly isReplicated: boolean;
   readonly sessions: SessionTracker;
-  private readonly parts: DecidingParts;
-  private readonly state: DecidingState;
+  private readonly dependencies: PrimaryChainDependencies;
+  private readonly state: PrimaryState;
   private readonly prep: RequestProcessor;
   private readonly final: FinalRequestProcessor;
   private readonly containers: ContainerManager;
-  private readonly expired: ExpiredSessions;
+  private readonly expiredSessions: ExpiredSessions;
 
-  constructor(parts: DecidingParts) {
-    const { mode, serverId, clock, log, settings, database, lastZxid, owner, next } = parts;
+  constructor(dependencies: PrimaryChainDependencies) {
+    const { mode, serverId, clock, log, settings, database, lastZxid, owner, next } = dependencies;
     const { tree } = database;
-    this.parts = parts;
+    this.dependencies = dependencies;
     this.mode = mode;
-    this.isOneOfSeveral = parts.whenInStep !== undefined;
+    this.isReplicated = dependencies.readBarrier !== undefined;
     const firstId = firstSessionIdAfter(database, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
     const expire = (session: Session): void => this.expire(session);
-    this.sessions = new SessionTracker(clock, settings.tickTimeMs, firstId, expire, parts.expiryHorizonMs);
+    this.sessions = new SessionTracker(clock, settings.tickTimeMs, firstId, expire, dependencies.expiryHorizonMs);
     for (const [id, timeoutMs] of database.sessionTimeoutsMs) this.sessions.track(id, timeoutMs);
     const changes = new OutstandingChanges(tree);
-    const state: DecidingState = {
+    const state: PrimaryState = {
       ...owner.state,
       sessions: this.sessions,
       changes,
       closeSessionTxnEnabled: settings.closeSessionTxnEnabled,
-      reconfigure: parts.reconfigure,
+      reconfigure: dependencies.reconfigure,
       checkQuota: (path, countDiff, bytesDiff) => {
         if (settings.enforceQuota) tree.quotas.check(path, countDiff, bytesDiff, (message) => log.warn(message));
       },
@@ -95,13 +95,13 @@ export class DecidingChain implements RequestChain {
     this.state = state;
     this.final = new FinalRequestProcessor(state, (transaction) => this.apply(transaction));
     const prep = new PrepRequestProcessor(state, lastZxid, next(this.final));
-    this.prep = parts.beforePrep?.(prep) ?? prep;
-    this.containers = new ContainerManager(clock, tree, settings, (path) => this.deleteForItself(path));
-    this.expired = new ExpiredSessions(changes, (session) => this.endForItself(session));
+    this.prep = dependencies.beforePrep?.(prep) ?? prep;
+    this.containers = new ContainerManager(clock, tree, settings, (path) => this.submitDeleteContainer(path));
+    this.expiredSessions = new ExpiredSessions(changes, (session) => this.submitCloseSession(session));
   }
 
   get report(): RoleReport | undefined {
-    return this.parts.report?.();
+    return this.dependencies.report?.();
   }
 
   /** @throws {RecoveryError} some nodes have a time to live, which this server would take for a session that is gone */
@@ -121,10 +121,10 @@ export class DecidingChain implements RequestChain {
     if (operation.kind === 'write') {
       requester?.order.add(request);
       this.prep.process(request);
-    } else if (request.awaitsCommit && this.parts.whenInStep) {
+    } else if (request.awaitsCommit && this.dependencies.readBarrier) {
       requester?.order.add(request);
-      this.parts.whenInStep(() => this.final.answerAwaited(request));
-    } else if (requester === null || requester.order.isIdle) this.final.read(request);
+      this.dependencies.readBarrier(() => this.final.completeSync(request));
+    } else if (requester === null || requester.order.isIdle) this.final.processRead(request);
     else requester.order.add(request);
   }
 
@@ -132,33 +132,33 @@ export class DecidingChain implements RequestChain {
 
   newSession(timeoutMs: number): Session {
     const session = this.sessions.track(this.sessions.newId(), timeoutMs);
-    session.owner = this.parts.serverId;
+    session.owner = this.dependencies.serverId;
     return session;
   }
 
-  adopt(session: Session): void {
+  upgradeSession(session: Session): void {
     this.sessions.adopt(session);
-    this.submitForItself(session, createSession, null);
+    this.submitInternal(session, createSession, null);
   }
 
   findSession(id: SessionId): Session | undefined {
     const session = this.sessions.get(id);
-    if (session) this.expired.endNow(session);
+    if (session) this.expiredSessions.closeNow(session);
     return session;
   }
 
-  resume(session: Session, timeoutMs: number, answer: (isOpen: boolean) => void): void {
-    this.takeOver(session, timeoutMs, this.parts.serverId);
-    answer(true);
+  resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
+    this.setOwner(session, timeoutMs, this.dependencies.serverId);
+    callback(true);
   }
 
   /** The client of a session speaks to another server now, which has asked whether it is open. */
-  moved(session: Session, timeoutMs: number, to: bigint): void {
-    this.takeOver(session, timeoutMs, to);
-    this.parts.owner.closeConnectionOf(session.id);
+  onSessionMoved(session: Session, timeoutMs: number, to: bigint): void {
+    this.setOwner(session, timeoutMs, to);
+    this.dependencies.owner.closeSessionConnection(session.id);
   }
 
-  private takeOver(session: Session, timeoutMs: number, owner: bigint): void {
+  private setOwner(session: Session, timeoutMs: number, owner: bigint): void {
     session.timeoutMs = timeoutMs;
     session.owner = owner;
     this.sessions.touch(session);
@@ -168,56 +168,64 @@ export class DecidingChain implements RequestChain {
     this.sessions.touch(session);
   }
 
-  batchDone(): void {
-    this.expired.endSome();
+  onBatchDone(): void {
+    this.expiredSessions.closeBatch();
   }
 
   private expire(session: Session): void {
-    this.parts.log.info(`session 0x${hex(session.id)} expired: nothing came for more than ${session.timeoutMs} ms`);
+    this.dependencies.log.info(
+      `session 0x${hex(session.id)} expired: nothing came for more than ${session.timeoutMs} ms`,
+    );
     this.state.stats.sessionsExpired++;
-    this.expired.add(session);
-    this.parts.owner.closeConnectionOf(session.id);
+    this.expiredSessions.add(session);
+    this.dependencies.owner.closeSessionConnection(session.id);
   }
 
   /** A session may have ended while its last ephemeral node was being made: in Apache's data such nodes exist. */
   private closeOrphanedSessions(): void {
-    const { tree } = this.parts.database;
+    const { tree } = this.dependencies.database;
     const orphaned = [...tree.ephemeralOwners()].filter((id) => !this.sessions.get(id));
     const ttl = orphaned.find(looksLikeTtl);
     if (ttl !== undefined) {
       const [path] = tree.ephemerals(ttl);
       throw new RecoveryError(`${path} has a time to live: set extendedTypesEnabled=true, or it would be deleted now`);
     }
-    for (const id of orphaned) this.endForItself({ id, timeoutMs: 0, isClosing: true, owner: null });
+    for (const id of orphaned) this.submitCloseSession({ id, timeoutMs: 0, isClosing: true, owner: null });
   }
 
   // ------------------------------------------------------------------------------------- transactions
 
   private apply(transaction: Transaction): TxnResult {
-    const { database } = this.parts;
+    const { database } = this.dependencies;
     const { header, body } = transaction;
     if (body.type === OpCode.closeSession) {
-      this.state.audit?.sessionEnded(header.clientId, database.tree.ephemerals(header.clientId));
+      this.state.audit?.logSessionClose(header.clientId, database.tree.ephemerals(header.clientId));
     }
     const result = database.apply(transaction);
-    forgetDecision(this.state, transaction);
+    onTxnApplied(this.state, transaction);
     return result;
   }
 
-  private endForItself(session: Session): void {
-    this.submitForItself(session, closeSession, null);
+  private submitCloseSession(session: Session): void {
+    this.submitInternal(session, closeSession, null);
   }
 
-  private deleteForItself(path: string): void {
-    const { log, serverId } = this.parts;
+  private submitDeleteContainer(path: string): void {
+    const { log, serverId } = this.dependencies;
     log.info(`deleting ${path}, which is a container that was left by its last child, or has outlived its time`);
-    const nobody: Session = { id: NO_SESSION, timeoutMs: 0, isClosing: false, owner: serverId };
-    this.submitForItself(nobody, deleteContainer, { path });
+    const internalSession: Session = { id: NO_SESSION, timeoutMs: 0, isClosing: false, owner: serverId };
+    this.submitInternal(internalSession, deleteContainer, { path });
   }
 
-  private submitForItself(session: Session, operation: Operation, record: unknown): void {
-    const { clock, owner, serverId } = this.parts;
-    const request = requestOfServer({ owner: serverId, receivedMs: clock.monotonicMs(), session, operation, record });
+  private submitInternal(session: Session, operation: Operation, record: unknown): void {
+    const { clock, owner, serverId } = this.dependencies;
+    const request = createInternalRequest({
+      owner: serverId,
+      receivedMs: clock.monotonicMs(),
+      session,
+      operation,
+      record,
+    });
     try {
       this.submit(request);
     } catch (error) {
@@ -227,8 +235,8 @@ export class DecidingChain implements RequestChain {
 }
 
 /** The tree has it now: what was noted when it was decided has done its work. */
-export function forgetDecision({ sessions, changes }: DecidingState, { header, body }: Transaction): void {
+export function onTxnApplied({ sessions, changes }: PrimaryState, { header, body }: Transaction): void {
   if (body.type === OpCode.closeSession) sessions.remove(header.clientId);
-  changes.giveDigests(header.zxid);
+  changes.transferDigests(header.zxid);
   changes.applied(header.zxid);
 }

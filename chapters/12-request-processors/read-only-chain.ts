@@ -7,14 +7,14 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
-import { refused } from '#12-request-processors/operations/rejected-request.js';
+import { toRejectedRequest } from '#12-request-processors/operations/rejected-request.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 
 export class ReadOnlyChain implements RequestChain {
   readonly mode = 'read-only';
-  readonly passesOnWrites = false;
-  readonly isOneOfSeveral = true;
+  readonly forwardsWrites = false;
+  readonly isReplicated = true;
   readonly report: RoleReport;
   readonly sessions: RequestChain['sessions'];
   private readonly final: FinalRequestProcessor;
@@ -29,7 +29,7 @@ export class ReadOnlyChain implements RequestChain {
   }
 
   submit(request: Request): void {
-    this.final.read(request.awaitsCommit ? refused(request, ErrorCode.NotReadOnly) : request);
+    this.final.processRead(request.awaitsCommit ? toRejectedRequest(request, ErrorCode.NotReadOnly) : request);
   }
 
   /** Of the ensemble, none is begun or given back here. */
@@ -39,12 +39,12 @@ export class ReadOnlyChain implements RequestChain {
 
   findSession(): undefined {}
 
-  resume(_: Session, __: number, answer: (isOpen: boolean) => void): void {
-    answer(false);
+  resume(_: Session, __: number, callback: (isOpen: boolean) => void): void {
+    callback(false);
   }
 
   start(): void {}
   stop(): void {}
   touch(): void {}
-  batchDone(): void {}
+  onBatchDone(): void {}
 }

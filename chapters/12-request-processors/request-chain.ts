@@ -16,9 +16,9 @@ export interface RequestChain {
   /** What the role has to say of itself to those who look after the server; asked for each time. */
   readonly report?: RoleReport | undefined;
   /** It passes on what its clients want to write, and needs it as they have sent it. */
-  readonly passesOnWrites: boolean;
+  readonly forwardsWrites: boolean;
   /** Others may know more than this server: a sync has to wait for them. */
-  readonly isOneOfSeveral: boolean;
+  readonly isReplicated: boolean;
   /** Those whose time this server counts, for people to look at. */
   readonly sessions: Pick<SessionTracker, 'buckets' | 'count'>;
   /** Those that no other server knows, where there may be such. */
@@ -34,15 +34,15 @@ export interface RequestChain {
   /** A session that no client has had. A request that creates it follows. */
   newSession(timeoutMs: number): Session;
   /** A session that only this server has known becomes one that all know. */
-  adopt?(session: Session): void;
+  upgradeSession?(session: Session): void;
   /** A session that a client wants back. @returns undefined: it is over. Where others decide, they say so in `resume` */
   findSession(id: SessionId): Session | undefined;
-  /** The client of a session is back, and speaks to this server now. @param answer is told whether the session is open */
-  resume(session: Session, timeoutMs: number, answer: (isOpen: boolean) => void): void;
+  /** The client of a session is back, and speaks to this server now. @param callback is told whether the session is open */
+  resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void;
   /** The client of a session lives. */
   touch(session: Session): void;
   /** Something was done: what had to wait for that may go on. */
-  batchDone(): void;
+  onBatchDone(): void;
 }
 
 /** What was measured many times, by the name that Apache's server has for it. */
@@ -65,11 +65,11 @@ export interface RoleReport {
   /** Lines at the end of `conf`. */
   readonly configuration?: readonly string[];
   /** Those that learn from this server, and are in step with it. */
-  readonly observers?: readonly ReportedLearner[];
+  readonly observers?: readonly LearnerStats[];
 }
 
 /** Another server, as the one sees it from which it learns. */
-export interface ReportedLearner {
+export interface LearnerStats {
   readonly id: bigint | null;
   /** By the clock on the wall. */
   readonly establishedMs: number;
@@ -84,9 +84,9 @@ export interface ReportedLearner {
 export interface ChainOwner {
   readonly state: ServerState;
   /** The session is over, or its client speaks to another server: its connection is of no more use. */
-  closeConnectionOf(id: SessionId): void;
+  closeSessionConnection(id: SessionId): void;
   /** The requests of a batch were answered. */
-  batchDone(): void;
+  onBatchDone(): void;
   /** The server can't go on. */
   fail(error: unknown): void;
 }

@@ -13,7 +13,7 @@ const write = (name: string): Item => ({ name, awaitsCommit: true });
 /** The reads that are answered when this write is done. */
 function complete(order: RequestOrder<Item>, done: Item): string[] {
   const answered: string[] = [];
-  order.completed(done, (item) => answered.push(item.name));
+  order.onWriteCompleted(done, (item) => answered.push(item.name));
   return answered;
 }
 
@@ -46,7 +46,7 @@ describe('the requests of a connection', () => {
     const [first, second] = [write('w1'), write('w2')];
     for (const item of [first, read('r1'), read('r2')]) order.add(item);
     const answered: string[] = [];
-    order.completed(first, (item) => {
+    order.onWriteCompleted(first, (item) => {
       answered.push(item.name);
       if (item.name === 'r1') order.add(second);
     });

@@ -12,11 +12,11 @@ import { invariant } from '#00-introduction/invariant.js';
 import { Fifo } from '#runtime/fifo.js';
 
 /** All that matters here about a request. */
-interface Ordered {
+interface OrderedRequest {
   readonly awaitsCommit: boolean;
 }
 
-export class RequestOrder<R extends Ordered> {
+export class RequestOrder<R extends OrderedRequest> {
   private readonly queue = new Fifo<R>();
 
   /** Nothing is under way: a read may be answered at once. */
@@ -35,14 +35,14 @@ export class RequestOrder<R extends Ordered> {
 
   /**
    * The write at the head is done and answered.
-   * @param answer called for each read that waited for just this write
+   * @param processRead called for each read that waited for just this write
    */
-  completed(write: R, answer: (read: R) => void): void {
+  onWriteCompleted(write: R, processRead: (read: R) => void): void {
     invariant('writes-complete-in-order', this.queue.peek() === write);
     this.queue.shift();
     for (let next = this.queue.peek(); next !== undefined && !next.awaitsCommit; next = this.queue.peek()) {
       this.queue.shift();
-      answer(next);
+      processRead(next);
     }
   }
 }

@@ -7,7 +7,7 @@ import { exists, ping } from '#12-request-processors/operations/reads.js';
 import { closeSession } from '#12-request-processors/operations/session.js';
 import type { Request } from '#12-request-processors/request.js';
 import { RequestThrottler, type ThrottleSettings } from '#12-request-processors/request-throttler.js';
-import { newFinal, newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
+import { newFinalProcessor, newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
 import { proves } from '#testing/harness/proves.js';
 
 const DEFAULTS: ThrottleSettings = {
@@ -31,7 +31,7 @@ let bob: TestRequester;
 
 function start(settings: Partial<ThrottleSettings> = {}): void {
   state = newState();
-  session = state.open[0] as Session;
+  session = state.openSessions[0] as Session;
   inside = [];
   letIn = [];
   alice = new TestRequester();
@@ -42,8 +42,8 @@ function start(settings: Partial<ThrottleSettings> = {}): void {
       clock,
       stats,
       inProcess,
-      letIn(request) {
-        inProcess.started(request);
+      admit(request) {
+        inProcess.onStarted(request);
         inside.push(request);
         letIn.push(request.xid);
       },
@@ -69,19 +69,19 @@ function send(requester: TestRequester | null = alice, operation: Operation = de
 /** The oldest that was let in is done. */
 function done(): void {
   const request = inside.shift();
-  if (request) state.inProcess.finished(request);
+  if (request) state.inProcess.onFinished(request);
   throttler.wake();
 }
 
 describe('a limit of 2 requests', () => {
   test('lets in as many, and the others in their order as these are done', () => {
     for (const requester of [alice, bob, alice, bob, bob]) send(requester);
-    expect([letIn, throttler.waiting, alice.throttledCount, bob.throttledCount]).toEqual([[1, 2], 3, 1, 2]);
+    expect([letIn, throttler.queueLength, alice.throttledCount, bob.throttledCount]).toEqual([[1, 2], 3, 1, 2]);
     done();
-    expect([letIn, throttler.waiting, alice.throttledCount]).toEqual([[1, 2, 3], 2, 0]);
+    expect([letIn, throttler.queueLength, alice.throttledCount]).toEqual([[1, 2, 3], 2, 0]);
     done();
     done();
-    expect([letIn, throttler.waiting, bob.throttledCount]).toEqual([[1, 2, 3, 4, 5], 0, 0]);
+    expect([letIn, throttler.queueLength, bob.throttledCount]).toEqual([[1, 2, 3, 4, 5], 0, 0]);
     proves('PR-01', 'CH-1');
   });
 
@@ -117,7 +117,7 @@ describe('a limit of 2 requests', () => {
 test('without a limit nothing waits', () => {
   start({ requestThrottleMaxRequests: 0 });
   for (let i = 0; i < 100; i++) send();
-  expect([letIn.length, throttler.waiting]).toEqual([100, 0]);
+  expect([letIn.length, throttler.queueLength]).toEqual([100, 0]);
 });
 
 describe('a request that nobody waits for', () => {
@@ -125,7 +125,7 @@ describe('a request that nobody waits for', () => {
     for (const requester of [alice, alice, bob, alice, bob]) send(requester);
     bob.isClosed = true;
     done();
-    expect([letIn, throttler.waiting]).toEqual([[1, 2, 4], 0]);
+    expect([letIn, throttler.queueLength]).toEqual([[1, 2, 4], 0]);
     expect(bob.transcript).toEqual(['close at once', 'close at once']);
     expect(state.stats.staleRequestsDropped).toBe(2);
     proves('PR-01');
@@ -134,19 +134,19 @@ describe('a request that nobody waits for', () => {
   test('is looked for while others are under way', () => {
     for (const requester of [alice, alice, bob]) send(requester);
     bob.isClosed = true;
-    state.clock.pass(99);
-    expect(throttler.waiting).toBe(1);
-    state.clock.pass(1);
-    expect(throttler.waiting).toBe(0);
+    state.clock.advance(99);
+    expect(throttler.queueLength).toBe(1);
+    state.clock.advance(1);
+    expect(throttler.queueLength).toBe(0);
   });
 
   test('is dropped for having waited for longer than its session lives, if that is asked for', () => {
     for (const staleness of [false, true]) {
       start({ requestStaleLatencyCheck: staleness });
       for (const requester of [alice, alice, bob]) send(requester);
-      state.clock.pass(session.timeoutMs + 100);
+      state.clock.advance(session.timeoutMs + 100);
       send(bob);
-      expect([throttler.waiting, bob.transcript.length]).toEqual(staleness ? [0, 2] : [2, 0]);
+      expect([throttler.queueLength, bob.transcript.length]).toEqual(staleness ? [0, 2] : [2, 0]);
     }
   });
 
@@ -177,7 +177,7 @@ describe('a request that nobody waits for', () => {
     state.inProcess.largeBytes += 500;
     throttler.submit(large);
     bob.isClosed = true;
-    state.clock.pass(100);
+    state.clock.advance(100);
     expect(state.inProcess.largeBytes).toBe(0);
   });
 });
@@ -187,12 +187,12 @@ describe('a request that has waited for too long', () => {
 
   test('is answered with ThrottledOp in its turn, and not done', () => {
     for (let i = 0; i < 4; i++) send();
-    state.clock.pass(50);
+    state.clock.advance(50);
     done();
-    state.clock.pass(1);
+    state.clock.advance(1);
     done();
     expect(inside.map(({ operation }) => operation === deleteNode)).toEqual([true, false]);
-    newFinal(state).read(inside[1] as Request);
+    newFinalProcessor(state).processRead(inside[1] as Request);
     expect(alice.replies).toMatchObject([{ xid: 4, error: ErrorCode.ThrottledOp }]);
     expect(state.stats.throttledOps).toBe(1);
     proves('PR-01', 'ER-32');
@@ -200,7 +200,7 @@ describe('a request that has waited for too long', () => {
 
   test('is done all the same when it is a ping, or begins or ends a session', () => {
     for (const operation of [deleteNode, deleteNode, ping, closeSession, exists] as Operation[]) send(alice, operation);
-    state.clock.pass(51);
+    state.clock.advance(51);
     for (let i = 0; i < 3; i++) done();
     expect(inside.map(({ operation }) => operation)).toContain(closeSession);
     done();
@@ -212,6 +212,6 @@ test('nothing is done after the end', () => {
   for (let i = 0; i < 3; i++) send();
   throttler.stop();
   done();
-  state.clock.pass(1000);
-  expect([letIn, throttler.waiting]).toEqual([[1, 2], 0]);
+  state.clock.advance(1000);
+  expect([letIn, throttler.queueLength]).toEqual([[1, 2], 0]);
 });

@@ -35,35 +35,35 @@ export interface ThrottleSettings {
   readonly throttledOpWaitTimeMs: number;
 }
 
-export interface ThrottlerSurroundings {
+export interface ThrottlerDependencies {
   readonly clock: Clock;
   readonly stats: ServerStats;
   readonly inProcess: RequestsInProcess;
   /** Where a request goes that is let in. */
-  letIn(request: Request): void;
+  admit(request: Request): void;
 }
 
 export class RequestThrottler {
-  private readonly surroundings: ThrottlerSurroundings;
+  private readonly dependencies: ThrottlerDependencies;
   private readonly settings: ThrottleSettings;
   private queue = new Fifo<Request>();
   private timer: Timer | null = null;
   /** One of their requests was dropped. */
   private readonly invalid = new WeakSet<Requester>();
 
-  constructor(surroundings: ThrottlerSurroundings, settings: ThrottleSettings) {
-    this.surroundings = surroundings;
+  constructor(dependencies: ThrottlerDependencies, settings: ThrottleSettings) {
+    this.dependencies = dependencies;
     this.settings = settings;
   }
 
   /** How many requests wait. */
-  get waiting(): number {
+  get queueLength(): number {
     return this.queue.length;
   }
 
   submit(request: Request): void {
-    if (this.waiting === 0 && this.hasRoom) {
-      this.surroundings.letIn(request);
+    if (this.queueLength === 0 && this.hasCapacity) {
+      this.dependencies.admit(request);
       return;
     }
     this.queue.push(request);
@@ -73,8 +73,8 @@ export class RequestThrottler {
 
   /** There may be room again. */
   wake(): void {
-    while (this.waiting > 0 && this.letInOrDrop(this.queue.peek() as Request)) this.queue.shift();
-    if (this.waiting > 0) this.lookAgainLater();
+    while (this.queueLength > 0 && this.admitOrDrop(this.queue.peek() as Request)) this.queue.shift();
+    if (this.queueLength > 0) this.scheduleRetry();
   }
 
   /** What waits is not done any more. */
@@ -84,34 +84,34 @@ export class RequestThrottler {
     this.queue = new Fifo();
   }
 
-  private get hasRoom(): boolean {
+  private get hasCapacity(): boolean {
     const { requestThrottleMaxRequests: max } = this.settings;
-    return max === 0 || this.surroundings.inProcess.count < max;
+    return max === 0 || this.dependencies.inProcess.count < max;
   }
 
   /** @returns false when it has to wait on */
-  private letInOrDrop(request: Request): boolean {
+  private admitOrDrop(request: Request): boolean {
     const { requester } = request;
-    const { stats, inProcess, clock } = this.surroundings;
+    const { stats, inProcess, clock } = this.dependencies;
     if (requester !== null && (this.invalid.has(requester) || this.isStale(request))) {
-      this.leave(request);
-      inProcess.dropped(request);
+      this.onDequeued(request);
+      inProcess.onDropped(request);
       stats.staleRequestsDropped++;
       this.invalid.add(requester);
       requester.close();
       return true;
     }
-    if (!this.hasRoom) return false;
-    this.leave(request);
-    const { throttledOpWaitTimeMs: longestMs } = this.settings;
-    const isLate =
-      longestMs > 0 && clock.monotonicMs() - request.receivedMs > longestMs && !request.operation.isNeverThrottled;
-    if (isLate) stats.throttledOps++;
-    this.surroundings.letIn(isLate ? { ...request, operation: throttledOp, record: null } : request);
+    if (!this.hasCapacity) return false;
+    this.onDequeued(request);
+    const { throttledOpWaitTimeMs: maxWaitMs } = this.settings;
+    const isTimedOut =
+      maxWaitMs > 0 && clock.monotonicMs() - request.receivedMs > maxWaitMs && !request.operation.isNeverThrottled;
+    if (isTimedOut) stats.throttledOps++;
+    this.dependencies.admit(isTimedOut ? { ...request, operation: throttledOp, record: null } : request);
     return true;
   }
 
-  private leave({ requester }: Request): void {
+  private onDequeued({ requester }: Request): void {
     if (requester) requester.throttledCount--;
   }
 
@@ -122,11 +122,11 @@ export class RequestThrottler {
     const endsSession = operation.kind === 'write' && operation.session === 'ends';
     if (!requestThrottleDropStale || requester === null || endsSession) return false;
     if (requestStaleConnectionCheck && requester.isClosed) return true;
-    return requestStaleLatencyCheck && this.surroundings.clock.monotonicMs() - receivedMs > session.timeoutMs;
+    return requestStaleLatencyCheck && this.dependencies.clock.monotonicMs() - receivedMs > session.timeoutMs;
   }
 
-  private lookAgainLater(): void {
-    this.timer ??= this.surroundings.clock.schedule(this.settings.requestThrottleStallTimeMs, () => {
+  private scheduleRetry(): void {
+    this.timer ??= this.dependencies.clock.schedule(this.settings.requestThrottleStallTimeMs, () => {
       this.timer = null;
       this.wake();
     });
@@ -138,7 +138,7 @@ const throttledOp: ReadOperation<null> = {
   kind: 'read',
   opcode: OpCode.error,
   decode: () => null,
-  answer() {
+  writeReply() {
     throw KeeperException.of(ErrorCode.ThrottledOp);
   },
 };

@@ -27,10 +27,10 @@ export interface Requester extends Watcher {
   endReply(zxid: Zxid, error: ErrorCode): void;
 
   /** The reply to a request was written, when this was the last transaction: for those who look after the server. */
-  answered(request: Request, lastZxid: Zxid): void;
+  onReplied(request: Request, lastZxid: Zxid): void;
 
   /** The session that was asked for is durable. */
-  sessionCreated(session: Session): void;
+  finishSessionInit(session: Session): void;
   /** Sends what is written, then closes. */
   closeAfterReplies(): void;
   /** Closes at once, without an answer. */
@@ -50,7 +50,7 @@ export interface Request {
   /** The server that the client speaks to, by its id: in an ensemble, a session belongs to one of them at a time. */
   readonly owner: bigint;
   /** The request as the client has sent it, on a server that leaves the decision to another one; null elsewhere. */
-  readonly sent: SentRequest | null;
+  readonly raw: RawRequest | null;
   /** When it was read, in monotonic milliseconds. */
   readonly receivedMs: number;
   /** The length of its frame, if that makes it a large one; 0 otherwise. */
@@ -65,11 +65,11 @@ export interface Request {
 }
 
 /** What a server asks of itself: nobody waits for an answer. */
-export function requestOfServer(
-  about: Pick<Request, 'owner' | 'receivedMs' | 'session' | 'operation' | 'record'>,
+export function createInternalRequest(
+  fields: Pick<Request, 'owner' | 'receivedMs' | 'session' | 'operation' | 'record'>,
 ): Request {
-  const ofNobody = { requester: null, identities: NO_IDENTITIES, sent: null } as const;
-  return { ...about, ...ofNobody, xid: 0, largeBytes: 0, awaitsCommit: true, txn: null };
+  const withoutClient = { requester: null, identities: NO_IDENTITIES, raw: null } as const;
+  return { ...fields, ...withoutClient, xid: 0, largeBytes: 0, awaitsCommit: true, txn: null };
 }
 
 export interface Reservation {
@@ -79,7 +79,7 @@ export interface Reservation {
   readonly listGrowthBytes: number;
 }
 
-export interface SentRequest {
+export interface RawRequest {
   readonly opcode: number;
   readonly body: Buffer;
 }

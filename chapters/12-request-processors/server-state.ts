@@ -23,7 +23,7 @@ export interface ServerState {
 }
 
 /** What a server knows besides that decides what writes do: one that is alone, or leads. */
-export interface DecidingState extends ServerState {
+export interface PrimaryState extends ServerState {
   readonly sessions: SessionTracker;
   /** What transactions that are under way will have changed. */
   readonly changes: OutstandingChanges;

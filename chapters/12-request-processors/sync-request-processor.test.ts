@@ -76,10 +76,10 @@ function start(settings: BatchSettings): void {
   lastZxid = 0;
   const surroundings = {
     clock,
-    leavesWork: () => isPipelining,
-    readsAnswered: () => reads,
-    batchDone: () => passedOn.push('batch'),
-    failed: (error: unknown) => failures.push(error),
+    hasConcurrentWork: () => isPipelining,
+    readCount: () => reads,
+    onBatchDone: () => passedOn.push('batch'),
+    onFailure: (error: unknown) => failures.push(error),
   };
   const next = {
     process(request: Request) {
@@ -90,7 +90,7 @@ function start(settings: BatchSettings): void {
   processor = new SyncRequestProcessor(surroundings, settings, log, next);
 }
 
-const [session] = newState().open;
+const [session] = newState().openSessions;
 
 /** Writes arrive. */
 function send(count = 1): void {
@@ -266,7 +266,7 @@ describe('with a delay of 30 ms', () => {
 
   /** @returns how many writes are on the disk */
   function syncedAfter(ms: number): number {
-    clock.pass(ms);
+    clock.advance(ms);
     clock.endTurn();
     return log.appended.length;
   }
@@ -308,7 +308,7 @@ describe('with a delay of 30 ms', () => {
   });
 
   test('a write that comes long after the last sync does not wait', () => {
-    clock.pass(1000);
+    clock.advance(1000);
     send();
     clock.endTurn();
     expect(log.appended).toHaveLength(1);

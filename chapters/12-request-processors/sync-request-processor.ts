@@ -28,138 +28,138 @@ export interface DurableLog<R> {
   commitNow?(): void;
 }
 
-export interface SyncSurroundings<R> {
+export interface SyncDependencies<R> {
   readonly clock: Clock;
   /** There is other work while it is synced: its client has sent more, or others want to connect. */
-  leavesWork(request: R): boolean;
+  hasConcurrentWork(request: R): boolean;
   /** How many reads were answered so far. */
-  readsAnswered(): number;
+  readCount(): number;
   /** Called after the requests of a batch went on. */
-  batchDone(): void;
+  onBatchDone(): void;
   /** Called when the log can't be written, or who comes next has failed; nothing goes on after that. */
-  failed(error: unknown): void;
+  onFailure(error: unknown): void;
 }
 
 /**
  * To stop the server while the disk works is the quickest way when all clients wait for it anyway. It is not when
- * others want to be answered meanwhile, when the disk is slow, when a request leaves other work (`leavesWork`), or when
+ * others want to be answered meanwhile, when the disk is slow, when a request leaves other work (`hasConcurrentWork`), or when
  * a batch is so large that its answers can be made while the disk writes the next one. After each of these, this many
  * batches are synced beside other work.
  */
-const BATCHES_AFTER_READS = 16;
-const BATCHES_AFTER_WORK_LEFT = 16;
-const BATCHES_AFTER_SLOW_SYNC = 256;
+const ASYNC_BATCHES_AFTER_READS = 16;
+const ASYNC_BATCHES_AFTER_CONCURRENT_WORK = 16;
+const ASYNC_BATCHES_AFTER_SLOW_SYNC = 256;
 const SLOW_SYNC_MS = 1;
 const LARGE_BATCH = 32;
 
 export class SyncRequestProcessor<R> implements RequestProcessor<R> {
-  private readonly surroundings: SyncSurroundings<R>;
+  private readonly dependencies: SyncDependencies<R>;
   private readonly settings: BatchSettings;
   private readonly log: DurableLog<R>;
   private readonly next: RequestProcessor<R>;
 
-  private waiting: R[] = [];
+  private queued: R[] = [];
   private isScheduled = false;
-  private isSyncing = false;
-  private isOver = false;
-  private batchesBesideWork = 0;
-  private readsSeen = 0;
+  private isFlushing = false;
+  private isStopped = false;
+  private asyncBatchesRemaining = 0;
+  private lastReadCount = 0;
   private lastFlushMs: number;
   private lastArrivalMs = 0;
   /** Set while a sync is put off. */
   private timer: Timer | null = null;
 
   constructor(
-    surroundings: SyncSurroundings<R>,
+    dependencies: SyncDependencies<R>,
     settings: BatchSettings,
     log: DurableLog<R>,
     next: RequestProcessor<R>,
   ) {
-    this.surroundings = surroundings;
+    this.dependencies = dependencies;
     this.settings = settings;
-    this.lastFlushMs = surroundings.clock.monotonicMs();
+    this.lastFlushMs = dependencies.clock.monotonicMs();
     this.log = log;
     this.next = next;
   }
 
   process(request: R): void {
-    if (this.isOver) return;
-    this.waiting.push(request);
-    this.scheduleSync();
-    if (this.settings.flushDelayMs > 0) this.arrived();
+    if (this.isStopped) return;
+    this.queued.push(request);
+    this.scheduleFlush();
+    if (this.settings.flushDelayMs > 0) this.onRequestQueued();
   }
 
   /** Nothing goes on any more, and no sync is begun. */
   stop(): void {
-    this.isOver = true;
+    this.isStopped = true;
     this.timer?.cancel();
   }
 
-  private arrived(): void {
-    this.lastArrivalMs = this.surroundings.clock.monotonicMs();
-    if (this.timer === null || this.waitForMoreMs() > 0) return;
+  private onRequestQueued(): void {
+    this.lastArrivalMs = this.dependencies.clock.monotonicMs();
+    if (this.timer === null || this.remainingDelayMs() > 0) return;
     this.timer.cancel();
     this.timer = null;
-    this.syncAtEndOfTurn();
+    this.flushAtEndOfTurn();
   }
 
   /** At the end of the turn: other connections may have writes for the same sync. */
-  private scheduleSync(): void {
-    if (this.isScheduled || this.isSyncing) return;
+  private scheduleFlush(): void {
+    if (this.isScheduled || this.isFlushing) return;
     this.isScheduled = true;
-    this.syncAtEndOfTurn();
+    this.flushAtEndOfTurn();
   }
 
-  private syncAtEndOfTurn(): void {
-    this.surroundings.clock.atEndOfTurn(() => this.syncWhenDue());
+  private flushAtEndOfTurn(): void {
+    this.dependencies.clock.atEndOfTurn(() => this.flushWhenDue());
   }
 
-  private syncWhenDue(): void {
-    const waitMs = this.waitForMoreMs();
+  private flushWhenDue(): void {
+    const waitMs = this.remainingDelayMs();
     if (waitMs > 0) {
-      this.timer = this.surroundings.clock.schedule(waitMs, () => {
+      this.timer = this.dependencies.clock.schedule(waitMs, () => {
         this.timer = null;
-        this.syncWhenDue();
+        this.flushWhenDue();
       });
       return;
     }
     this.isScheduled = false;
-    if (this.isOver) return;
-    if (this.mayStopForSync()) this.syncNow();
-    else this.sync();
+    if (this.isStopped) return;
+    if (this.canFlushBlocking()) this.flushBlocking();
+    else this.flushAsync();
   }
 
   /** How long to wait for others, if none comes meanwhile. */
-  private waitForMoreMs(): number {
+  private remainingDelayMs(): number {
     const { flushDelayMs, maxWriteQueuePollTimeMs, maxBatchSize } = this.settings;
-    if (flushDelayMs === 0 || this.isOver) return 0;
-    if (maxBatchSize > 0 && this.waiting.length >= maxBatchSize) return 0;
-    const nowMs = this.surroundings.clock.monotonicMs();
+    if (flushDelayMs === 0 || this.isStopped) return 0;
+    if (maxBatchSize > 0 && this.queued.length >= maxBatchSize) return 0;
+    const nowMs = this.dependencies.clock.monotonicMs();
     return Math.min(this.lastFlushMs + flushDelayMs, this.lastArrivalMs + maxWriteQueuePollTimeMs) - nowMs;
   }
 
-  private sync(): void {
-    const batch = this.takeWaiting();
-    this.isSyncing = true;
+  private flushAsync(): void {
+    const batch = this.appendNextBatch();
+    this.isFlushing = true;
     this.log.commit().then(
-      () => this.synced(batch),
+      () => this.onFlushed(batch),
       (error) => this.fail(error),
     );
   }
 
-  private synced(batch: readonly R[]): void {
-    this.isSyncing = false;
-    if (this.isOver) return;
-    this.flushed();
+  private onFlushed(batch: readonly R[]): void {
+    this.isFlushing = false;
+    if (this.isStopped) return;
+    this.recordFlushTime();
     // The disk works while this batch is answered.
-    if (this.waiting.length > 0 && this.waitForMoreMs() <= 0 && !this.mayStopForSync()) this.sync();
-    this.passOn(batch);
-    if (this.waiting.length > 0) this.scheduleSync();
+    if (this.queued.length > 0 && this.remainingDelayMs() <= 0 && !this.canFlushBlocking()) this.flushAsync();
+    this.forwardBatch(batch);
+    if (this.queued.length > 0) this.scheduleFlush();
   }
 
-  private syncNow(): void {
-    const { clock } = this.surroundings;
-    const batch = this.takeWaiting();
+  private flushBlocking(): void {
+    const { clock } = this.dependencies;
+    const batch = this.appendNextBatch();
     const startMs = clock.monotonicMs();
     try {
       this.log.commitNow?.();
@@ -167,50 +167,51 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
       this.fail(error);
       return;
     }
-    if (clock.monotonicMs() - startMs > SLOW_SYNC_MS) this.batchesBesideWork = BATCHES_AFTER_SLOW_SYNC;
-    this.flushed();
-    this.passOn(batch);
-    if (this.waiting.length > 0) this.scheduleSync();
+    if (clock.monotonicMs() - startMs > SLOW_SYNC_MS) this.asyncBatchesRemaining = ASYNC_BATCHES_AFTER_SLOW_SYNC;
+    this.recordFlushTime();
+    this.forwardBatch(batch);
+    if (this.queued.length > 0) this.scheduleFlush();
   }
 
-  private flushed(): void {
-    if (this.settings.flushDelayMs > 0) this.lastFlushMs = this.surroundings.clock.monotonicMs();
+  private recordFlushTime(): void {
+    if (this.settings.flushDelayMs > 0) this.lastFlushMs = this.dependencies.clock.monotonicMs();
   }
 
-  private mayStopForSync(): boolean {
+  private canFlushBlocking(): boolean {
     if (this.log.commitNow === undefined) return false;
-    const reads = this.surroundings.readsAnswered();
-    if (reads !== this.readsSeen) this.batchesBesideWork = Math.max(this.batchesBesideWork, BATCHES_AFTER_READS);
-    this.readsSeen = reads;
-    if (this.batchesBesideWork === 0 && this.waiting.some(this.surroundings.leavesWork)) {
-      this.batchesBesideWork = BATCHES_AFTER_WORK_LEFT;
+    const reads = this.dependencies.readCount();
+    if (reads !== this.lastReadCount)
+      this.asyncBatchesRemaining = Math.max(this.asyncBatchesRemaining, ASYNC_BATCHES_AFTER_READS);
+    this.lastReadCount = reads;
+    if (this.asyncBatchesRemaining === 0 && this.queued.some(this.dependencies.hasConcurrentWork)) {
+      this.asyncBatchesRemaining = ASYNC_BATCHES_AFTER_CONCURRENT_WORK;
     }
-    return this.batchesBesideWork === 0 && this.waiting.length < LARGE_BATCH;
+    return this.asyncBatchesRemaining === 0 && this.queued.length < LARGE_BATCH;
   }
 
   /** Takes as many as one sync may have, and gives them to the log. */
-  private takeWaiting(): R[] {
+  private appendNextBatch(): R[] {
     const { maxBatchSize } = this.settings;
-    const isAll = maxBatchSize === 0 || this.waiting.length <= maxBatchSize;
-    const batch = isAll ? this.waiting : this.waiting.slice(0, maxBatchSize);
-    this.waiting = isAll ? [] : this.waiting.slice(maxBatchSize);
+    const fitsInBatch = maxBatchSize === 0 || this.queued.length <= maxBatchSize;
+    const batch = fitsInBatch ? this.queued : this.queued.slice(0, maxBatchSize);
+    this.queued = fitsInBatch ? [] : this.queued.slice(maxBatchSize);
     for (const request of batch) this.log.append(request);
-    if (this.batchesBesideWork > 0) this.batchesBesideWork--;
+    if (this.asyncBatchesRemaining > 0) this.asyncBatchesRemaining--;
     return batch;
   }
 
-  private passOn(batch: readonly R[]): void {
+  private forwardBatch(batch: readonly R[]): void {
     try {
       for (const request of batch) this.next.process(request);
-      this.surroundings.batchDone();
+      this.dependencies.onBatchDone();
     } catch (error) {
       this.fail(error);
     }
   }
 
   private fail(error: unknown): void {
-    if (this.isOver) return;
+    if (this.isStopped) return;
     this.stop();
-    this.surroundings.failed(error);
+    this.dependencies.onFailure(error);
   }
 }

@@ -21,37 +21,37 @@ export type CacheChange =
   | { readonly type: 'initialized' };
 
 /** So many changes may always wait; more of them only as long as they are about as many nodes. */
-const ALWAYS_KEPT = 1000;
+const MIN_COMPACTION_THRESHOLD = 1000;
 
-export class CacheChanges {
+export class CacheChangeBuffer {
   private readonly nodes: ReadonlyMap<string, CachedNode>;
-  private waiting: CacheChange[];
-  private mostWaiting: number;
+  private pending: CacheChange[];
+  private compactionThreshold: number;
   private resolve: (() => void) | null = null;
 
   /** @param nodes what the cache has, parents first; it changes before `push` is called */
   constructor(nodes: ReadonlyMap<string, CachedNode>) {
     this.nodes = nodes;
-    this.waiting = Array.from(nodes, ([path, node]) => ({ type: 'added', path, node }));
-    this.waiting.push({ type: 'initialized' });
-    this.mostWaiting = 2 * this.waiting.length + ALWAYS_KEPT;
+    this.pending = Array.from(nodes, ([path, node]) => ({ type: 'added', path, node }));
+    this.pending.push({ type: 'initialized' });
+    this.compactionThreshold = 2 * this.pending.length + MIN_COMPACTION_THRESHOLD;
   }
 
   push(change: CacheChange): void {
-    this.waiting.push(change);
+    this.pending.push(change);
     this.wake();
   }
 
   /** To be called between two changes of the cache: forgets what a slow loop need not know any more. */
-  shorten(): void {
-    if (this.waiting.length <= this.mostWaiting) return;
-    this.waiting = inShort(this.waiting, this.nodes);
-    this.mostWaiting = 2 * this.waiting.length + ALWAYS_KEPT;
+  compact(): void {
+    if (this.pending.length <= this.compactionThreshold) return;
+    this.pending = coalesce(this.pending, this.nodes);
+    this.compactionThreshold = 2 * this.pending.length + MIN_COMPACTION_THRESHOLD;
   }
 
-  take(): CacheChange[] {
-    const changes = this.waiting;
-    this.waiting = [];
+  drain(): CacheChange[] {
+    const changes = this.pending;
+    this.pending = [];
     return changes;
   }
 
@@ -61,7 +61,7 @@ export class CacheChanges {
   }
 
   /** Waits for `wake`. */
-  pause(): Promise<void> {
+  waitForWake(): Promise<void> {
     return new Promise((resolve) => {
       this.resolve = resolve;
     });
@@ -69,23 +69,23 @@ export class CacheChanges {
 }
 
 /** @returns changes with the same result, at most two for each node */
-function inShort(changes: readonly CacheChange[], nodes: ReadonlyMap<string, CachedNode>): CacheChange[] {
-  const known = new Map<string, CachedNode | null>();
+function coalesce(changes: readonly CacheChange[], nodes: ReadonlyMap<string, CachedNode>): CacheChange[] {
+  const lastDelivered = new Map<string, CachedNode | null>();
   for (const change of changes) {
-    if (change.type === 'initialized' || known.has(change.path)) continue;
-    known.set(change.path, change.type === 'added' ? null : change.before);
+    if (change.type === 'initialized' || lastDelivered.has(change.path)) continue;
+    lastDelivered.set(change.path, change.type === 'added' ? null : change.before);
   }
   const removed: CacheChange[] = [];
-  const others: CacheChange[] = [];
+  const addedOrChanged: CacheChange[] = [];
   // In this order a path comes before all that lie below it.
-  for (const path of [...known.keys()].sort()) {
-    const before = known.get(path);
+  for (const path of [...lastDelivered.keys()].sort()) {
+    const before = lastDelivered.get(path);
     const node = nodes.get(path);
-    const isSame = before?.stat.czxid === node?.stat.czxid;
-    if (before && !isSame) removed.push({ type: 'removed', path, before });
-    if (node && !(before && isSame)) others.push({ type: 'added', path, node });
-    else if (node && before && node !== before) others.push({ type: 'changed', path, node, before });
+    const isSameNode = before?.stat.czxid === node?.stat.czxid;
+    if (before && !isSameNode) removed.push({ type: 'removed', path, before });
+    if (node && !(before && isSameNode)) addedOrChanged.push({ type: 'added', path, node });
+    else if (node && before && node !== before) addedOrChanged.push({ type: 'changed', path, node, before });
   }
   const initialized = changes.filter(({ type }) => type === 'initialized');
-  return [...removed.reverse(), ...others, ...initialized];
+  return [...removed.reverse(), ...addedOrChanged, ...initialized];
 }

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { openCache } from '#13-curator/tree-cache.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 /** Each tells all that it has whenever something changes: `has /services, /services/billing,host-7;`. */
@@ -31,15 +31,15 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curator, peers.kazoo], 'caches of all kinds', () => {
   describeServers('on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test('have the same', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       await client.ensurePath('/services');
       await client.create('/services/billing', 'host-7');
       await using cache = await openCache(client, '/services');
-      await using curator = converseWithCurator(running.port, curatorProgram);
-      await using kazoo = converseWithKazoo(running.port, kazooProgram);
+      await using curator = spawnCurator(running.port, curatorProgram);
+      await using kazoo = spawnKazoo(running.port, kazooProgram);
       const all = async (expected: string): Promise<void> => {
         const whole = new RegExp(`has ${expected};\n`);
         await Promise.all([curator.waitFor(whole), kazoo.waitFor(whole)]);

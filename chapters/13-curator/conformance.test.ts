@@ -3,10 +3,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { openCache } from '#13-curator/tree-cache.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 
 describeServers('a cache', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   async function open(chroot = ''): Promise<ZooKeeper> {
     const client = await connect(`${running.host}:${running.port}${chroot}`);

@@ -4,8 +4,8 @@ import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { answerIsLost } from '#13-curator/scenarios/lost-reply.js';
-import { cacheIsLate } from '#13-curator/scenarios/stale-cache.js';
+import { lostReply } from '#13-curator/scenarios/lost-reply.js';
+import { staleCache } from '#13-curator/scenarios/stale-cache.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { isPing } from '#simulator/cluster/server/transcript.js';
@@ -57,7 +57,7 @@ test('what somebody is told who asks twice', async () => {
 });
 
 test('an answer is lost', async () => {
-  const run = await EnsembleRun.of(answerIsLost, { seed: 7 });
+  const run = await EnsembleRun.of(lostReply, { seed: 7 });
   const lines = run.text().trimEnd().split('\n');
   const untilTold = lines.slice(0, lines.findIndex((line) => line.includes('is told')) + 1);
   const inShort = untilTold.map((line) => {
@@ -69,7 +69,7 @@ test('an answer is lost', async () => {
   const asked = inShort.slice(6).filter((line) => line.includes('w1 -> zoo1'));
   expect(TEXT.answerTo('The network loses the answer to w1')).toBe(['None', 'One', 'Two', 'Three'][asked.length]);
   expect(run.outcome).toBe('order 17 is paid once');
-  const other = await EnsembleRun.of(answerIsLost, { seed: 7, choices: { w1: 'asks again' } });
+  const other = await EnsembleRun.of(lostReply, { seed: 7, choices: { w1: 'asks again' } });
   expect(other.outcome).toBe('order 17 is paid 2 times');
 });
 
@@ -121,10 +121,10 @@ test('what a cache costs', async () => {
 test('how often a cache is late', async () => {
   const SEEDS = 10;
   const rows: string[][] = [];
-  for (const w2 of cacheIsLate.choices?.w2 ?? []) {
+  for (const w2 of staleCache.choices?.w2 ?? []) {
     let old = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
-      const { outcome } = await EnsembleRun.of(cacheIsLate, { seed, choices: { w2 } });
+      const { outcome } = await EnsembleRun.of(staleCache, { seed, choices: { w2 } });
       if (outcome === 'w2 sees batch=7') old++;
     }
     rows.push([w2, `${old}`]);

@@ -13,8 +13,8 @@ import type { Stat } from '#05-jute/records/data.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
 import { type CreateOptions, checkArgument, type Data } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { deleteSurely, persist } from '#13-curator/retry-loop.js';
-import { aText } from '#runtime/option-validation.js';
+import { guaranteedDelete, withRetry } from '#13-curator/retry-loop.js';
+import { aString } from '#runtime/option-validation.js';
 
 export interface ProtectedCreateOptions extends CreateOptions {
   /** Gives it up when it is aborted. What was created all the same is deleted, as soon as that is possible. */
@@ -44,42 +44,42 @@ export async function protectedCreate(
   data?: Data,
   options: ProtectedCreateOptions = {},
 ): Promise<CreatedNode> {
-  checkArgument('path', path, aText);
+  checkArgument('path', path, aString);
   const id = `_c_${randomUuid(client.world.random)}-`;
   const parent = path.slice(0, path.lastIndexOf('/'));
   const protectedPath = `${parent}/${id}${path.slice(parent.length + 1)}`;
-  const find = (signal?: AbortSignal) => findById(client, parent, id, signal);
-  let mayBeThere = false;
+  const find = (signal?: AbortSignal) => findProtectedNode(client, parent, id, signal);
+  let mayExist = false;
   const attempt = async (): Promise<CreatedNode> => {
-    const found = mayBeThere ? await find(options.signal) : null;
+    const found = mayExist ? await find(options.signal) : null;
     if (found) return found;
-    mayBeThere = false;
+    mayExist = false;
     try {
       return await client.createWithStat(protectedPath, data, options);
     } catch (error) {
-      mayBeThere = isUnknown(error);
+      mayExist = hasUnknownOutcome(error);
       throw error;
     }
   };
   try {
-    return await persist(client, attempt, options.signal);
+    return await withRetry(client, attempt, options.signal);
   } catch (error) {
-    if (mayBeThere) void deleteLater(client, find);
+    if (mayExist) void deleteInBackground(client, find);
     throw error;
   }
 }
 
 /** Nobody waits for it. It fails when the session is over, or where the program may not delete what it may create. */
-async function deleteLater(client: ZooKeeper, find: () => Promise<CreatedNode | null>): Promise<void> {
+async function deleteInBackground(client: ZooKeeper, find: () => Promise<CreatedNode | null>): Promise<void> {
   try {
-    const found = await persist(client, find);
-    if (found) await deleteSurely(client, found.path);
+    const found = await withRetry(client, find);
+    if (found) await guaranteedDelete(client, found.path);
   } catch (error) {
     if (client.status !== 'lost') client.world.log.warn('a node that nobody wants could not be deleted', error);
   }
 }
 
-async function findById(
+async function findProtectedNode(
   client: ZooKeeper,
   parent: string,
   id: string,
@@ -96,7 +96,7 @@ async function findById(
   return stat && { path, stat };
 }
 
-const isUnknown = (error: unknown): boolean =>
+const hasUnknownOutcome = (error: unknown): boolean =>
   (error instanceof OperationError || error instanceof AbortError) && error.outcome === 'unknown';
 
 /** A random one: version 4. */

@@ -5,8 +5,8 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type RetryOptions, retry } from '#13-curator/retry.js';
-import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
-import type { ScriptedConnection, SentRequest } from '#testing/fixtures/scripted-server.js';
+import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
+import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scripted-server.js';
 
 const { delete: erase, sync } = OpCode;
 const { NoNode, OK, SessionMoved, ThrottledOp } = ErrorCode;
@@ -16,7 +16,7 @@ type Answer = ErrorCode | 'lost';
 
 /** A server that gives these answers, one after the other, and the last one from then on. */
 class Run {
-  readonly stage = new Stage();
+  readonly stage = new ClientFixture();
   readonly asked: number[] = [];
   readonly askedAtMs: number[] = [];
   private readonly answers: readonly Answer[];
@@ -26,7 +26,7 @@ class Run {
   }
 
   async start(): Promise<ZooKeeper> {
-    return (await this.stage.pair({ onRequest: (...request) => this.answer(...request) })).zk;
+    return (await this.stage.connectedPair({ onRequest: (...request) => this.answer(...request) })).zk;
   }
 
   async settle<T>(run: (client: ZooKeeper) => Promise<T>, options?: RetryOptions<T>): Promise<T> {
@@ -34,7 +34,7 @@ class Run {
     return this.stage.simulation.settle(retry(client, () => run(client), options));
   }
 
-  private answer(connection: ScriptedConnection, { xid, type }: SentRequest): void {
+  private answer(connection: ScriptedConnection, { xid, type }: ReceivedRequest): void {
     const answer = this.answers[this.asked.length] ?? (this.answers.at(-1) as Answer);
     this.asked.push(type);
     this.askedAtMs.push(this.stage.simulation.nowMs);
@@ -70,8 +70,8 @@ describe('when no answer comes', () => {
   });
 
   test('a read is not, if its answer was too long', async () => {
-    const stage = new Stage();
-    await stage.server({ onRequest: (connection, { xid }) => dataReply(connection, xid, 'x'.repeat(2000)) });
+    const stage = new ClientFixture();
+    await stage.server({ onRequest: (connection, { xid }) => replyWithData(connection, xid, 'x'.repeat(2000)) });
     const client = await stage.connect('server', { maxFrameBytes: 1000 });
     const done = stage.simulation.settle(retry(client, () => client.getData('/a')));
     await expect(done).rejects.toMatchObject({ code: ErrorCode.ConnectionLoss, isTooLong: true });

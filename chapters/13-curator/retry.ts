@@ -16,7 +16,7 @@ import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, milliseconds } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { aBoolean, aFunction, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
+import { aBoolean, aFunction, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 /** How long to go on. Without `times` and `withinMs`: as long as there is a session. */
 export interface RetryOptions<T> {
@@ -39,8 +39,8 @@ export interface RetryOptions<T> {
   readonly signal?: AbortSignal | undefined;
 }
 
-const RETRY_OPTIONS: OptionTable<RetryOptions<unknown>> = {
-  times: wholeNumber(0, Number.MAX_SAFE_INTEGER),
+const RETRY_OPTIONS: OptionSchema<RetryOptions<unknown>> = {
+  times: integerInRange(0, Number.MAX_SAFE_INTEGER),
   withinMs: milliseconds(0),
   pauseMs: milliseconds(0),
   maxPauseMs: milliseconds(0),
@@ -50,7 +50,7 @@ const RETRY_OPTIONS: OptionTable<RetryOptions<unknown>> = {
 };
 
 /** After these the same request may go well. */
-const PASSING: ReadonlySet<ErrorCode> = new Set([
+const TRANSIENT_CODES: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.ConnectionLoss,
   ErrorCode.RequestTimeout,
   ErrorCode.OperationTimeout,
@@ -61,11 +61,11 @@ const PASSING: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /** @returns whether the same request may go well later */
-export const isPassing = (error: unknown): error is OperationError =>
-  error instanceof OperationError && PASSING.has(error.code) && !error.isTooLong;
+export const isTransientError = (error: unknown): error is OperationError =>
+  error instanceof OperationError && TRANSIENT_CODES.has(error.code) && !error.isTooLong;
 
 /** Methods of the client that may be called twice. */
-const HARMLESS: ReadonlySet<string> = new Set([
+const IDEMPOTENT_OPERATIONS: ReadonlySet<string> = new Set([
   ...['exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'getEphemerals', 'getACL', 'getConfig'],
   ...['sync', 'whoAmI', 'addWatch', 'until'],
 ]);
@@ -90,48 +90,48 @@ export async function retry<T>(client: ZooKeeper, run: () => Promise<T>, options
   const { times = Number.POSITIVE_INFINITY, withinMs = Number.POSITIVE_INFINITY } = options;
   const { isRepeatable = false, find, signal } = options;
   const { world } = client;
-  const endMs = world.clock.monotonicMs() + withinMs;
+  const deadlineMs = world.clock.monotonicMs() + withinMs;
   /** Of a write that may have been done. */
-  let unknown: OperationError | null = null;
-  for (let repeated = 0; ; repeated++) {
+  let ambiguousError: OperationError | null = null;
+  for (let retryCount = 0; ; retryCount++) {
     try {
-      if (unknown && find) {
+      if (ambiguousError && find) {
         // The new server may not have yet what the old one was about to do.
         await client.sync();
         const found = await find();
         if (found) return found.result;
-        unknown = null;
+        ambiguousError = null;
       }
       return await run();
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      const isHarmless = isRepeatable || HARMLESS.has(error.operation);
-      if (!unknown && error.outcome === 'unknown' && !isHarmless) unknown = error;
-      const pauseMs = pauseBefore(repeated, options, world);
-      const isLate = repeated >= times || world.clock.monotonicMs() + pauseMs > endMs;
-      if (!isPassing(error) || isLate || (unknown && !find)) throw unknown ?? error;
-      await pause(world, pauseMs, signal);
-      if (signal?.aborted) throw new AbortError(unknown ?? error, signal.reason);
+      const isIdempotent = isRepeatable || IDEMPOTENT_OPERATIONS.has(error.operation);
+      if (!ambiguousError && error.outcome === 'unknown' && !isIdempotent) ambiguousError = error;
+      const pauseMs = backoffDelayMs(retryCount, options, world);
+      const isExhausted = retryCount >= times || world.clock.monotonicMs() + pauseMs > deadlineMs;
+      if (!isTransientError(error) || isExhausted || (ambiguousError && !find)) throw ambiguousError ?? error;
+      await sleep(world, pauseMs, signal);
+      if (signal?.aborted) throw new AbortError(ambiguousError ?? error, signal.reason);
     }
   }
 }
 
 /** At random, lest all who have lost the same server come back at the same moment. */
-function pauseBefore(repeated: number, options: RetryOptions<unknown>, { random }: World): number {
+function backoffDelayMs(retryCount: number, options: RetryOptions<unknown>, { random }: World): number {
   const { pauseMs = 100, maxPauseMs = 10_000 } = options;
-  return random.integer(Math.min(maxPauseMs, pauseMs * 2 ** repeated) + 1);
+  return random.integer(Math.min(maxPauseMs, pauseMs * 2 ** retryCount) + 1);
 }
 
 /** @param signal ends it early */
-export function pause({ clock }: World, ms: number, signal?: AbortSignal): Promise<void> {
+export function sleep({ clock }: World, ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const end = (): void => {
+    const finish = (): void => {
       timer.cancel();
-      signal?.removeEventListener('abort', end);
+      signal?.removeEventListener('abort', finish);
       resolve();
     };
-    const timer = clock.schedule(ms, end);
-    if (signal?.aborted) end();
-    else signal?.addEventListener('abort', end);
+    const timer = clock.schedule(ms, finish);
+    if (signal?.aborted) finish();
+    else signal?.addEventListener('abort', finish);
   });
 }

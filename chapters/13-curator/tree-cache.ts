@@ -2,11 +2,11 @@
 
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { type CacheChange, CacheChanges, type CachedNode } from '#13-curator/cache-changes.js';
+import { type CacheChange, CacheChangeBuffer, type CachedNode } from '#13-curator/cache-changes.js';
 import { CachedTree } from '#13-curator/cached-tree.js';
-import { pause } from '#13-curator/retry.js';
+import { sleep } from '#13-curator/retry.js';
 import { TreeReader } from '#13-curator/tree-reader.js';
-import { aBoolean, type OptionTable } from '#runtime/option-validation.js';
+import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface CacheOptions {
   /** Whether it has all nodes below, too. Default: true. */
@@ -16,10 +16,10 @@ export interface CacheOptions {
 /** Its iterators have other names in older versions of TypeScript. */
 type Nodes = ReadonlyMap<string, CachedNode>;
 
-const CACHE_OPTIONS: OptionTable<CacheOptions> = { recursive: aBoolean };
+const CACHE_OPTIONS: OptionSchema<CacheOptions> = { recursive: aBoolean };
 
 /** The longest pause, of random length, before it asks again for what has had no answer. */
-const MAX_PAUSE_MS = 100;
+const MAX_BACKOFF_MS = 100;
 
 /**
  * Keeps a copy of a node and of all below it. The node need not be there yet.
@@ -51,23 +51,23 @@ export class TreeCache implements Nodes {
   private readonly client: ZooKeeper;
   private readonly reader: TreeReader;
   private readonly tree: CachedTree;
-  private readonly loops = new Set<CacheChanges>();
+  private readonly subscribers = new Set<CacheChangeBuffer>();
   private wake = (): void => {};
-  private ended: { readonly error: unknown } | null = null;
+  private termination: { readonly error: unknown } | null = null;
 
   /** @internal */
   constructor(client: ZooKeeper, root: string, isRecursive: boolean) {
     this.client = client;
     this.reader = new TreeReader(client, root, isRecursive, (event) => {
-      this.tree.hear(event);
+      this.tree.onEvent(event);
       this.wake();
     });
     this.tree = new CachedTree(root, this.reader, (change) => {
-      for (const loop of this.loops) loop.push(change);
+      for (const subscriber of this.subscribers) subscriber.push(change);
     });
     this.filled = new Promise((resolve, reject) => {
-      this.follow(resolve).catch((error: unknown) => {
-        this.end(error);
+      this.runRefreshLoop(resolve).catch((error: unknown) => {
+        this.terminate(error);
         reject(error);
       });
     });
@@ -130,53 +130,53 @@ export class TreeCache implements Nodes {
    *         client's `maxFrameBytes`. When the cache or the client is closed, the loop ends without an error
    */
   async *changes(): AsyncGenerator<CacheChange, void, void> {
-    const loop = new CacheChanges(this.tree.nodes);
-    this.loops.add(loop);
+    const subscriber = new CacheChangeBuffer(this.tree.nodes);
+    this.subscribers.add(subscriber);
     try {
       for (;;) {
-        const changes = loop.take();
+        const changes = subscriber.drain();
         yield* changes;
         if (changes.length > 0) continue;
-        if (this.ended?.error && this.client.state !== 'Closed') throw this.ended.error;
-        if (this.ended) return;
-        await loop.pause();
+        if (this.termination?.error && this.client.state !== 'Closed') throw this.termination.error;
+        if (this.termination) return;
+        await subscriber.waitForWake();
       }
     } finally {
-      this.loops.delete(loop);
+      this.subscribers.delete(subscriber);
     }
   }
 
   /** Ends the cache and its loops; the client stays. */
   close(): void {
-    this.end(null);
+    this.terminate(null);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }
 
-  private end(error: unknown): void {
-    if (this.ended) return;
-    this.ended = { error };
+  private terminate(error: unknown): void {
+    if (this.termination) return;
+    this.termination = { error };
     // Who only looks things up is told by nobody else. That a session is lost every client says.
     if (error && this.client.status !== 'lost') this.client.world.log.warn('a cache has ended', error);
     this.reader.close();
     this.wake();
-    for (const loop of this.loops) loop.wake();
+    for (const subscriber of this.subscribers) subscriber.wake();
   }
 
   /** @param filled is called when all that was there at the beginning has been read */
-  private async follow(filled: () => void): Promise<void> {
+  private async runRefreshLoop(onInitialized: () => void): Promise<void> {
     const { client, reader, tree } = this;
     await reader.setWatch();
-    while (!this.ended) {
-      reader.hasGaps = false;
-      await tree.catchUp();
-      for (const loop of this.loops) loop.shorten();
-      if (reader.hasGaps) await pause(client.world, client.world.random.integer(MAX_PAUSE_MS + 1));
+    while (!this.termination) {
+      reader.hasFailedReads = false;
+      await tree.refresh();
+      for (const subscriber of this.subscribers) subscriber.compact();
+      if (reader.hasFailedReads) await sleep(client.world, client.world.random.integer(MAX_BACKOFF_MS + 1));
       // Whether or not something is marked again: where others write all the time, something always is.
-      else filled();
-      if (tree.isBehind) continue;
+      else onInitialized();
+      if (tree.hasDirtyPaths) continue;
       await new Promise<void>((resolve) => {
         this.wake = resolve;
       });

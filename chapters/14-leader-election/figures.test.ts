@@ -108,7 +108,7 @@ test('how a vote is counted', () => {
   const round = new ElectionRound({ id: zoo1.leader, initialVote: zoo1, verifiers }, 1n);
   const forZoo3 = { ...round.vote, leader: sid(3) };
   const rows = [1, 3, 4, 2].map((id) => {
-    if (id !== 1) round.hearLooking(sid(id), forZoo3);
+    if (id !== 1) round.onLookingNotification(sid(id), forZoo3);
     const counted = [...round.votes]
       .filter(([, { leader }]) => leader === forZoo3.leader)
       .map(([of]) => `\`zoo${of}\``);

@@ -122,10 +122,10 @@ describe('two servers with an oracle', () => {
   test('it is not asked when both agree, when the other one follows, or when there are three', () => {
     const { quorum, asked } = two(TWO, true);
     expect(quorum.containsQuorum(ids(1, 2))).toBe(true);
-    quorum.followersChanged(1);
+    quorum.onFollowerCountChange(1);
     expect(quorum.containsQuorum(ids(1))).toBe(false);
     expect(asked()).toBe(0);
-    quorum.followersChanged(0);
+    quorum.onFollowerCountChange(0);
     expect(quorum.containsQuorum(ids(1))).toBe(true);
     expect(asked()).toBe(1);
     const three = two(THREE, true);

@@ -1,8 +1,14 @@
 /** Groups: servers have weights and are in groups, and a decision needs most groups, each by most of its weight. */
-import { inTextOrder, membersOf, rolesOf, sameMembers, serverLines } from '#14-leader-election/quorum-members.js';
+import {
+  formatServerLines,
+  inJavaHashMapOrder,
+  membersOf,
+  rolesOf,
+  sameMembers,
+} from '#14-leader-election/quorum-members.js';
 import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { failuresTolerated, type GroupConfig, hasGroupMajority, weightIn } from '#14-leader-election/quorums.js';
+import { effectiveWeight, failuresTolerated, type GroupConfig, hasGroupMajority } from '#14-leader-election/quorums.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
 /** @apache server.quorum.flexible.QuorumHierarchical */
@@ -28,7 +34,7 @@ export class QuorumHierarchical implements QuorumVerifier {
   }
 
   weightOf(id: ServerId): number {
-    return weightIn(this.config, id);
+    return effectiveWeight(this.config, id);
   }
 
   containsQuorum(ids: ReadonlySet<ServerId>): boolean {
@@ -40,7 +46,7 @@ export class QuorumHierarchical implements QuorumVerifier {
   }
 
   toText(): string {
-    return [...serverLines(this), ...this.groupLines(), `version=${this.version.toString(16)}`].join('\n');
+    return [...formatServerLines(this), ...this.groupLines(), `version=${this.version.toString(16)}`].join('\n');
   }
 
   equals(other: QuorumVerifier): boolean {
@@ -53,11 +59,13 @@ export class QuorumHierarchical implements QuorumVerifier {
     const { groups, weights } = this.config;
     const groupOf = new Map([...groups].flatMap(([group, ids]) => ids.map((id) => [id, group] as const)));
     const idsOf = new Map([...groups.keys()].map((group) => [group, [] as ServerId[]]));
-    for (const [id, group] of inTextOrder(groupOf)) idsOf.get(group)?.push(id);
-    const weighed = inTextOrder(new Map([...weights.keys(), ...this.votingMembers.keys()].map((id) => [id, id])));
+    for (const [id, group] of inJavaHashMapOrder(groupOf)) idsOf.get(group)?.push(id);
+    const weightedIds = inJavaHashMapOrder(
+      new Map([...weights.keys(), ...this.votingMembers.keys()].map((id) => [id, id])),
+    );
     return [
-      ...[...inTextOrder(idsOf)].map(([group, ids]) => `group.${group}=${ids.join(':')}`),
-      ...[...weighed.keys()].map((id) => `weight.${id}=${this.weightOf(id)}`),
+      ...[...inJavaHashMapOrder(idsOf)].map(([group, ids]) => `group.${group}=${ids.join(':')}`),
+      ...[...weightedIds.keys()].map((id) => `weight.${id}=${this.weightOf(id)}`),
     ];
   }
 }

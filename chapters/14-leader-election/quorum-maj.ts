@@ -1,6 +1,6 @@
 /** Majority: more than half of the servers that vote. */
 
-import { membersOf, rolesOf, sameMembers, serverLines } from '#14-leader-election/quorum-members.js';
+import { formatServerLines, membersOf, rolesOf, sameMembers } from '#14-leader-election/quorum-members.js';
 import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { failuresTolerated, hasMajority } from '#14-leader-election/quorums.js';
@@ -36,7 +36,7 @@ export class QuorumMaj implements QuorumVerifier {
   }
 
   toText(): string {
-    return [...serverLines(this), `version=${this.version.toString(16)}`].join('\n');
+    return [...formatServerLines(this), `version=${this.version.toString(16)}`].join('\n');
   }
 
   equals(other: QuorumVerifier): boolean {

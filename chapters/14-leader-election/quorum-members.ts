@@ -10,7 +10,7 @@ export interface Members {
 }
 
 export function membersOf(servers: Iterable<QuorumServer>): Members {
-  const all = inTextOrder(new Map([...servers].map((server) => [server.id, server])));
+  const all = inJavaHashMapOrder(new Map([...servers].map((server) => [server.id, server])));
   const withRole = (role: QuorumServer['role']): ReadonlyMap<ServerId, QuorumServer> =>
     new Map([...all].filter(([, server]) => server.role === role));
   return { all, voting: withRole('participant'), observing: withRole('observer') };
@@ -22,21 +22,21 @@ export function rolesOf(servers: ReadonlyMap<ServerId, QuorumServer>): ReadonlyM
 }
 
 /** The lines `server.N=…` of a configuration's text. */
-export function serverLines(config: Pick<QuorumVerifier, 'allMembers'>): string[] {
+export function formatServerLines(config: Pick<QuorumVerifier, 'allMembers'>): string[] {
   return [...config.allMembers.values()].map((server) => `server.${server.id}=${formatQuorumServer(server)}`);
 }
 
 /** Whether two configurations say the same of every server. */
 export function sameMembers(one: QuorumVerifier, other: QuorumVerifier): boolean {
   // Both print their servers in an order that depends on the ids only.
-  return serverLines(one).join('\n') === serverLines(other).join('\n');
+  return formatServerLines(one).join('\n') === formatServerLines(other).join('\n');
 }
 
 /**
  * Sorts a map by its keys as Java's `HashMap<Long, …>` would run through it. For ids below 16 that is their order. It
  * matters to nobody but to those who compare the texts of two servers, which thereby are the same byte for byte.
  */
-export function inTextOrder<Id extends bigint, T>(map: ReadonlyMap<Id, T>): ReadonlyMap<Id, T> {
+export function inJavaHashMapOrder<Id extends bigint, T>(map: ReadonlyMap<Id, T>): ReadonlyMap<Id, T> {
   let buckets = 16;
   while (map.size > buckets * 0.75) buckets *= 2;
   const bucketOf = (id: bigint): number => {

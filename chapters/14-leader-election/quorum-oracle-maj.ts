@@ -10,12 +10,12 @@ import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
 /** With more voters the oracle is not asked. */
-const MOST_VOTERS = 2;
+const MAX_VOTERS = 2;
 
 /** @apache server.quorum.flexible.QuorumOracleMaj */
 export class QuorumOracleMaj extends QuorumMaj {
   private readonly askOracle: () => boolean;
-  private isAlone = true;
+  private needsOracle = true;
 
   /** @param askOracle whether this server may go on alone; is asked anew each time */
   constructor(servers: Iterable<QuorumServer>, version: bigint, askOracle: () => boolean) {
@@ -24,20 +24,20 @@ export class QuorumOracleMaj extends QuorumMaj {
   }
 
   /** A leader says how many followers it has: as long as the other server follows, nobody has to be asked. */
-  followersChanged(count: number): void {
-    this.isAlone = count === 0 && this.votingMembers.size === MOST_VOTERS;
+  onFollowerCountChange(count: number): void {
+    this.needsOracle = count === 0 && this.votingMembers.size === MAX_VOTERS;
   }
 
   /**
    * Whether this server has to believe the other one that says that it leads: no quorum will ever confirm it, since the
    * other one leads by the word of the oracle.
    */
-  get hasToFollow(): boolean {
-    return this.votingMembers.size <= MOST_VOTERS && !this.askOracle();
+  get mustFollow(): boolean {
+    return this.votingMembers.size <= MAX_VOTERS && !this.askOracle();
   }
 
   override containsQuorum(ids: ReadonlySet<ServerId>): boolean {
     if (super.containsQuorum(ids)) return true;
-    return this.votingMembers.size <= MOST_VOTERS && this.isAlone && this.askOracle();
+    return this.votingMembers.size <= MAX_VOTERS && this.needsOracle && this.askOracle();
   }
 }

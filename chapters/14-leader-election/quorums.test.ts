@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
+  effectiveWeight,
   failuresTolerated,
-  findGroupMistake,
+  findGroupConfigError,
   type GroupConfig,
   hasGroupMajority,
+  hasGroupQuorum,
   hasMajority,
-  isGroupWon,
-  weightIn,
 } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { proves } from '#testing/harness/proves.js';
@@ -100,7 +100,7 @@ describe('groups', () => {
       ],
       weights: { 4: 0, 5: 0 },
     });
-    expect(isGroupWon(ids(4, 5), [...ids(4, 5)], config)).toBe(false);
+    expect(hasGroupQuorum(ids(4, 5), [...ids(4, 5)], config)).toBe(false);
     expect(hasGroupMajority(ids(1, 2), config)).toBe(true);
     expect(hasGroupMajority(ids(1, 4, 5), config)).toBe(false);
     proves('EL-19');
@@ -114,7 +114,7 @@ describe('groups', () => {
 
   test('the weight of a server is 1 unless it is given, and 0 of who has no vote', () => {
     const config = configOf({ voters: [1, 2], observers: [3], groups: [[1, 2]], weights: { 2: 5 } });
-    expect([1, 2, 3, 4].map((id) => weightIn(config, serverId(BigInt(id))))).toEqual([1, 5, 0, 0]);
+    expect([1, 2, 3, 4].map((id) => effectiveWeight(config, serverId(BigInt(id))))).toEqual([1, 5, 0, 0]);
     proves('EL-19');
   });
 });
@@ -205,15 +205,17 @@ describe('a mistake in groups and weights', () => {
       'weight.1 is 0, and so are all others, so that no vote counts',
     ],
   ])('%j', (described, expected) => {
-    const mistake = findGroupMistake(configOf(described));
+    const mistake = findGroupConfigError(configOf(described));
     expect(`${mistake?.key} ${mistake?.problem}`).toBe(expected);
     proves('EL-19');
   });
 
   test('there is none in these', () => {
-    expect(findGroupMistake(configOf({ voters: [1, 2], groups: [[1], [2]], weights: { 1: 0 } }))).toBeNull();
-    expect(findGroupMistake(configOf({ voters: [1], observers: [2], groups: [[1, 2]], weights: { 2: 0 } }))).toBeNull();
-    expect(findGroupMistake(configOf({ voters: [1], observers: [2], groups: [[1]] }))).toBeNull();
+    expect(findGroupConfigError(configOf({ voters: [1, 2], groups: [[1], [2]], weights: { 1: 0 } }))).toBeNull();
+    expect(
+      findGroupConfigError(configOf({ voters: [1], observers: [2], groups: [[1, 2]], weights: { 2: 0 } })),
+    ).toBeNull();
+    expect(findGroupConfigError(configOf({ voters: [1], observers: [2], groups: [[1]] }))).toBeNull();
   });
 });
 
@@ -234,7 +236,7 @@ const anyGroups: fc.Arbitrary<GroupConfig> = fc
       weights: Object.fromEntries(servers.map(({ weight }, index) => [index + 1, weight])),
     });
   })
-  .filter((config) => findGroupMistake(config) === null);
+  .filter((config) => findGroupConfigError(config) === null);
 
 const someOf = (config: GroupConfig): fc.Arbitrary<Set<ServerId>> =>
   fc.subarray([...config.roles.keys()]).map((chosen) => new Set(chosen));
@@ -258,7 +260,7 @@ describe('the law of quorums', () => {
     fc.assert(
       fc.property(cases, ([config, a, b]) => {
         fc.pre(hasGroupMajority(a, config) && hasGroupMajority(b, config));
-        expect([...a].some((id) => b.has(id) && weightIn(config, id) > 0)).toBe(true);
+        expect([...a].some((id) => b.has(id) && effectiveWeight(config, id) > 0)).toBe(true);
       }),
       { numRuns: 500 },
     );
@@ -278,7 +280,8 @@ describe('the law of quorums', () => {
     const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), someOf(config)));
     fc.assert(
       fc.property(cases, ([config, set]) => {
-        const sum = (group: Iterable<ServerId>) => [...group].reduce((total, id) => total + weightIn(config, id), 0);
+        const sum = (group: Iterable<ServerId>) =>
+          [...group].reduce((total, id) => total + effectiveWeight(config, id), 0);
         const groups = [...config.groups.values()];
         const weighty = groups.filter((group) => sum(group) > 0).length;
         const won = groups.filter((group) => {

@@ -22,7 +22,7 @@ export interface GroupConfig {
 }
 
 /** A configuration that would break the law of quorums, or under which nothing could ever be decided. */
-export interface GroupMistake {
+export interface GroupConfigError {
   /** The key that is wrong: `group.2`, `weight.3`, `server.5`; of several any. */
   readonly key: string;
   /** What about it: a clause that follows the key. */
@@ -49,7 +49,7 @@ export function hasMajority(ids: ReadonlySet<ServerId>, voters: Voters): boolean
  * count, which is 0.
  * @lab 14.2
  */
-export function weightIn(config: Pick<GroupConfig, 'roles' | 'weights'>, id: ServerId): number {
+export function effectiveWeight(config: Pick<GroupConfig, 'roles' | 'weights'>, id: ServerId): number {
   return config.roles.get(id) === 'participant' ? (config.weights.get(id) ?? 1) : 0;
 }
 
@@ -60,7 +60,7 @@ export function weightIn(config: Pick<GroupConfig, 'roles' | 'weights'>, id: Ser
  * @returns the first mistake that is found; null when there is none
  * @lab 14.3
  */
-export function findGroupMistake(config: GroupConfig): GroupMistake | null {
+export function findGroupConfigError(config: GroupConfig): GroupConfigError | null {
   const groupOf = new Map<ServerId, bigint>();
   for (const [group, ids] of config.groups) {
     for (const id of ids) {
@@ -80,7 +80,7 @@ export function findGroupMistake(config: GroupConfig): GroupMistake | null {
   }
   const voters = [...config.roles.keys()].filter((id) => config.roles.get(id) === 'participant');
   for (const id of voters) if (!groupOf.has(id)) return { key: `server.${id}`, problem: 'is in no group' };
-  if (voters.some((id) => weightIn(config, id) > 0)) return null;
+  if (voters.some((id) => effectiveWeight(config, id) > 0)) return null;
   return { key: `weight.${voters[0]}`, problem: 'is 0, and so are all others, so that no vote counts' };
 }
 
@@ -90,15 +90,15 @@ export function findGroupMistake(config: GroupConfig): GroupMistake | null {
  * @param group the servers of this one
  * @lab 14.4
  */
-export function isGroupWon(ids: ReadonlySet<ServerId>, group: readonly ServerId[], config: GroupConfig): boolean {
+export function hasGroupQuorum(ids: ReadonlySet<ServerId>, group: readonly ServerId[], config: GroupConfig): boolean {
   let total = 0;
-  let agreed = 0;
+  let ackedWeight = 0;
   for (const id of group) {
-    const weight = weightIn(config, id);
+    const weight = effectiveWeight(config, id);
     total += weight;
-    if (ids.has(id)) agreed += weight;
+    if (ids.has(id)) ackedWeight += weight;
   }
-  return 2 * agreed > total;
+  return 2 * ackedWeight > total;
 }
 
 /**
@@ -108,9 +108,11 @@ export function isGroupWon(ids: ReadonlySet<ServerId>, group: readonly ServerId[
  * @lab 14.5
  */
 export function hasGroupMajority(ids: ReadonlySet<ServerId>, config: GroupConfig): boolean {
-  const weighty = [...config.groups.values()].filter((group) => group.some((id) => weightIn(config, id) > 0));
-  const won = weighty.filter((group) => isGroupWon(ids, group, config));
-  return 2 * won.length > weighty.length;
+  const weightedGroups = [...config.groups.values()].filter((group) =>
+    group.some((id) => effectiveWeight(config, id) > 0),
+  );
+  const groupsWithQuorum = weightedGroups.filter((group) => hasGroupQuorum(ids, group, config));
+  return 2 * groupsWithQuorum.length > weightedGroups.length;
 }
 
 /**
@@ -121,7 +123,9 @@ export function hasGroupMajority(ids: ReadonlySet<ServerId>, config: GroupConfig
  * @lab 14.6
  */
 export function failuresTolerated(config: GroupConfig): number {
-  const costs = [...config.groups.values()].map((group) => costOfGroup(group, config)).filter((cost) => cost > 0);
+  const costs = [...config.groups.values()]
+    .map((group) => failuresToBlockGroup(group, config))
+    .filter((cost) => cost > 0);
   const needed = Math.ceil(costs.length / 2);
   const cheapest = costs.sort((a, b) => a - b).slice(0, needed);
   return cheapest.reduce((sum, cost) => sum + cost, 0) - 1;
@@ -131,9 +135,9 @@ export function failuresTolerated(config: GroupConfig): number {
  * How many servers of a group have to fail, the heaviest first, until it can't be won. 0 for a group without weight.
  * @lab 14.6 helper
  */
-function costOfGroup(group: readonly ServerId[], config: GroupConfig): number {
-  const heaviestFirst = [...group].sort((a, b) => weightIn(config, b) - weightIn(config, a));
+function failuresToBlockGroup(group: readonly ServerId[], config: GroupConfig): number {
+  const heaviestFirst = [...group].sort((a, b) => effectiveWeight(config, b) - effectiveWeight(config, a));
   let cost = 0;
-  while (isGroupWon(new Set(heaviestFirst.slice(cost)), group, config)) cost++;
+  while (hasGroupQuorum(new Set(heaviestFirst.slice(cost)), group, config)) cost++;
   return cost;
 }

@@ -9,14 +9,19 @@
  */
 import type { Address } from '#00-introduction/world.js';
 import { canonicalIpv6 } from '#03-acl/ip-address.js';
-import { ConfigError, type Entry, quoted, wrongValue } from '#07-standalone-startup/config/config-entry.js';
+import {
+  type ConfigEntry,
+  ConfigError,
+  invalidValueError,
+  quoteValue,
+} from '#07-standalone-startup/config/config-entry.js';
 import type { PeerRole, QuorumServer, ServerAddress } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
-const FORM =
+const SERVER_LINE_FORMAT =
   'host:port:port, then maybe :participant or :observer, then maybe ;port or ;host:port (IPv6 in brackets; a port is 0 to 65535)';
 /** Where clients connect to when the line only says by which port. */
-const EVERYWHERE = '0.0.0.0';
+const WILDCARD_HOST = '0.0.0.0';
 
 /**
  * @param entry `server.N` and what it is set to
@@ -24,11 +29,11 @@ const EVERYWHERE = '0.0.0.0';
  * @throws {ConfigError} with what would be right
  * @apache server.quorum.QuorumPeer.QuorumServer
  */
-export function parseServerLine(id: ServerId, entry: Entry, multiAddressEnabled: boolean): QuorumServer {
+export function parseServerLine(id: ServerId, entry: ConfigEntry, multiAddressEnabled: boolean): QuorumServer {
   // As in Java, nothing is left of an empty piece at the end: `h:1:2;` says no more than `h:1:2`.
-  const [servers = '', client, ...rest] = pieces(entry.value, ';');
-  const addresses = pieces(servers, '|').map((text) => parseAddress(text, entry));
-  if (addresses.length === 0 || rest.length > 0) throw wrongValue(entry, FORM);
+  const [servers = '', client, ...rest] = splitLikeJava(entry.value, ';');
+  const addresses = splitLikeJava(servers, '|').map((text) => parseAddress(text, entry));
+  if (addresses.length === 0 || rest.length > 0) throw invalidValueError(entry, SERVER_LINE_FORMAT);
   if (addresses.length > 1 && !multiAddressEnabled) {
     throw new ConfigError(`${entry.label} has several addresses, but multiAddress.enabled is not set to true`);
   }
@@ -43,25 +48,25 @@ export function parseServerLine(id: ServerId, entry: Entry, multiAddressEnabled:
   };
 }
 
-function parseAddress(text: string, entry: Entry): ServerAddress & { readonly role: PeerRole | null } {
+function parseAddress(text: string, entry: ConfigEntry): ServerAddress & { readonly role: PeerRole | null } {
   const { host, rest } = splitHost(text);
-  const [quorumPort = null, electionPort = null] = rest.map(readPort);
+  const [quorumPort = null, electionPort = null] = rest.map(parsePort);
   const role = rest[2]?.trim().toLowerCase() ?? null;
   if (host === '' || rest.length > 3 || quorumPort === null || electionPort === null || !isRole(role)) {
-    throw wrongValue(entry, FORM);
+    throw invalidValueError(entry, SERVER_LINE_FORMAT);
   }
   if (quorumPort === electionPort) {
-    throw new ConfigError(`${entry.label} is ${quoted(entry.value)}, but its two ports must not be the same`);
+    throw new ConfigError(`${entry.label} is ${quoteValue(entry.value)}, but its two ports must not be the same`);
   }
   return { quorum: { host, port: quorumPort }, election: { host, port: electionPort }, role };
 }
 
-function parseClientAddress(text: string, entry: Entry): Address {
-  const port = readPort(text);
-  if (port !== null) return { host: EVERYWHERE, port };
+function parseClientAddress(text: string, entry: ConfigEntry): Address {
+  const port = parsePort(text);
+  if (port !== null) return { host: WILDCARD_HOST, port };
   const { host, rest } = splitHost(text);
-  const [clientPort = null] = rest.map(readPort);
-  if (host === '' || rest.length > 1 || clientPort === null) throw wrongValue(entry, FORM);
+  const [clientPort = null] = rest.map(parsePort);
+  if (host === '' || rest.length > 1 || clientPort === null) throw invalidValueError(entry, SERVER_LINE_FORMAT);
   return { host, port: clientPort };
 }
 
@@ -70,9 +75,9 @@ function splitHost(text: string): { readonly host: string; readonly rest: readon
   const bracketed = /^\[([^\]]*)\](?::(.*))?$/.exec(text);
   if (bracketed) {
     const [, address = '', rest = ''] = bracketed;
-    return { host: canonicalIpv6(address) ?? address, rest: pieces(rest, ':') };
+    return { host: canonicalIpv6(address) ?? address, rest: splitLikeJava(rest, ':') };
   }
-  const [host = '', ...rest] = pieces(text, ':');
+  const [host = '', ...rest] = splitLikeJava(text, ':');
   return { host: /[[\]\s]/.test(host) ? '' : host, rest };
 }
 
@@ -80,13 +85,13 @@ function isRole(text: string | null): text is PeerRole | null {
   return text === null || text === 'participant' || text === 'observer';
 }
 
-function readPort(text: string): number | null {
+function parsePort(text: string): number | null {
   const port = /^\+?\d+$/.test(text) ? Number(text) : Number.NaN;
   return port <= 65535 ? port : null;
 }
 
 /** Without the empty ones at the end. */
-function pieces(text: string, separator: string): string[] {
+function splitLikeJava(text: string, separator: string): string[] {
   const all = text.split(separator);
   while (all.at(-1) === '') all.pop();
   return all;

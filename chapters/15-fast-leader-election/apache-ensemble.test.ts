@@ -46,7 +46,7 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
 
     await zoo.kill(3);
     await eventually('2 looks', () => two.logText().split('New election').length > 2, two.logText);
-    ours.peer.look();
+    ours.peer.lookForLeader();
     await becomes(ours, 'following 2');
     await eventually('2 leads', () => elections(two, 'LEADING') >= 1, two.logText);
 
@@ -59,7 +59,7 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
     };
     await eventually('one of them leads the other', oneLeads, () => two.logText() + three.logText());
     // It comes late, whatever it has thought until now.
-    ours.peer.look();
+    ours.peer.lookForLeader();
     await becomes(ours, `following ${leader}`);
   });
 
@@ -130,7 +130,7 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
     };
     await eventually('one leads, and 5 observes', oneLeads, () => two.logText() + three.logText() + five.logText());
     // The observer asks ever more seldom, and may not have asked since.
-    for (const { peer } of [one, four]) if (peer.state !== 'looking') peer.look();
+    for (const { peer } of [one, four]) if (peer.state !== 'looking') peer.lookForLeader();
     await becomes(one, `following ${leader}`);
     await becomes(four, `observing ${leader}`);
   });

@@ -15,7 +15,7 @@ import { connectRaw, framed, type RawConnection } from '#testing/clients/raw-con
 import { describeServers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
@@ -123,7 +123,7 @@ describeServers('a server that is looking', ({ name }) => {
     proves('QC-02');
     const looking = await startLooking();
     const three = await looking.connect(introduction);
-    expect(await three.receiveRest()).toEqual(Buffer.alloc(0));
+    expect(await three.receiveRemaining()).toEqual(Buffer.alloc(0));
     // And it lives on.
     const next = await looking.connect(encodeInitialMessage(sid(3), [looking.addressOf(3)], false));
     expect((await hear(next)).leader).toBe(2n);
@@ -293,7 +293,7 @@ describeServers('a server that is looking', ({ name }) => {
       await hear(four);
       // The next connection ends this one: nothing else was said.
       await looking.connect(encodeInitialMessage(sid(4), [looking.addressOf(4)], false));
-      expect(await four.receiveRest()).toEqual(Buffer.alloc(0));
+      expect(await four.receiveRemaining()).toEqual(Buffer.alloc(0));
     }
   });
 
@@ -386,7 +386,7 @@ class Looking {
 
   /** Connects to its election port, which may not be there yet. */
   async connect(bytes: Buffer): Promise<RawConnection> {
-    const endsAt = performance.now() + GUARD_MS;
+    const endsAt = performance.now() + HANG_TIMEOUT_MS;
     for (;;) {
       try {
         const connection = await connectRaw(this.addressOf(2).port, HOST);

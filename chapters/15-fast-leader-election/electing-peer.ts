@@ -27,13 +27,13 @@ export interface ElectingPeer {
   /** A search has ended: the peer has to take on the state of the vote at once, and the vote as its `currentVote`. */
   elected(vote: Vote): void;
   /** While this server leads, another one is looking: a follower that gave up may be counted on no more. */
-  heardLooking?(id: ServerId): void;
+  onPeerLooking?(id: ServerId): void;
   /**
    * While this server looks, another one goes by a newer configuration. If it is taken over and says anything else than the
    * one before, the election has to be shut down, and another one made.
    * @param config as text
    */
-  learnConfig?(config: string): void;
+  processNewerConfig?(config: string): void;
   /** It has stepped down of its own accord, and has to be the next leader, too: no voter may miss its vote. */
-  readonly standsAgain?: boolean;
+  readonly seeksReelection?: boolean;
 }

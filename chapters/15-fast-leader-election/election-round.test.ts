@@ -11,7 +11,7 @@ import {
   ElectionRound,
   FINALIZE_WAIT_MS,
   NOTIFICATION_VERSION,
-  owesAnswer,
+  shouldReply,
   totalOrderPredicate,
 } from '#15-fast-leader-election/election-round.js';
 import { proves } from '#testing/harness/proves.js';
@@ -145,20 +145,20 @@ describe('the vote of a server that is looking', () => {
   test('is taken over when it is better, and then everybody is told', () => {
     proves('EL-05');
     const round = roundOf(2);
-    expect(round.hearLooking(sid(1), said(candidate(1, 10, 1), 1))).toBe(false);
+    expect(round.onLookingNotification(sid(1), said(candidate(1, 10, 1), 1))).toBe(false);
     expect(round.proposal).toEqual(candidate(1, 10, 2));
-    expect(round.hearLooking(sid(3), said(candidate(1, 10, 3), 1))).toBe(true);
+    expect(round.onLookingNotification(sid(3), said(candidate(1, 10, 3), 1))).toBe(true);
     expect(round.vote).toEqual(said(candidate(1, 10, 3), 1));
     expect([...round.votes.keys()]).toEqual([sid(2), sid(1), sid(3)]);
     expect(round.votes.get(sid(2))).toEqual(round.vote);
     // The same again changes nothing.
-    expect(round.hearLooking(sid(3), said(candidate(1, 10, 3), 1))).toBe(false);
+    expect(round.onLookingNotification(sid(3), said(candidate(1, 10, 3), 1))).toBe(false);
   });
 
   test('of an earlier round is worth nothing', () => {
     proves('EL-05');
     const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 5n);
-    expect(round.hearLooking(sid(3), said(candidate(9, 99, 3), 4))).toBe(false);
+    expect(round.onLookingNotification(sid(3), said(candidate(9, 99, 3), 4))).toBe(false);
     expect(round.proposal).toEqual(candidate(1, 10, 1));
     expect([...round.votes.keys()]).toEqual([sid(1)]);
   });
@@ -166,10 +166,10 @@ describe('the vote of a server that is looking', () => {
   test('of a later round takes this server along, and its votes are forgotten', () => {
     proves('EL-05');
     const round = roundOf(2);
-    round.hearLooking(sid(3), said(candidate(2, 5, 3), 1));
+    round.onLookingNotification(sid(3), said(candidate(2, 5, 3), 1));
     expect(round.proposal).toMatchObject(candidate(2, 5, 3));
     // Worse than the proposal, worse than the initial vote: the new round begins with the latter.
-    expect(round.hearLooking(sid(1), said(candidate(1, 10, 1), 4))).toBe(true);
+    expect(round.onLookingNotification(sid(1), said(candidate(1, 10, 1), 4))).toBe(true);
     expect(round.electionEpoch).toBe(4n);
     expect(round.vote).toEqual(said(candidate(1, 10, 2), 4));
     expect(new Map(round.votes)).toEqual(
@@ -182,7 +182,7 @@ describe('the vote of a server that is looking', () => {
 
   test('of a later round is taken over at once when it is better than the initial vote', () => {
     const round = roundOf(2);
-    expect(round.hearLooking(sid(1), said(candidate(1, 11, 1), 4))).toBe(true);
+    expect(round.onLookingNotification(sid(1), said(candidate(1, 11, 1), 4))).toBe(true);
     expect(round.vote).toEqual(said(candidate(1, 11, 1), 4));
   });
 
@@ -190,27 +190,27 @@ describe('the vote of a server that is looking', () => {
     proves('EL-12');
     const round = roundOf(2, [ensemble(3, 1)]);
     for (const sender of [4, 9, -1]) {
-      expect(round.hearLooking(sid(sender), said(candidate(1, 99, 3), 7))).toBe(false);
-      expect(round.hearEstablished(sid(sender), said(candidate(1, 99, 3), 1, 'following'))).toBeNull();
+      expect(round.onLookingNotification(sid(sender), said(candidate(1, 99, 3), 7))).toBe(false);
+      expect(round.onEstablishedNotification(sid(sender), said(candidate(1, 99, 3), 1, 'following'))).toBeNull();
     }
     for (const leader of [4, 9, -1]) {
-      expect(round.hearLooking(sid(1), said(candidate(1, 99, leader), 7))).toBe(false);
-      expect(round.hearEstablished(sid(1), said(candidate(1, 99, leader), 1, 'following'))).toBeNull();
+      expect(round.onLookingNotification(sid(1), said(candidate(1, 99, leader), 7))).toBe(false);
+      expect(round.onEstablishedNotification(sid(1), said(candidate(1, 99, leader), 1, 'following'))).toBeNull();
     }
     expect([...round.votes.keys()]).toEqual([sid(2)]);
-    expect(round.established.size).toBe(0);
+    expect(round.outOfElection.size).toBe(0);
     expect(round.electionEpoch).toBe(1n);
   });
 
   test('counts when its sender votes only in the configuration to come', () => {
     const round = roundOf(2, [ensemble(3), ensemble(4, 0, 9n)]);
-    expect(round.hearLooking(sid(4), said(candidate(1, 11, 4), 1))).toBe(true);
+    expect(round.onLookingNotification(sid(4), said(candidate(1, 11, 4), 1))).toBe(true);
   });
 
   test('of this server does not count when it has none', () => {
     const round = roundOf(4, [ensemble(3, 1)], candidate(-1, -1, -9));
     expect(round.votes.size).toBe(0);
-    expect(round.hearLooking(sid(1), said(candidate(0, 0, 1), 1))).toBe(true);
+    expect(round.onLookingNotification(sid(1), said(candidate(0, 0, 1), 1))).toBe(true);
     expect(round.vote).toEqual(said(candidate(0, 0, 1), 1));
     expect([...round.votes.keys()]).toEqual([sid(1)]);
   });
@@ -221,7 +221,7 @@ describe('the end of waiting', () => {
     proves('EL-06');
     const round = roundOf(3);
     expect(round.remainingWaitMs(1000)).toBeNull();
-    round.hearLooking(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(1000)).toBe(FINALIZE_WAIT_MS);
     expect(round.remainingWaitMs(1150.5)).toBe(49.5);
     expect(round.remainingWaitMs(1200)).toBe(0);
@@ -230,10 +230,10 @@ describe('the end of waiting', () => {
 
   test('is not put off by votes that change nothing', () => {
     const round = roundOf(3, [ensemble(5)]);
-    for (const id of [1, 2]) round.hearLooking(sid(id), said(candidate(1, 10, 3), 1));
+    for (const id of [1, 2]) round.onLookingNotification(sid(id), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
-    round.hearLooking(sid(4), said(candidate(1, 9, 4), 1));
-    round.hearLooking(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(4), said(candidate(1, 9, 4), 1));
+    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(150)).toBe(50);
     proves('ED-02');
   });
@@ -241,11 +241,11 @@ describe('the end of waiting', () => {
   test('is begun anew by a better vote', () => {
     proves('EL-06');
     const round = roundOf(1, [ensemble(5)]);
-    for (const id of [2, 3]) round.hearLooking(sid(id), said(candidate(1, 10, 3), 1));
+    for (const id of [2, 3]) round.onLookingNotification(sid(id), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
-    round.hearLooking(sid(5), said(candidate(1, 10, 5), 1));
+    round.onLookingNotification(sid(5), said(candidate(1, 10, 5), 1));
     expect(round.remainingWaitMs(100)).toBeNull();
-    for (const id of [2, 3]) round.hearLooking(sid(id), said(candidate(1, 10, 5), 1));
+    for (const id of [2, 3]) round.onLookingNotification(sid(id), said(candidate(1, 10, 5), 1));
     expect(round.remainingWaitMs(190)).toBe(200);
     expect(round.remainingWaitMs(389)).toBe(1);
     expect(round.remainingWaitMs(390)).toBe(0);
@@ -253,21 +253,21 @@ describe('the end of waiting', () => {
 
   test('is begun anew by the same candidate in a later round', () => {
     const round = roundOf(3);
-    round.hearLooking(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
-    round.hearLooking(sid(2), said(candidate(1, 10, 3), 2));
+    round.onLookingNotification(sid(2), said(candidate(1, 10, 3), 2));
     expect(round.remainingWaitMs(100)).toBe(200);
     expect(round.remainingWaitMs(250)).toBe(50);
   });
 
   test('is begun anew when the quorum was lost meanwhile', () => {
     const round = roundOf(3);
-    round.hearLooking(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
     // It has a leader, so it does not say any more what it said.
-    round.hearEstablished(sid(1), said(candidate(2, 0, 2), 1, 'following'));
+    round.onEstablishedNotification(sid(1), said(candidate(2, 0, 2), 1, 'following'));
     expect(round.remainingWaitMs(100)).toBeNull();
-    round.hearLooking(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(150)).toBe(200);
   });
 
@@ -284,11 +284,11 @@ describe('the word of a server that has a leader', () => {
   test('is believed when a quorum says the same and the leader is there', () => {
     proves('EL-08', 'EL-09');
     const round = roundOf(1, [ensemble(5)], candidate(1, 12, 1));
-    expect(round.hearEstablished(sid(2), said(leader, 7, 'following'))).toBeNull();
-    expect(round.hearEstablished(sid(4), said(leader, 7, 'following'))).toBeNull();
+    expect(round.onEstablishedNotification(sid(2), said(leader, 7, 'following'))).toBeNull();
+    expect(round.onEstablishedNotification(sid(4), said(leader, 7, 'following'))).toBeNull();
     expect(round.electionEpoch).toBe(1n);
     const word = said(leader, 7, 'leading');
-    expect(round.hearEstablished(sid(3), word)).toEqual(word);
+    expect(round.onEstablishedNotification(sid(3), word)).toEqual(word);
     expect(round.electionEpoch).toBe(7n);
   });
 
@@ -296,45 +296,45 @@ describe('the word of a server that has a leader', () => {
     proves('EL-09');
     const round = roundOf(1, [ensemble(5)]);
     for (const id of [2, 4, 5, 3]) {
-      expect(round.hearEstablished(sid(id), said(leader, 7, 'following'))).toBeNull();
+      expect(round.onEstablishedNotification(sid(id), said(leader, 7, 'following'))).toBeNull();
     }
   });
 
   test('may be of an earlier round than the own one, and that is then the round', () => {
     proves('EL-08');
     const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 9n);
-    round.hearEstablished(sid(2), said(leader, 4, 'following'));
-    expect(round.hearEstablished(sid(3), said(leader, 4, 'leading'))).not.toBeNull();
+    round.onEstablishedNotification(sid(2), said(leader, 4, 'following'));
+    expect(round.onEstablishedNotification(sid(3), said(leader, 4, 'leading'))).not.toBeNull();
     expect(round.electionEpoch).toBe(4n);
   });
 
   test('may be of different rounds: followers that came later elected the same leader in another one', () => {
     proves('EL-08', 'EL-10');
     const round = roundOf(1, [ensemble(3)]);
-    round.hearEstablished(sid(2), said({ ...leader, zxid: zxid(4n) }, 6, 'following'));
-    expect(round.hearEstablished(sid(3), said(leader, 7, 'leading'))).not.toBeNull();
+    round.onEstablishedNotification(sid(2), said({ ...leader, zxid: zxid(4n) }, 6, 'following'));
+    expect(round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'))).not.toBeNull();
   });
 
   test('is not counted with that of another epoch', () => {
     proves('EL-10');
     const round = roundOf(1);
-    round.hearEstablished(sid(2), said({ ...leader, peerEpoch: 2n }, 6, 'following'));
-    expect(round.hearEstablished(sid(3), said(leader, 7, 'leading'))).toBeNull();
+    round.onEstablishedNotification(sid(2), said({ ...leader, peerEpoch: 2n }, 6, 'following'));
+    expect(round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'))).toBeNull();
   });
 
   test('is not counted with votes of another round', () => {
     const round = roundOf(1, [ensemble(3)]);
-    round.hearLooking(sid(2), said(leader, 1));
+    round.onLookingNotification(sid(2), said(leader, 1));
     expect(round.votes.get(sid(1))).toEqual(said(leader, 1));
-    expect(round.hearEstablished(sid(3), said(leader, 2, 'leading'))).toBeNull();
+    expect(round.onEstablishedNotification(sid(3), said(leader, 2, 'leading'))).toBeNull();
   });
 
   test('is counted with the votes of its own round', () => {
     proves('EL-08');
     const round = roundOf(1, [ensemble(3)]);
     // This server votes for 3 as well; with the word of 3 that is a quorum, and there is nothing left to wait for.
-    round.hearLooking(sid(2), said(leader, 1));
-    expect(round.hearEstablished(sid(3), said(leader, 1, 'leading'))).not.toBeNull();
+    round.onLookingNotification(sid(2), said(leader, 1));
+    expect(round.onEstablishedNotification(sid(3), said(leader, 1, 'leading'))).not.toBeNull();
     expect(round.electionEpoch).toBe(1n);
   });
 
@@ -342,18 +342,18 @@ describe('the word of a server that has a leader', () => {
     proves('EL-09');
     const own = candidate(1, 10, 1);
     const other = roundOf(1, [ensemble(3)]);
-    for (const id of [2, 3]) expect(other.hearEstablished(sid(id), said(own, 5, 'following'))).toBeNull();
+    for (const id of [2, 3]) expect(other.onEstablishedNotification(sid(id), said(own, 5, 'following'))).toBeNull();
     const same = roundOf(1, [ensemble(3)]);
-    expect(same.hearEstablished(sid(2), said(own, 1, 'following'))).not.toBeNull();
+    expect(same.onEstablishedNotification(sid(2), said(own, 1, 'following'))).not.toBeNull();
   });
 
   test('is replaced by the next word of the same server', () => {
     const round = roundOf(1, [ensemble(5)]);
-    round.hearEstablished(sid(2), said(leader, 7, 'following'));
-    round.hearEstablished(sid(3), said(leader, 7, 'leading'));
-    round.hearEstablished(sid(2), said(candidate(1, 10, 4), 8, 'following'));
-    expect(round.hearEstablished(sid(5), said(leader, 7, 'following'))).toBeNull();
-    expect(round.hearEstablished(sid(4), said(leader, 7, 'following'))).not.toBeNull();
+    round.onEstablishedNotification(sid(2), said(leader, 7, 'following'));
+    round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'));
+    round.onEstablishedNotification(sid(2), said(candidate(1, 10, 4), 8, 'following'));
+    expect(round.onEstablishedNotification(sid(5), said(leader, 7, 'following'))).toBeNull();
+    expect(round.onEstablishedNotification(sid(4), said(leader, 7, 'following'))).not.toBeNull();
   });
 });
 
@@ -364,29 +364,29 @@ describe('an answer', () => {
   test('is owed to whoever is looking, by one that is not', () => {
     proves('EL-11');
     for (const state of ['following', 'leading', 'observing'] as const) {
-      for (const round of [1, 5, 9]) expect(owesAnswer(mine(state, 5), heard('looking', round), true)).toBe(true);
+      for (const round of [1, 5, 9]) expect(shouldReply(mine(state, 5), heard('looking', round), true)).toBe(true);
     }
   });
 
   test('is owed to one that is in an earlier round', () => {
     proves('EL-05');
-    expect(owesAnswer(mine('looking', 5), heard('looking', 4), true)).toBe(true);
-    expect(owesAnswer(mine('looking', 5), heard('looking', 5), true)).toBe(false);
-    expect(owesAnswer(mine('looking', 5), heard('looking', 6), true)).toBe(false);
+    expect(shouldReply(mine('looking', 5), heard('looking', 4), true)).toBe(true);
+    expect(shouldReply(mine('looking', 5), heard('looking', 5), true)).toBe(false);
+    expect(shouldReply(mine('looking', 5), heard('looking', 6), true)).toBe(false);
   });
 
   test('is owed to one that has no vote, but not in a later round: to that one the answer would mean nothing', () => {
     proves('EL-12');
-    expect(owesAnswer(mine('looking', 5), heard('looking', 5), false)).toBe(true);
-    expect(owesAnswer(mine('looking', 5), heard('looking', 4), false)).toBe(true);
-    expect(owesAnswer(mine('looking', 5), heard('looking', 6), false)).toBe(false);
-    expect(owesAnswer(mine('leading', 5), heard('looking', 6), false)).toBe(true);
+    expect(shouldReply(mine('looking', 5), heard('looking', 5), false)).toBe(true);
+    expect(shouldReply(mine('looking', 5), heard('looking', 4), false)).toBe(true);
+    expect(shouldReply(mine('looking', 5), heard('looking', 6), false)).toBe(false);
+    expect(shouldReply(mine('leading', 5), heard('looking', 6), false)).toBe(true);
   });
 
   test('is not owed to one that is not looking: two servers would answer each other for ever', () => {
     for (const state of ['following', 'leading', 'observing'] as const) {
-      expect(owesAnswer(mine('looking', 5), heard(state, 4), true)).toBe(false);
-      expect(owesAnswer(mine('following', 5), heard(state, 4), false)).toBe(false);
+      expect(shouldReply(mine('looking', 5), heard(state, 4), true)).toBe(false);
+      expect(shouldReply(mine('following', 5), heard(state, 4), false)).toBe(false);
     }
   });
 });

@@ -72,10 +72,10 @@ class Fixture implements ElectingPeer, ElectionConnections {
   elected(vote: Vote): void {
     this.currentVote = vote;
   }
-  heardLooking(id: ServerId): void {
+  onPeerLooking(id: ServerId): void {
     this.looking.push(id);
   }
-  learnConfig(config: string): void {
+  processNewerConfig(config: string): void {
     this.configs.push(config);
   }
 
@@ -414,7 +414,7 @@ describe('a configuration', () => {
     const peer = new Fixture();
     const end = peer.look();
     peer.said();
-    peer.learnConfig = () => peer.election.shutdown();
+    peer.processNewerConfig = () => peer.election.shutdown();
     peer.hear(3, { leader: sid(3) }, 'version=1');
     expect([await end, peer.said()]).toEqual([null, []]);
   });

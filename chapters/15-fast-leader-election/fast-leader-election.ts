@@ -21,7 +21,7 @@ import {
   ElectionRound,
   type Elector,
   NOTIFICATION_VERSION,
-  owesAnswer,
+  shouldReply,
 } from '#15-fast-leader-election/election-round.js';
 import {
   configVersionOf,
@@ -30,7 +30,7 @@ import {
   NotificationError,
 } from '#15-fast-leader-election/notification.js';
 import type { QuorumCnxPeer } from '#15-fast-leader-election/quorum-cnx-manager.js';
-import { candidateText, NOBODY_ID } from '#15-fast-leader-election/vote-format.js';
+import { formatCandidate, NO_CANDIDATE_ID } from '#15-fast-leader-election/vote-format.js';
 
 /** What brings messages to other servers, and theirs here: a `QuorumCnxManager`. */
 export interface ElectionConnections {
@@ -54,10 +54,10 @@ export interface FastLeaderElectionOptions {
    * @param vote the server's own; of `joins` the one that it believes
    * @param other who is answered; otherwise this server
    */
-  readonly notice?: (what: ElectionNotice, vote: Vote, other: ServerId) => void;
+  readonly onEvent?: (event: ElectionEvent, vote: Vote, other: ServerId) => void;
 }
 
-export type ElectionNotice =
+export type ElectionEvent =
   | 'begins'
   | 'changes its vote'
   | 'leaves a round behind'
@@ -72,10 +72,14 @@ export type ElectionNotice =
 export const UNKNOWN_ZXID = zxid(-1n);
 
 /** Of one that has no vote: it loses to all. */
-const NOBODY: Candidate = { leader: serverId(NOBODY_ID), zxid: zxid(-(2n ** 63n)), peerEpoch: -(2n ** 63n) };
+const NO_CANDIDATE: Candidate = {
+  leader: serverId(NO_CANDIDATE_ID),
+  zxid: zxid(-(2n ** 63n)),
+  peerEpoch: -(2n ** 63n),
+};
 
 /** A silence after which a server that is joining gives up its own candidacy. */
-const JOINER_PATIENCE_MS = 3000;
+const JOINER_TIMEOUT_MS = 3000;
 
 /** How often a search retries its connections, however long the interval between notifications has grown. */
 const RECONNECT_INTERVAL_MS = 5000;
@@ -87,7 +91,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private readonly options: Required<FastLeaderElectionOptions>;
   /** The round of the last search. */
   private electionEpoch: bigint;
-  private search: Search | null = null;
+  private attempt: ElectionAttempt | null = null;
   private isShutDown = false;
 
   /** @param connect makes the connections; what they receive is to be handed to this object */
@@ -103,7 +107,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
       minNotificationIntervalMs: 200,
       maxNotificationIntervalMs: 60_000,
       lastRound: 0n,
-      notice: () => {},
+      onEvent: () => {},
       ...options,
     };
     this.electionEpoch = this.options.lastRound;
@@ -120,12 +124,12 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   /** The logical clock: the number of the round. */
   get logicalClock(): bigint {
-    return this.search?.round.electionEpoch ?? this.electionEpoch;
+    return this.attempt?.round.electionEpoch ?? this.electionEpoch;
   }
 
   /** What is being thought at present; null when nobody is looked for. */
   get round(): ElectionRound | null {
-    return this.search?.round ?? null;
+    return this.attempt?.round ?? null;
   }
 
   /**
@@ -134,27 +138,27 @@ export class FastLeaderElection implements QuorumCnxPeer {
    * @returns the vote that won; null when the election was shut down
    */
   lookForLeader(): Promise<Vote | null> {
-    invariant('one-search-for-a-leader-at-a-time', this.search === null);
+    invariant('one-search-for-a-leader-at-a-time', this.attempt === null);
     if (this.isShutDown) return Promise.resolve(null);
     return new Promise((resolve) => {
       // A peer can name any round, the last one too.
-      const round = this.makeRound(this.elector(), BigInt.asIntN(64, this.electionEpoch + 1n));
+      const round = this.createRound(this.elector(), BigInt.asIntN(64, this.electionEpoch + 1n));
       const { minNotificationIntervalMs } = this.options;
-      this.search = {
+      this.attempt = {
         round,
         settle: resolve,
         timer: null,
         timeoutMs: minNotificationIntervalMs,
-        heard: new Set(),
+        respondedVoters: new Set(),
         reconnectTimer: null,
       };
-      this.reconnectLater(this.search);
+      this.scheduleReconnect(this.attempt);
       this.world.log.info(
-        `looking for a leader, round ${round.electionEpoch}: voting for ${candidateText(round.proposal)}`,
+        `looking for a leader, round ${round.electionEpoch}: voting for ${formatCandidate(round.proposal)}`,
       );
-      this.notice('begins', round.vote);
-      this.tellAll(round);
-      this.wait(this.search);
+      this.onEvent('begins', round.vote);
+      this.sendNotifications(round);
+      this.scheduleTimeout(this.attempt);
     });
   }
 
@@ -163,11 +167,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
     if (this.isShutDown) return;
     this.isShutDown = true;
     this.connections.halt();
-    const { search } = this;
-    this.search = null;
-    search?.timer?.cancel();
-    search?.reconnectTimer?.cancel();
-    search?.settle(null);
+    const { attempt } = this;
+    this.attempt = null;
+    attempt?.timer?.cancel();
+    attempt?.reconnectTimer?.cancel();
+    attempt?.settle(null);
   }
 
   // -------------------------------------------------------------------------- what the connections ask for
@@ -181,131 +185,134 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const notification = this.decode(sender, message);
     if (notification === null || this.isShutDown) return;
     const { vote, config } = notification;
-    if (config !== null) this.learnConfig(config);
+    if (config !== null) this.checkConfigVersion(config);
     if (this.isShutDown) return;
-    if (this.search !== null) this.hear(this.search, sender, vote);
-    this.answer(sender, vote, config);
+    if (this.attempt !== null) this.onNotification(this.attempt, sender, vote);
+    this.reply(sender, vote, config);
   }
 
   // --------------------------------------------------------------------------------------------- looking
 
   /** For tests, which put something else in its place. */
-  protected makeRound(elector: Elector, electionEpoch: bigint): ElectionRound {
+  protected createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
     return new ElectionRound(elector, electionEpoch);
   }
 
-  private hear(search: Search, sender: ServerId, vote: Vote): void {
-    const { round } = search;
-    if (this.isVoter(sender)) search.heard.add(sender);
-    if (vote.state === 'looking' && vote.leader === NOBODY.leader && this.isJoining(sender)) {
+  private onNotification(attempt: ElectionAttempt, sender: ServerId, vote: Vote): void {
+    const { round } = attempt;
+    if (this.isVoter(sender)) attempt.respondedVoters.add(sender);
+    if (vote.state === 'looking' && vote.leader === NO_CANDIDATE.leader && this.isJoining(sender)) {
       // Its word counts for nothing until it takes over a vote, and it listens to none of an earlier round.
-      search.timeoutMs = this.options.minNotificationIntervalMs;
-      if (vote.electionEpoch > round.electionEpoch) this.beginRound(search, vote.electionEpoch);
+      attempt.timeoutMs = this.options.minNotificationIntervalMs;
+      if (vote.electionEpoch > round.electionEpoch) this.startRound(attempt, vote.electionEpoch);
     } else if (vote.state === 'looking') {
       if (vote.zxid === UNKNOWN_ZXID || this.peer.lastLoggedZxid() === UNKNOWN_ZXID) return;
       const { electionEpoch } = round;
-      const wasHeard = round.votes.get(sender)?.state === 'looking';
-      const isChanged = round.hearLooking(sender, vote);
-      const isHeard = round.votes.get(sender)?.state === 'looking';
+      const hadVote = round.votes.get(sender)?.state === 'looking';
+      const isChanged = round.onLookingNotification(sender, vote);
+      const hasVote = round.votes.get(sender)?.state === 'looking';
       // Who is new here may not know what all others have said to each other long ago.
-      if (isChanged || (isHeard && !wasHeard)) search.timeoutMs = this.options.minNotificationIntervalMs;
+      if (isChanged || (hasVote && !hadVote)) attempt.timeoutMs = this.options.minNotificationIntervalMs;
       if (isChanged) {
-        this.notice(round.electionEpoch > electionEpoch ? 'leaves a round behind' : 'changes its vote', round.vote);
-        this.tellAll(round);
-      } else if (isHeard && !wasHeard && (this.peer.standsAgain || this.didNotListen(round, sender))) {
-        this.tell(sender, round.vote);
+        this.onEvent(round.electionEpoch > electionEpoch ? 'leaves a round behind' : 'changes its vote', round.vote);
+        this.sendNotifications(round);
+      } else if (hasVote && !hadVote && (this.peer.seeksReelection || this.missedOurVote(round, sender))) {
+        this.sendNotification(sender, round.vote);
       }
     } else if (vote.state !== 'observing') {
       const elected =
-        round.hearEstablished(sender, vote) ?? this.leaderByOracle(vote) ?? this.leaderInForce(round, vote);
+        round.onEstablishedNotification(sender, vote) ??
+        this.leaderFromOracle(vote) ??
+        this.leaderOfCommittedConfig(round, vote);
       if (elected !== null) {
-        this.notice('joins', elected);
-        this.end(search, elected);
+        this.onEvent('joins', elected);
+        this.finishElection(attempt, elected);
         return;
       }
     }
     // What comes from others is no sign that voters can be heard.
-    if (this.isVoter(sender)) this.wait(search);
+    if (this.isVoter(sender)) this.scheduleTimeout(attempt);
   }
 
   /**
    * Whether the sender had a leader when it was told of this server's vote: it has answered, and not listened. Who has just
    * lost this very server may go without it: perhaps it can't lead.
    */
-  private didNotListen(round: ElectionRound, sender: ServerId): boolean {
-    const word = round.established.get(sender);
-    return word !== undefined && word.leader !== this.peer.id;
+  private missedOurVote(round: ElectionRound, sender: ServerId): boolean {
+    const lastVote = round.outOfElection.get(sender);
+    return lastVote !== undefined && lastVote.leader !== this.peer.id;
   }
 
   /** @apache quorum.FastLeaderElection#receivedLeadingNotification */
-  private leaderByOracle(vote: Vote): Vote | null {
+  private leaderFromOracle(vote: Vote): Vote | null {
     const { verifier } = this.peer;
     const leads = vote.state === 'leading' && this.isVoter(vote.leader);
-    return leads && verifier instanceof QuorumOracleMaj && verifier.hasToFollow ? vote : null;
+    return leads && verifier instanceof QuorumOracleMaj && verifier.mustFollow ? vote : null;
   }
 
   /**
    * A configuration was proposed to this server, and a quorum of the one in force follows a leader that does not know of it. So
    * it was never agreed to, and nobody has to wait for its servers. Should that leader be an old one, its epoch is refused.
    */
-  private leaderInForce(round: ElectionRound, vote: Vote): Vote | null {
+  private leaderOfCommittedConfig(round: ElectionRound, vote: Vote): Vote | null {
     if (this.verifiers.length === 1) return null;
-    const followers = [...round.established].filter(([, said]) => sameVote(said, vote)).map(([id]) => id);
-    if (!this.peer.verifier.containsQuorum(new Set(followers)) || !round.isThere(round.established, vote)) return null;
+    const followers = [...round.outOfElection].filter(([, peerVote]) => sameVote(peerVote, vote)).map(([id]) => id);
+    if (!this.peer.verifier.containsQuorum(new Set(followers)) || !round.checkLeader(round.outOfElection, vote))
+      return null;
     round.electionEpoch = vote.electionEpoch;
     return vote;
   }
 
   /** Waits for the end of the election, or else for the end of silence. */
-  private wait(search: Search): void {
+  private scheduleTimeout(attempt: ElectionAttempt): void {
     const { clock } = this.world;
-    search.timer?.cancel();
-    const remainingMs = search.round.remainingWaitMs(clock.monotonicMs());
+    attempt.timer?.cancel();
+    const remainingMs = attempt.round.remainingWaitMs(clock.monotonicMs());
     if (remainingMs === 0) {
-      this.notice('elects', search.round.vote);
-      this.end(search, search.round.vote);
+      this.onEvent('elects', attempt.round.vote);
+      this.finishElection(attempt, attempt.round.vote);
     } else if (remainingMs !== null) {
-      search.timer = clock.schedule(remainingMs, () => this.wait(search));
+      attempt.timer = clock.schedule(remainingMs, () => this.scheduleTimeout(attempt));
     } else {
-      search.timer = clock.schedule(search.timeoutMs, () => this.breakSilence(search));
+      attempt.timer = clock.schedule(attempt.timeoutMs, () => this.onNotificationTimeout(attempt));
     }
   }
 
   /** Nothing was heard for a while. What was said may be lost, or there was nobody there. */
-  private breakSilence(search: Search): void {
-    if (this.knowsTheLatest(search.round)) {
+  private onNotificationTimeout(attempt: ElectionAttempt): void {
+    if (this.isMostUpToDateJoiner(attempt.round)) {
       const { id: leader } = this.peer;
       const initialVote = { leader, zxid: this.peer.lastLoggedZxid(), peerEpoch: this.peer.currentEpoch() };
-      this.beginRound(search, search.round.electionEpoch + 1n, { ...this.elector(), initialVote });
-    } else if (this.standsInVain(search)) this.beginRound(search, search.round.electionEpoch + 1n);
-    else this.speakAgain(search.round);
-    search.timeoutMs = Math.min(2 * search.timeoutMs, this.options.maxNotificationIntervalMs);
-    this.world.log.info(`no leader yet; asking again after ${search.timeoutMs} ms of silence`);
-    this.wait(search);
+      this.startRound(attempt, attempt.round.electionEpoch + 1n, { ...this.elector(), initialVote });
+    } else if (this.shouldWithdrawCandidacy(attempt)) this.startRound(attempt, attempt.round.electionEpoch + 1n);
+    else this.resendNotifications(attempt.round);
+    attempt.timeoutMs = Math.min(2 * attempt.timeoutMs, this.options.maxNotificationIntervalMs);
+    this.world.log.info(`no leader yet; asking again after ${attempt.timeoutMs} ms of silence`);
+    this.scheduleTimeout(attempt);
   }
 
   /**
    * A voter that has not been heard in this search gets a new connection: the old one may end at a proxy that forwards nothing,
    * or wait for a TCP retransmission long after a partition has healed.
    */
-  private reconnectLater(search: Search): void {
-    search.reconnectTimer = this.world.clock.schedule(RECONNECT_INTERVAL_MS, () => {
-      for (const voter of this.otherVoters) if (!search.heard.has(voter)) this.connections.disconnect(voter);
+  private scheduleReconnect(attempt: ElectionAttempt): void {
+    attempt.reconnectTimer = this.world.clock.schedule(RECONNECT_INTERVAL_MS, () => {
+      for (const voter of this.otherVoters) if (!attempt.respondedVoters.has(voter)) this.connections.disconnect(voter);
       this.connections.connectAll();
-      this.reconnectLater(search);
+      this.scheduleReconnect(attempt);
     });
   }
 
-  private beginRound(search: Search, electionEpoch: bigint, elector = this.elector()): void {
-    search.round = this.makeRound(elector, BigInt.asIntN(64, electionEpoch));
-    this.tellAll(search.round);
+  private startRound(attempt: ElectionAttempt, electionEpoch: bigint, elector = this.elector()): void {
+    attempt.round = this.createRound(elector, BigInt.asIntN(64, electionEpoch));
+    this.sendNotifications(attempt.round);
   }
 
-  /** For tests, as `makeRound`. */
-  protected speakAgain(round: ElectionRound): void {
+  /** For tests, as `createRound`. */
+  protected resendNotifications(round: ElectionRound): void {
     if (this.connections.haveDelivered()) {
-      this.notice('says it again', round.vote);
-      this.tellAll(round);
+      this.onEvent('says it again', round.vote);
+      this.sendNotifications(round);
     } else {
       this.connections.connectAll();
     }
@@ -316,33 +323,33 @@ export class FastLeaderElection implements QuorumCnxPeer {
    * much. So it is when a leader is lost in the middle of a change. What this server knows may be agreed to: then nobody but
    * one like it can lead, and it stands in a round of its own.
    */
-  private knowsTheLatest({ proposal, votes }: ElectionRound): boolean {
+  private isMostUpToDateJoiner({ proposal, votes }: ElectionRound): boolean {
     const { id, role } = this.peer;
-    const isProposed = role === 'participant' && proposal.leader === NOBODY.leader && this.isVoter(id);
+    const isProposed = role === 'participant' && proposal.leader === NO_CANDIDATE.leader && this.isVoter(id);
     return isProposed && [...votes.keys()].some((sender) => sender !== id);
   }
 
   /** A voter that has not heard of the change can't vote for who joins by it. Another may have come that knows as much. */
-  private standsInVain({ round, timeoutMs }: Search): boolean {
+  private shouldWithdrawCandidacy({ round, timeoutMs }: ElectionAttempt): boolean {
     const { id } = this.peer;
-    const patienceMs = Math.min(JOINER_PATIENCE_MS, this.options.maxNotificationIntervalMs);
-    return round.proposal.leader === id && this.isJoining(id) && timeoutMs >= patienceMs;
+    const joinerTimeoutMs = Math.min(JOINER_TIMEOUT_MS, this.options.maxNotificationIntervalMs);
+    return round.proposal.leader === id && this.isJoining(id) && timeoutMs >= joinerTimeoutMs;
   }
 
-  private end(search: Search, vote: Vote): void {
+  private finishElection(attempt: ElectionAttempt, vote: Vote): void {
     const { peer } = this;
-    search.timer?.cancel();
-    search.reconnectTimer?.cancel();
-    this.search = null;
-    this.electionEpoch = search.round.electionEpoch;
+    attempt.timer?.cancel();
+    attempt.reconnectTimer?.cancel();
+    this.attempt = null;
+    this.electionEpoch = attempt.round.electionEpoch;
     // What others have said of the leader may have come in an older form; this server speaks for itself.
-    const elected = { ...vote, state: this.stateUnder(vote.leader), version: NOTIFICATION_VERSION };
-    this.world.log.info(`${elected.state}: round ${vote.electionEpoch} was won by ${candidateText(vote)}`);
+    const elected = { ...vote, state: this.stateForLeader(vote.leader), version: NOTIFICATION_VERSION };
+    this.world.log.info(`${elected.state}: round ${vote.electionEpoch} was won by ${formatCandidate(vote)}`);
     peer.elected(elected);
-    search.settle(elected);
+    attempt.settle(elected);
   }
 
-  private stateUnder(leader: ServerId): PeerState {
+  private stateForLeader(leader: ServerId): PeerState {
     if (leader === this.peer.id) return 'leading';
     return this.peer.role === 'participant' ? 'following' : 'observing';
   }
@@ -351,42 +358,42 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private elector(): Elector {
     const { peer, verifiers } = this;
     const { id } = peer;
-    const leader = peer.verifier.votingMembers.has(id) ? id : NOBODY.leader;
-    if (peer.role === 'observer') return { id, verifiers, initialVote: { ...NOBODY, leader } };
+    const leader = peer.verifier.votingMembers.has(id) ? id : NO_CANDIDATE.leader;
+    if (peer.role === 'observer') return { id, verifiers, initialVote: { ...NO_CANDIDATE, leader } };
     return { id, verifiers, initialVote: { leader, zxid: peer.lastLoggedZxid(), peerEpoch: peer.currentEpoch() } };
   }
 
-  private notice(what: ElectionNotice, vote: Vote): void {
-    this.options.notice(what, vote, this.peer.id);
+  private onEvent(event: ElectionEvent, vote: Vote): void {
+    this.options.onEvent(event, vote, this.peer.id);
   }
 
   // ------------------------------------------------------------------------------------------- messages
 
-  private tellAll(round: ElectionRound): void {
-    for (const voter of this.otherVoters) this.tell(voter, round.vote);
+  private sendNotifications(round: ElectionRound): void {
+    for (const voter of this.otherVoters) this.sendNotification(voter, round.vote);
   }
 
   /**
    * The word of a server without a vote counts for nobody. It only answers, while it has a leader, one that goes by an older
    * configuration: all whom that one takes for voters may have lost their votes.
    */
-  private answer(sender: ServerId, heard: Vote, config: string | null): void {
+  private reply(sender: ServerId, received: Vote, config: string | null): void {
     const { peer } = this;
-    const mine = this.search?.round.vote ?? peer.currentVote;
-    const hasNews = this.search === null && config !== null && configVersionOf(config) < peer.verifier.version;
-    if (mine === null || !(this.isVoter(peer.id) || hasNews)) return;
-    if (!this.owesAnswer(mine, heard, this.isVoter(sender))) return;
-    if (mine.state === 'leading') peer.heardLooking?.(sender);
-    this.options.notice('answers', mine, sender);
-    this.tell(sender, mine);
+    const ownVote = this.attempt?.round.vote ?? peer.currentVote;
+    const hasNewerConfig = this.attempt === null && config !== null && configVersionOf(config) < peer.verifier.version;
+    if (ownVote === null || !(this.isVoter(peer.id) || hasNewerConfig)) return;
+    if (!this.shouldReply(ownVote, received, this.isVoter(sender))) return;
+    if (ownVote.state === 'leading') peer.onPeerLooking?.(sender);
+    this.options.onEvent('answers', ownVote, sender);
+    this.sendNotification(sender, ownVote);
   }
 
-  /** For tests, as `makeRound`. */
-  protected owesAnswer(mine: Vote, heard: Vote, isVoter: boolean): boolean {
-    return owesAnswer(mine, heard, isVoter);
+  /** For tests, as `createRound`. */
+  protected shouldReply(ownVote: Vote, received: Vote, isVoter: boolean): boolean {
+    return shouldReply(ownVote, received, isVoter);
   }
 
-  private tell(to: ServerId, vote: Vote): void {
+  private sendNotification(to: ServerId, vote: Vote): void {
     this.connections.send(to, encodeNotification({ vote, config: this.peer.verifier.toText() }));
   }
 
@@ -426,20 +433,20 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   /** A server that was away while the ensemble was changed can't elect with the others before it knows of the change. */
-  private learnConfig(config: string): void {
-    if (this.search === null) return;
-    if (configVersionOf(config) > this.peer.verifier.version) this.peer.learnConfig?.(config);
+  private checkConfigVersion(config: string): void {
+    if (this.attempt === null) return;
+    if (configVersionOf(config) > this.peer.verifier.version) this.peer.processNewerConfig?.(config);
   }
 }
 
 /** From `lookForLeader` to its end. */
-interface Search {
+interface ElectionAttempt {
   round: ElectionRound;
   readonly settle: (vote: Vote | null) => void;
   timer: Timer | null;
   /** How long nothing has to be heard before something is said again. */
   timeoutMs: number;
   /** The voters from which a notification has arrived. */
-  readonly heard: Set<ServerId>;
+  readonly respondedVoters: Set<ServerId>;
   reconnectTimer: Timer | null;
 }

@@ -7,7 +7,7 @@ import type { ElectionEntry, ElectionMessageEntry } from '#simulator/cluster/ele
 import { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 import { type ElectionAction, ElectionRun } from '#simulator/player/election-run.js';
 import { type ElectionScenario, electionScenarios } from '#simulator/player/election-scenarios.js';
-import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
 import { proves } from '#testing/harness/proves.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -25,8 +25,8 @@ const voters = (count: number, of: (id: number) => Partial<PlannedServer> = () =
 
 const calm = (servers: PlannedServer[]) => new SimulatedElection({ seed: 15, network: 'calm', servers });
 
-const scenario = (name: string, doings: { afterFrame: number; action: ElectionAction }[] = []) =>
-  ElectionRun.of(electionScenarios[name] as ElectionScenario, { seed: 15, doings });
+const scenario = (name: string, actions: { afterFrame: number; action: ElectionAction }[] = []) =>
+  ElectionRun.of(electionScenarios[name] as ElectionScenario, { seed: 15, actions });
 
 const isNotification = (entry: ElectionEntry): entry is ElectionMessageEntry =>
   entry.kind === 'message' && entry.vote !== null;
@@ -36,7 +36,7 @@ const by = (machine: string) => (entry: ElectionEntry) =>
 
 test('the panel with five servers, and its leader that votes anew', async () => {
   const { entries, frames } = await scenario('five-peers');
-  const agreed = frames.find(({ servers }) => servers.every(({ doing }) => doing === 'votes 5'));
+  const agreed = frames.find(({ servers }) => servers.every(({ status }) => status === 'votes 5'));
   const lastMs = entries.filter(isNotification).at(-1)?.atMs ?? Number.NaN;
   const decided = entries.find(({ atMs }) => atMs > lastMs);
   expect(TEXT.prose).toContain(
@@ -143,20 +143,20 @@ test('the leader that is cut off', async () => {
   const moments = [...new Set(alone.map(({ atMs }) => atMs))].filter((atMs) => atMs < healedMs);
   const pauses = moments.slice(1).map((atMs, index) => Math.round(atMs - (moments[index] as number)));
   expect(TEXT.table('| ms | with seed 15 |')).toEqual([
-    [wholeMs(at('zk3', 'cut off from all others')), 'server 3 leads, and is cut off'],
+    [formatRoundedMs(at('zk3', 'cut off from all others')), 'server 3 leads, and is cut off'],
     [
-      wholeMs(at('zk1', 'gives up: the leader is silent')),
+      formatRoundedMs(at('zk1', 'gives up: the leader is silent')),
       '1 and 2 have heard nothing of it for four seconds, give up, and begin round 2',
     ],
-    [wholeMs(at('zk1', 'follows server 2, round 2')), '1 follows 2'],
-    [wholeMs(at('zk2', 'is in step, epoch 3')), '2 leads in epoch 3'],
-    [wholeMs(gaveUpMs), '3 has heard nothing of a quorum for four seconds, and gives up'],
+    [formatRoundedMs(at('zk1', 'follows server 2, round 2')), '1 follows 2'],
+    [formatRoundedMs(at('zk2', 'is in step, epoch 3')), '2 leads in epoch 3'],
+    [formatRoundedMs(gaveUpMs), '3 has heard nothing of a quorum for four seconds, and gives up'],
     [
-      `${wholeMs(moments[1] as number)} to ${wholeMs(moments.at(-1) as number)}`,
+      `${formatRoundedMs(moments[1] as number)} to ${formatRoundedMs(moments.at(-1) as number)}`,
       `3 votes for itself again and again, after pauses of ${pauses.join(', ')} ms`,
     ],
-    [wholeMs(healedMs), 'everybody is heard again'],
-    [wholeMs(at('zk3', 'follows server 2, round 2')), '3 follows 2'],
+    [formatRoundedMs(healedMs), 'everybody is heard again'],
+    [formatRoundedMs(at('zk3', 'follows server 2, round 2')), '3 follows 2'],
   ]);
   const bothLeadMs = gaveUpMs - at('zk2', 'leads, round 2');
   expect(TEXT.prose).toContain(`For ${(bothLeadMs / 1000).toFixed(1)} seconds two servers believe that they lead.`);

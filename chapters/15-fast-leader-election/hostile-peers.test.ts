@@ -5,7 +5,7 @@ import { zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import { encodeNotification } from '#15-fast-leader-election/notification.js';
-import { makePlan } from '#simulator/cluster/election/election-plan.js';
+import { createElectionPlan } from '#simulator/cluster/election/election-plan.js';
 import { ELECTION_PORT, SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
@@ -13,8 +13,8 @@ const EXTREMES = [0n, 1n, -1n, 2n ** 63n - 1n, -(2n ** 63n), 1n << 32n];
 
 /** A number that may be anything, and often is one that somebody did not think of. */
 function anyLong(random: SeededRandom): bigint {
-  if (random.chance(1 / 2)) return BigInt(random.integer(8));
-  if (random.chance(1 / 2)) return EXTREMES[random.integer(EXTREMES.length)] as bigint;
+  if (random.withProbability(1 / 2)) return BigInt(random.integer(8));
+  if (random.withProbability(1 / 2)) return EXTREMES[random.integer(EXTREMES.length)] as bigint;
   return BigInt.asIntN(64, (BigInt(random.integer(2 ** 32)) << 32n) | BigInt(random.integer(2 ** 32)));
 }
 
@@ -29,7 +29,7 @@ function anyNotification(random: SeededRandom): Buffer {
       state: states[random.integer(4)] as 'looking',
       version: random.integer(4),
     },
-    config: random.chance(1 / 2) ? '' : `server.1=x:1:2\nversion=${random.integer(3)}`,
+    config: random.withProbability(1 / 2) ? '' : `server.1=x:1:2\nversion=${random.integer(3)}`,
   });
 }
 
@@ -37,7 +37,7 @@ function anyNotification(random: SeededRandom): Buffer {
 function damaged(bytes: Buffer, random: SeededRandom): Buffer {
   const copy = Buffer.from(bytes);
   for (let i = random.integer(4); i > 0; i--) copy[random.integer(copy.length)] = random.integer(256);
-  return random.chance(1 / 4) ? copy.subarray(0, random.integer(copy.length + 1)) : copy;
+  return random.withProbability(1 / 4) ? copy.subarray(0, random.integer(copy.length + 1)) : copy;
 }
 
 function framed(message: Buffer): Buffer {
@@ -48,10 +48,10 @@ function framed(message: Buffer): Buffer {
 
 /** Everything that one caller says. */
 function anySpeech(random: SeededRandom, id: bigint): Buffer {
-  const addresses = [{ host: random.chance(1 / 2) ? 'zk1' : 'nowhere', port: random.integer(65_536) }];
-  const parts = [encodeInitialMessage(serverId(id), addresses, random.chance(1 / 2))];
+  const addresses = [{ host: random.withProbability(1 / 2) ? 'zk1' : 'nowhere', port: random.integer(65_536) }];
+  const parts = [encodeInitialMessage(serverId(id), addresses, random.withProbability(1 / 2))];
   for (let i = random.integer(6); i > 0; i--) parts.push(framed(anyNotification(random)));
-  return random.chance(1 / 2) ? Buffer.concat(parts) : damaged(Buffer.concat(parts), random);
+  return random.withProbability(1 / 2) ? Buffer.concat(parts) : damaged(Buffer.concat(parts), random);
 }
 
 /** Calls the servers again and again for a while. */
@@ -62,7 +62,7 @@ async function beHostile(zoo: SimulatedElection, calls: number, idOf: (random: S
     const to = [...zoo.servers.values()][random.integer(zoo.servers.size)]?.name as string;
     const connection = network.connect({ host: to, port: ELECTION_PORT }, { data: () => {}, closed: () => {} });
     connection.write(anySpeech(random, idOf(random)));
-    if (random.chance(1 / 2)) connection.end();
+    if (random.withProbability(1 / 2)) connection.end();
     await zoo.simulation.runFor(random.integer(100));
   }
 }
@@ -70,7 +70,7 @@ async function beHostile(zoo: SimulatedElection, calls: number, idOf: (random: S
 describe('a caller who talks nonsense', () => {
   test('under ids that nobody has, while a leader is elected and after, changes nothing', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const zoo = new SimulatedElection({ ...makePlan(seed, { faults: 0 }), network: 'ordinary' });
+      const zoo = new SimulatedElection({ ...createElectionPlan(seed, { faults: 0 }), network: 'ordinary' });
       await beHostile(zoo, 60, (random) => {
         const id = anyLong(random);
         return id >= 1n && id <= 9n ? id + 100n : id;
@@ -85,7 +85,7 @@ describe('a caller who talks nonsense', () => {
   test('under the ids of servers can keep them from agreeing, and no longer than it goes on', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = new SimulatedElection(
-        { ...makePlan(seed, { faults: 0 }), network: 'ordinary' },
+        { ...createElectionPlan(seed, { faults: 0 }), network: 'ordinary' },
         { isChecked: false },
       );
       await beHostile(zoo, 60, (random) => BigInt(1 + random.integer(zoo.servers.size)));

@@ -15,13 +15,13 @@ const LENGTH_BYTES = 4;
 export class PeerLink {
   private connection: ElectionConnection | null = null;
   /** With their lengths before them. */
-  private waiting: Buffer | null = null;
-  private last: Buffer | null = null;
-  private readonly written: (message: Buffer) => void;
+  private pending: Buffer | null = null;
+  private lastSent: Buffer | null = null;
+  private readonly onWrite: (message: Buffer) => void;
 
-  /** @param written told of each message that goes to a connection */
-  constructor(written: (message: Buffer) => void = () => {}) {
-    this.written = written;
+  /** @param onWrite told of each message that goes to a connection */
+  constructor(onWrite: (message: Buffer) => void = () => {}) {
+    this.onWrite = onWrite;
   }
 
   get isConnected(): boolean {
@@ -30,14 +30,14 @@ export class PeerLink {
 
   /** Whether everything that there was to say has been given to a connection. */
   get hasDelivered(): boolean {
-    return this.waiting === null;
+    return this.pending === null;
   }
 
   send(message: Buffer): void {
     const frame = Buffer.allocUnsafe(LENGTH_BYTES + message.length);
     frame.writeInt32BE(message.length, 0);
     message.copy(frame, LENGTH_BYTES);
-    this.waiting = frame;
+    this.pending = frame;
     this.flush();
   }
 
@@ -45,26 +45,26 @@ export class PeerLink {
    * From now on this connection is used; the one before it is closed.
    * @returns whether the last message was said again
    */
-  use(connection: ElectionConnection): boolean {
+  attach(connection: ElectionConnection): boolean {
     this.close();
     this.connection = connection;
-    const repeats = this.waiting === null && this.last !== null;
-    if (repeats) this.waiting = this.last;
+    const isResend = this.pending === null && this.lastSent !== null;
+    if (isResend) this.pending = this.lastSent;
     this.flush();
-    return repeats;
+    return isResend;
   }
 
   /** There may be room for the message that waits. */
   flush(): void {
-    if (this.waiting === null || !this.connection?.hasRoom) return;
-    this.last = this.waiting;
-    this.waiting = null;
-    this.connection.write(this.last);
-    this.written(this.last.subarray(LENGTH_BYTES));
+    if (this.pending === null || !this.connection?.isWritable) return;
+    this.lastSent = this.pending;
+    this.pending = null;
+    this.connection.write(this.lastSent);
+    this.onWrite(this.lastSent.subarray(LENGTH_BYTES));
   }
 
   /** The connection is gone. */
-  lost(): void {
+  onConnectionLost(): void {
     this.connection = null;
   }
 

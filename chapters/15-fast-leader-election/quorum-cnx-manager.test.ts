@@ -5,12 +5,12 @@ import type { Address, Connection } from '#00-introduction/world.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { decodeInitialMessage, encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import {
+  type QuorumCnxEvent,
   QuorumCnxManager,
-  type QuorumCnxNotice,
   type QuorumCnxOptions,
 } from '#15-fast-leader-election/quorum-cnx-manager.js';
 import { ElectionTranscript } from '#simulator/cluster/election/election-transcript.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -29,7 +29,7 @@ class Fixture {
   readonly config = new Map<ServerId, Address[]>();
 
   constructor(servers: number) {
-    Object.assign(this.simulation.network.conditions, CALM_NETWORK);
+    Object.assign(this.simulation.network.conditions, IDEAL_NETWORK);
     this.transcript = new ElectionTranscript(this.simulation, { electionPort: PORT });
     for (let id = 1; id <= servers; id++) this.config.set(sid(id), [{ host: `s${id}`, port: PORT }]);
     for (let id = 1; id <= servers; id++) this.simulation.machine(`s${id}`);
@@ -44,7 +44,7 @@ class Fixture {
       {
         id: sid(id),
         electionAddresses: [{ host: `s${id}`, port: PORT }],
-        notice: (what: QuorumCnxNotice, peer) => this.notices.push(`${id} ${what}: ${peer}`),
+        onEvent: (what: QuorumCnxEvent, peer) => this.notices.push(`${id} ${what}: ${peer}`),
         ...options,
       },
       {

@@ -15,16 +15,19 @@ import type { Buffer } from 'node:buffer';
 import type { Address, Connection, World } from '#00-introduction/world.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { ConnectBackoff } from '#15-fast-leader-election/connections/connect-backoff.js';
-import { AddressRace, type RaceLimits } from '#15-fast-leader-election/connections/connect-first-reachable.js';
+import {
+  type ConnectTimeouts,
+  FirstReachableConnector,
+} from '#15-fast-leader-election/connections/connect-first-reachable.js';
 import {
   ElectionConnection,
   type ElectionConnectionOwner,
 } from '#15-fast-leader-election/connections/election-connection.js';
 import { ElectionListener } from '#15-fast-leader-election/connections/election-listener.js';
 import { encodeInitialMessage, type InitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
-import { UnknownCallers } from '#15-fast-leader-election/connections/pending-handshakes.js';
+import { PendingHandshakes } from '#15-fast-leader-election/connections/pending-handshakes.js';
 import { PeerLink } from '#15-fast-leader-election/peer-link.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 export interface QuorumCnxOptions {
   readonly id: ServerId;
@@ -43,12 +46,12 @@ export interface QuorumCnxOptions {
   /** How often to try to listen. 0: for ever. `electionPortBindRetry`; default: 3. */
   readonly bindRetries?: number;
   /** Told of what is worth counting. */
-  readonly notice?: (what: QuorumCnxNotice, peer: ServerId) => void;
+  readonly onEvent?: (event: QuorumCnxEvent, peer: ServerId) => void;
   /** Told of each message that passes, for pictures of elections on a real network. */
-  readonly passed?: (way: 'to' | 'from', peer: ServerId, message: Buffer) => void;
+  readonly onMessage?: (direction: 'to' | 'from', peer: ServerId, message: Buffer) => void;
 }
 
-export type QuorumCnxNotice =
+export type QuorumCnxEvent =
   /** This server has knocked at one with a larger id, and closed the connection. */
   | 'knocked'
   /** One with a smaller id has knocked, and is being connected back to. */
@@ -68,11 +71,11 @@ export interface QuorumCnxPeer {
 const OBSERVER_ID = 2n ** 63n - 1n;
 
 /** How many servers may be connected that are in no configuration: new ones, which are to be added later. */
-const MAX_STRANGERS = 100;
+const MAX_NON_MEMBERS = 100;
 /** How many of them may be connected back to at once. */
-const MAX_RACES_TO_STRANGERS = 20;
+const MAX_CONNECTS_TO_NON_MEMBERS = 20;
 /** Of the addresses that a server says it has, only the first ones are tried. */
-const MAX_SAID_ADDRESSES = 8;
+const MAX_ADVERTISED_ADDRESSES = 8;
 
 const DEFAULTS = {
   quorumListenOnAllIPs: false,
@@ -81,8 +84,8 @@ const DEFAULTS = {
   handshakeTimeoutMs: 10_000,
   reachabilityTimeoutMs: 1000,
   bindRetries: 3,
-  notice: () => {},
-  passed: () => {},
+  onEvent: () => {},
+  onMessage: () => {},
 };
 
 export class QuorumCnxManager implements ElectionConnectionOwner {
@@ -90,9 +93,9 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   private readonly options: Required<QuorumCnxOptions>;
   private readonly peer: QuorumCnxPeer;
   private readonly links = new Map<ServerId, PeerLink>();
-  private readonly races = new Map<ServerId, AddressRace>();
+  private readonly connectors = new Map<ServerId, FirstReachableConnector>();
   private readonly backoff: ConnectBackoff;
-  private readonly callers: UnknownCallers;
+  private readonly pendingHandshakes: PendingHandshakes;
   private readonly listener: ElectionListener;
   private nextObserverId = -1n;
   private isHalted = false;
@@ -102,7 +105,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.options = { ...DEFAULTS, ...options };
     this.peer = peer;
     this.backoff = new ConnectBackoff(world.clock);
-    this.callers = new UnknownCallers(world.clock, this.options.handshakeTimeoutMs);
+    this.pendingHandshakes = new PendingHandshakes(world.clock, this.options.handshakeTimeoutMs);
     this.listener = new ElectionListener(world, this.options, (connection) => this.accept(connection));
   }
 
@@ -129,7 +132,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     let link = this.links.get(to);
     if (link === undefined) {
       if (!this.isMember(to)) return;
-      link = this.makeLink(to);
+      link = this.createLink(to);
       this.links.set(to, link);
     }
     link.send(message);
@@ -159,11 +162,11 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   halt(): void {
     this.isHalted = true;
     this.listener.close();
-    this.callers.closeAll();
+    this.pendingHandshakes.closeAll();
     this.backoff.stop();
-    for (const race of this.races.values()) race.stop();
+    for (const connector of this.connectors.values()) connector.stop();
     for (const link of this.links.values()) link.close();
-    this.races.clear();
+    this.connectors.clear();
     this.links.clear();
   }
 
@@ -172,55 +175,62 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   private accept(connection: Connection): void {
     const accepted = ElectionConnection.accepted(this, connection);
     if (this.isHalted) accepted.destroy();
-    else this.callers.add(accepted);
+    else this.pendingHandshakes.add(accepted);
   }
 
-  introduced(connection: ElectionConnection, message: InitialMessage): void {
-    this.callers.remove(connection);
+  onInitialMessage(connection: ElectionConnection, message: InitialMessage): void {
+    this.pendingHandshakes.remove(connection);
     const { id } = this.options;
     const sender = message.sender === OBSERVER_ID ? serverId(this.nextObserverId--) : message.sender;
     if (!connection.acceptClaim(sender)) {
       connection.destroy();
     } else if (sender === id) {
-      const who = addressText(connection.remote);
-      this.world.log.warn(`${who} has connected to the election port as server ${id}, but that is this server`);
+      const description = formatAddress(connection.remote);
+      this.world.log.warn(`${description} has connected to the election port as server ${id}, but that is this server`);
       connection.destroy();
     } else if (sender > id) {
-      this.use(sender, connection);
+      this.attachConnection(sender, connection);
     } else {
       // It would not knock if it believed that there is a connection.
       this.links.get(sender)?.close();
       connection.destroy();
       this.connectOne(sender, message.addresses);
-      this.options.notice('connects back', sender);
+      this.options.onEvent('connects back', sender);
     }
   }
 
   // -------------------------------------------------------------------- connections that this server opens
 
   private connectAfterBackoff(to: ServerId): void {
-    if (!this.isConnectedTo(to)) this.backoff.whenAllowed(to, () => this.connectOne(to));
+    if (!this.isConnectedTo(to)) this.backoff.schedule(to, () => this.connectOne(to));
   }
 
-  /** @param said where the server itself has said that it is; the configuration knows more */
-  private connectOne(to: ServerId, said: readonly Address[] = []): void {
-    if (this.isConnectedTo(to) || this.races.has(to)) return;
-    const known = withoutRepetition([...said.slice(0, MAX_SAID_ADDRESSES), ...this.peer.electionAddressesOf(to)]);
-    if (known.length === 0 || (!this.isMember(to) && this.strangersIn(this.races) >= MAX_RACES_TO_STRANGERS)) return;
+  /** @param advertised where the server itself has said that it is; the configuration knows more */
+  private connectOne(to: ServerId, advertised: readonly Address[] = []): void {
+    if (this.isConnectedTo(to) || this.connectors.has(to)) return;
+    const addresses = uniqueAddresses([
+      ...advertised.slice(0, MAX_ADVERTISED_ADDRESSES),
+      ...this.peer.electionAddressesOf(to),
+    ]);
+    if (
+      addresses.length === 0 ||
+      (!this.isMember(to) && this.countNonMembers(this.connectors) >= MAX_CONNECTS_TO_NON_MEMBERS)
+    )
+      return;
     const { connectTimeoutMs, reachabilityTimeoutMs } = this.options;
-    const limits: RaceLimits = { connectTimeoutMs, nextAddressAfterMs: reachabilityTimeoutMs };
-    const race = new AddressRace(this.world, this.backoff.rotate(to, known), limits, {
-      won: (connection, address) => {
-        if (this.isMember(to)) this.backoff.opened(to, address);
-        this.connected(to, connection);
+    const timeouts: ConnectTimeouts = { connectTimeoutMs, nextAddressAfterMs: reachabilityTimeoutMs };
+    const connector = new FirstReachableConnector(this.world, this.backoff.rotate(to, addresses), timeouts, {
+      onConnected: (connection, address) => {
+        if (this.isMember(to)) this.backoff.recordAttempt(to, address);
+        this.onConnected(to, connection);
       },
-      lost: (error) => this.notConnected(to, error),
+      onFailed: (error) => this.onConnectFailed(to, error),
     });
-    this.races.set(to, race);
+    this.connectors.set(to, connector);
   }
 
-  private connected(to: ServerId, connection: ElectionConnection): void {
-    this.races.delete(to);
+  private onConnected(to: ServerId, connection: ElectionConnection): void {
+    this.connectors.delete(to);
     if (!connection.acceptClaim(to)) {
       connection.destroy();
       return;
@@ -229,43 +239,45 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     connection.owner = this;
     connection.write(encodeInitialMessage(id, electionAddresses, multiAddressEnabled));
     if (to < id) {
-      this.use(to, connection);
+      this.attachConnection(to, connection);
     } else {
       connection.end();
-      this.options.notice('knocked', to);
+      this.options.onEvent('knocked', to);
     }
   }
 
-  private notConnected(to: ServerId, error: Error): void {
-    this.races.delete(to);
+  private onConnectFailed(to: ServerId, error: Error): void {
+    this.connectors.delete(to);
     this.world.log.warn(`no connection for elections to server ${to}`, error);
   }
 
   // ----------------------------------------------------------------------------- connections that are used
 
-  private use(id: ServerId, connection: ElectionConnection): void {
+  private attachConnection(id: ServerId, connection: ElectionConnection): void {
     let link = this.links.get(id);
     if (link === undefined) {
-      if (!this.isMember(id)) this.makeRoomForStranger();
-      link = this.makeLink(id);
+      if (!this.isMember(id)) this.evictOldestNonMember();
+      link = this.createLink(id);
       this.links.set(id, link);
     }
     if (link.isConnected) {
-      const who = `server ${id} has connected once more, from ${addressText(connection.remote)}`;
-      this.world.log.warn(`${who}: its last connection is closed. Two servers with one id do that again and again`);
+      const description = `server ${id} has connected once more, from ${formatAddress(connection.remote)}`;
+      this.world.log.warn(
+        `${description}: its last connection is closed. Two servers with one id do that again and again`,
+      );
     }
     connection.peer = id;
-    if (link.use(connection)) this.options.notice('repeats the last message', id);
+    if (link.attach(connection)) this.options.onEvent('repeats the last message', id);
   }
 
-  private makeLink(id: ServerId): PeerLink {
-    return new PeerLink((message) => this.options.passed('to', id, message));
+  private createLink(id: ServerId): PeerLink {
+    return new PeerLink((message) => this.options.onMessage('to', id, message));
   }
 
   received(connection: ElectionConnection, message: Buffer): void {
     if (connection.peer === null) return;
     this.backoff.reset(connection.peer);
-    this.options.passed('from', connection.peer, message);
+    this.options.onMessage('from', connection.peer, message);
     this.peer.received(connection.peer, message);
   }
 
@@ -276,11 +288,11 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   closed(connection: ElectionConnection, error: Error | null): void {
     const id = connection.peer;
     if (id === null) {
-      this.callers.remove(connection);
-      if (error) this.world.log.warn(`${addressText(connection.remote)} did not say which server it is`, error);
+      this.pendingHandshakes.remove(connection);
+      if (error) this.world.log.warn(`${formatAddress(connection.remote)} did not say which server it is`, error);
       return;
     }
-    this.links.get(id)?.lost();
+    this.links.get(id)?.onConnectionLost();
     if (!this.isMember(id)) this.links.delete(id);
     this.world.log.info(`the connection for elections to server ${id} is gone${error ? `: ${error.message}` : ''}`);
   }
@@ -291,13 +303,13 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     return this.peer.electionAddressesOf(id).length > 0;
   }
 
-  private strangersIn(map: ReadonlyMap<ServerId, unknown>): number {
+  private countNonMembers(map: ReadonlyMap<ServerId, unknown>): number {
     return [...map.keys()].filter((id) => !this.isMember(id)).length;
   }
 
   /** The one that has been connected the longest has to go. */
-  private makeRoomForStranger(): void {
-    if (this.strangersIn(this.links) < MAX_STRANGERS) return;
+  private evictOldestNonMember(): void {
+    if (this.countNonMembers(this.links) < MAX_NON_MEMBERS) return;
     const oldest = [...this.links.keys()].find((id) => !this.isMember(id));
     if (oldest === undefined) return;
     this.links.get(oldest)?.close();
@@ -305,6 +317,6 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   }
 }
 
-function withoutRepetition(addresses: readonly Address[]): Address[] {
-  return [...new Map(addresses.map((address) => [addressText(address), address])).values()];
+function uniqueAddresses(addresses: readonly Address[]): Address[] {
+  return [...new Map(addresses.map((address) => [formatAddress(address), address])).values()];
 }

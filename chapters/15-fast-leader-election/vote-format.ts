@@ -5,7 +5,7 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 type Candidate = Pick<Vote, 'leader' | 'zxid' | 'peerEpoch'>;
 
 /** Whom an observer votes for that has heard of nobody. */
-export const NOBODY_ID = -(2n ** 63n);
+export const NO_CANDIDATE_ID = -(2n ** 63n);
 
 const VERBS: Readonly<Record<PeerState, string>> = {
   looking: 'votes',
@@ -15,23 +15,27 @@ const VERBS: Readonly<Record<PeerState, string>> = {
 };
 
 /** `server 3 (epoch 1, zxid 0x100000005)` */
-export function candidateText(candidate: Candidate): string {
-  return candidate.leader === NOBODY_ID ? 'nobody' : `server ${candidate.leader} (${logText(candidate)})`;
+export function formatCandidate(candidate: Candidate): string {
+  return candidate.leader === NO_CANDIDATE_ID
+    ? 'nobody'
+    : `server ${candidate.leader} (${formatLogPosition(candidate)})`;
 }
 
 /** `round 2, votes 3 (epoch 1, zxid 0x100000005)` */
-export function voteText(vote: Vote): string {
-  return vote.leader === NOBODY_ID ? shortVoteText(vote) : `${shortVoteText(vote)} (${logText(vote)})`;
+export function formatVote(vote: Vote): string {
+  return vote.leader === NO_CANDIDATE_ID
+    ? formatShortVote(vote)
+    : `${formatShortVote(vote)} (${formatLogPosition(vote)})`;
 }
 
 /** `round 2, votes 3` */
-export function shortVoteText({ electionEpoch, state, leader }: Vote): string {
-  return `round ${electionEpoch}, ${VERBS[state]} ${leader === NOBODY_ID ? 'nobody' : leader}`;
+export function formatShortVote({ electionEpoch, state, leader }: Vote): string {
+  return `round ${electionEpoch}, ${VERBS[state]} ${leader === NO_CANDIDATE_ID ? 'nobody' : leader}`;
 }
 
 /** `votes 3`, `follows 3`, `observes 3`, `leads` */
-export function doingText({ state, leader }: Pick<Vote, 'state' | 'leader'>): string {
+export function formatVoteState({ state, leader }: Pick<Vote, 'state' | 'leader'>): string {
   return state === 'leading' ? 'leads' : `${VERBS[state]} ${leader}`;
 }
 
-const logText = ({ peerEpoch, zxid }: Candidate): string => `epoch ${peerEpoch}, zxid 0x${hex(zxid)}`;
+const formatLogPosition = ({ peerEpoch, zxid }: Candidate): string => `epoch ${peerEpoch}, zxid 0x${hex(zxid)}`;

@@ -8,12 +8,12 @@ import { openSession } from '#testing/clients/raw-session.node.js';
 import { createRequest } from '#testing/clients/requests.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, eventually, type Implementation } from '#testing/processes/ensemble-under-test.node.js';
 
 interface Case {
-  readonly leads: Maker;
-  readonly learns: Maker;
+  readonly leads: Implementation;
+  readonly learns: Implementation;
   /** What is logged then: by Apache's server, but for its TRUNC, of which it says nothing. */
   readonly said: { readonly diff: RegExp; readonly trunc: RegExp; readonly snap: RegExp };
 }
@@ -58,16 +58,16 @@ describeWithPeers([peers.apacheServer], 'a member that was away', () => {
     const comesBack = async (how: RegExp): Promise<void> => {
       const before = zoo.logText(leader).length;
       await zoo.start(3, learns);
-      leader = await zoo.allServe();
+      leader = await zoo.waitUntilServing();
       expect(zoo.logText(leader).slice(before) + zoo.logText(3)).toMatch(how);
     };
 
     // Of two that know nothing, the higher number leads.
     await Promise.all([zoo.start(1, leads), zoo.start(3, learns)]);
-    leader = await zoo.allServe();
+    leader = await zoo.waitUntilServing();
     expect(leader).toBe(3);
     await zoo.start(2, leads);
-    await zoo.allServe();
+    await zoo.waitUntilServing();
     await write(['/a', '/b'], 'by all');
 
     // It writes down what nobody else ever reads, and dies: the others stand still, and die with what was sent to them.
@@ -79,17 +79,17 @@ describeWithPeers([peers.apacheServer], 'a member that was away', () => {
       await Promise.all([1, 2, 3].map((id) => zoo.kill(id)));
     }
     await Promise.all([zoo.start(1, leads), zoo.start(2, leads)]);
-    leader = await zoo.allServe();
+    leader = await zoo.waitUntilServing();
     // After a write in the new epoch, it would be sent the whole tree.
     await comesBack(said.trunc);
-    const tree = Object.keys(await treeOfAll(zoo));
+    const tree = Object.keys(await readConvergedTree(zoo));
     expect(tree).toEqual(expect.arrayContaining(['/a', '/b']));
     expect(tree).not.toContain('/never-committed');
 
     await zoo.kill(3);
     await write(['/c', '/d'], 'while it was away');
     await comesBack(said.diff);
-    expect(Object.keys(await treeOfAll(zoo))).toEqual(expect.arrayContaining(['/c', '/d']));
+    expect(Object.keys(await readConvergedTree(zoo))).toEqual(expect.arrayContaining(['/c', '/d']));
 
     await zoo.kill(3);
     rmSync(zoo.member(3).dataDir, { recursive: true });
@@ -98,7 +98,7 @@ describeWithPeers([peers.apacheServer], 'a member that was away', () => {
       LONG,
     );
     await comesBack(said.snap);
-    expect(Object.keys(await treeOfAll(zoo)).filter((path) => path.startsWith('/many-'))).toHaveLength(MANY);
+    expect(Object.keys(await readConvergedTree(zoo)).filter((path) => path.startsWith('/many-'))).toHaveLength(MANY);
   });
 });
 

@@ -31,9 +31,9 @@ test.each([
   await write(300, 1);
 
   const leader = zoo.leader?.peer ?? expect.unreachable();
-  const { treesSent, historiesSent } = leader.metrics;
+  const { snapCount, diffCount } = leader.metrics;
   await zoo.settle(follower.start());
   await untilServing([follower]);
-  expect([leader.metrics.treesSent - treesSent, leader.metrics.historiesSent - historiesSent]).toEqual([0, 1]);
+  expect([leader.metrics.snapCount - snapCount, leader.metrics.diffCount - diffCount]).toEqual([0, 1]);
   expect(follower.peer?.database.tree.require('/').version).toBe(631);
 });

@@ -3,14 +3,14 @@ import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { planSync } from '#16-leader-follower-sync/synchronization.js';
-import { ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { defectStory } from '#testing/fixtures/reproduce-defect.js';
+import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { reproduceDefect } from '#testing/fixtures/reproduce-defect.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
 /** What is said between a server that comes back and its leader, until it is up to date. */
-async function comeBack(serving: ServingEnsemble, id: number): Promise<string[][]> {
+async function rejoin(serving: RecordedEnsemble, id: number): Promise<string[][]> {
   const { zoo } = serving;
   const startMs = zoo.simulation.nowMs;
   await zoo.settle(zoo.member(id).start());
@@ -22,16 +22,16 @@ async function comeBack(serving: ServingEnsemble, id: number): Promise<string[][
 }
 
 test('DIFF', async () => {
-  const serving = await ServingEnsemble.start();
+  const serving = await RecordedEnsemble.start();
   const w1 = await serving.client('w1', 2);
   serving.zoo.member(1).crash();
   for (const batch of [8, 9, 10]) await serving.zoo.settle(w1.setData('/payout', `batch=${batch}`));
-  expect(TEXT.table('| from | to | after a crash |')).toEqual(await comeBack(serving, 1));
+  expect(TEXT.table('| from | to | after a crash |')).toEqual(await rejoin(serving, 1));
 });
 
 /** Server 3 leads, writes two transactions that nobody else gets, and loses its power. */
-async function leadAlone(): Promise<ServingEnsemble> {
-  const serving = await ServingEnsemble.start();
+async function leadAlone(): Promise<RecordedEnsemble> {
+  const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   const { network } = zoo.simulation;
   const w3 = await serving.client('w3', 3);
@@ -48,14 +48,14 @@ async function leadAlone(): Promise<ServingEnsemble> {
 
 test('TRUNC', async () => {
   const serving = await leadAlone();
-  expect(TEXT.table('| from | to | after leading alone |')).toEqual(await comeBack(serving, 3));
+  expect(TEXT.table('| from | to | after leading alone |')).toEqual(await rejoin(serving, 3));
 });
 
 test('SNAP', async () => {
   const serving = await leadAlone();
   const w1 = await serving.zoo.settle(serving.zoo.connect('w1', { to: 2 }));
   await serving.zoo.settle(w1.setData('/payout', 'batch=8'));
-  expect(TEXT.table('| from | to | after leading alone, and a new epoch |')).toEqual(await comeBack(serving, 3));
+  expect(TEXT.table('| from | to | after leading alone, and a new epoch |')).toEqual(await rejoin(serving, 3));
 });
 
 test('what the leader decides', () => {
@@ -72,14 +72,14 @@ test('what the leader decides', () => {
   const rows = lasts.map((last) => {
     const plan = planSync(last, at(2, 3), historyFrom);
     const missing = plan.kind === 'snap' ? 'the whole tree' : `${plan.missing.length} transactions`;
-    const back = plan.kind === 'trunc' ? `, back to 0x${hex(plan.last)}` : '';
+    const back = plan.kind === 'trunc' ? `, back to 0x${hex(plan.truncZxid)}` : '';
     return [`0x${hex(last)}`, plan.kind.toUpperCase(), `${missing}${back}`];
   });
   expect(TEXT.table("| the follower's last one | it is sent | |")).toEqual(rows);
 });
 
 test('an ACK that is sent too early', async () => {
-  const { picture, story } = await defectStory('ZOOKEEPER-4646');
-  expect(TEXT.fenceAfter('### An ACK too early')).toEqual(picture);
-  expect(TEXT.prose).toContain(story);
+  const { diagram, explanation } = await reproduceDefect('ZOOKEEPER-4646');
+  expect(TEXT.fenceAfter('### An ACK too early')).toEqual(diagram);
+  expect(TEXT.prose).toContain(explanation);
 });

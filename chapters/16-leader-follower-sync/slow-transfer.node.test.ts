@@ -11,8 +11,8 @@ const NODE_BYTES = 500_000;
 test('a SNAP that takes longer than initLimit and syncLimit together completes at the first attempt', async () => {
   await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], LIMITS);
   await using network = await ProxiedNetwork.install(zoo);
-  await Promise.all([zoo.startOurs(2), zoo.startOurs(3)]);
-  const leader = await zoo.allServe();
+  await Promise.all([zoo.startZoowalk(2), zoo.startZoowalk(3)]);
+  const leader = await zoo.waitUntilServing();
   const client = await connect(zoo.connectStringOf(leader));
   for (let i = 0; i < 6; i++) await client.create(`/${i}`, Buffer.alloc(NODE_BYTES));
   await client.close();
@@ -21,8 +21,8 @@ test('a SNAP that takes longer than initLimit and syncLimit together completes a
 
   // 3 MB take 5 seconds, and the limits add up to 4.
   network.throttleLearner(1, 600_000);
-  const follower = await zoo.startOurs(1);
-  await follower.logged(/serving clients as/);
+  const follower = await zoo.startZoowalk(1);
+  await follower.waitForLog(/serving clients as/);
   expect(follower.logText().match(/taking over the whole tree/g)).toHaveLength(1);
   expect(zoo.logText(leader)).not.toMatch(/server 1 is no longer|no quorum has followed/);
 });

@@ -2,11 +2,11 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId } from '#06-network-protocol/ids.js';
-import { receiveTree, sendTree } from '#16-leader-follower-sync/snapshot-stream.js';
+import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { applyTo, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction as applyTo, type TreeAndSessions } from '#32-storage/database.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { type ChannelPair, channelPair } from '#testing/fixtures/channel-pair.js';
+import { type ChannelPair, createChannelPair } from '#testing/fixtures/channel-pair.js';
 import { describeTree } from '#testing/fixtures/model-tree.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
@@ -28,17 +28,17 @@ const create = (data: TreeAndSessions, id: number, dataBytes = 5): void =>
   void applyTo(data, createNode(id, Buffer.alloc(dataBytes, id), null));
 
 function receive({ simulation, learner }: ChannelPair, last: DataTree['lastProcessedZxid']): Promise<TreeAndSessions> {
-  learner.believe(Number.MAX_SAFE_INTEGER);
-  learner.limitSilence(5000);
-  return simulation.settle(receiveTree(learner, OPTIONS, last));
+  learner.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
+  learner.setReadTimeoutMs(5000);
+  return simulation.settle(receiveSnapshot(learner, OPTIONS, last));
 }
 
 describe('a tree on its way to a learner', () => {
   test('arrives with its sessions and lists, while the leader goes on', async () => {
-    const pair = await channelPair();
+    const pair = await createChannelPair();
     const data = dataOf(400, 3000);
     const last = data.tree.lastProcessedZxid;
-    const sent = sendTree(pair.leader, data);
+    const sent = sendSnapshot(pair.leader, data);
     for (let id = 401; id <= 420; id++) create(data, id);
     const received = await receive(pair, last);
     await sent;
@@ -54,8 +54,8 @@ describe('a tree on its way to a learner', () => {
     const whole = await bytesOf(dataOf(6, 20));
     const endings = new Set<string>();
     for (let seed = 1; seed <= 400; seed++) {
-      const pair = await channelPair(seed);
-      pair.leader.send(damaged(whole, random));
+      const pair = await createChannelPair(seed);
+      pair.leader.send(corrupted(whole, random));
       const ending = receive(pair, DataTree.fresh(OPTIONS).lastProcessedZxid).then(
         () => 'a tree',
         (error: unknown) => {
@@ -78,18 +78,18 @@ describe('a tree on its way to a learner', () => {
 
 /** What is sent for a tree. */
 async function bytesOf(data: TreeAndSessions): Promise<Buffer> {
-  const { simulation, leader } = await channelPair();
+  const { simulation, leader } = await createChannelPair();
   const sent: Buffer[] = [];
   simulation.onEvent((event) => {
     if (event.kind === 'send' && event.from === 'leader') sent.push(Buffer.from(event.bytes));
   });
-  await simulation.settle(sendTree(leader, data));
+  await simulation.settle(sendSnapshot(leader, data));
   await simulation.runUntilIdle();
   return Buffer.concat(sent);
 }
 
 /** A few bytes are others, or a piece is missing. */
-function damaged(whole: Buffer, random: SeededRandom): Buffer {
+function corrupted(whole: Buffer, random: SeededRandom): Buffer {
   const bytes = Buffer.from(whole);
   const at = random.integer(bytes.length);
   if (random.integer(4) === 0) return Buffer.concat([bytes.subarray(0, at), bytes.subarray(at + random.integer(50))]);

@@ -20,10 +20,10 @@ import type { TreeAndSessions } from '#32-storage/database.js';
 import { type TreeWriter, writeTree } from '#32-storage/snapshot-task.js';
 
 /** At the end of each stream. */
-export const SIGNATURE = 'BenWasHere';
+export const SNAPSHOT_SIGNATURE = 'BenWasHere';
 
 /** @throws {ChannelError} (as a rejection) */
-export function sendTree(channel: QuorumChannel, { tree, sessionTimeoutsMs }: TreeInUse): Promise<void> {
+export function sendSnapshot(channel: QuorumChannel, { tree, sessionTimeoutsMs }: SnapshotSource): Promise<void> {
   return channel.sendStream(async (send) => {
     const archive = new BinaryOutputArchive(0x1_0000);
     const writer: TreeWriter = {
@@ -36,46 +36,47 @@ export function sendTree(channel: QuorumChannel, { tree, sessionTimeoutsMs }: Tr
       },
       writeNode: (path, data, aclId, stat) => writeNode(archive, path, data, aclId, stat),
     };
-    const sendPending = async (): Promise<void> => {
+    const flush = async (): Promise<void> => {
       const sent = send(archive.bytes());
       archive.reset();
       await sent;
     };
-    await writeTree(tree, sessionTimeoutsMs, writer, sendPending);
+    await writeTree(tree, sessionTimeoutsMs, writer, flush);
     archive.writeString(TERMINATOR);
-    archive.writeString(SIGNATURE);
-    await sendPending();
+    archive.writeString(SNAPSHOT_SIGNATURE);
+    await flush();
   });
 }
 
-interface TreeInUse {
+interface SnapshotSource {
   readonly tree: DataTree;
   readonly sessionTimeoutsMs: ReadonlyMap<SessionId, number>;
 }
 
 /**
- * @param last the transaction that the stream is named after
+ * @param snapshotZxid the transaction that the stream is named after
  * @throws {ChannelError} (as a rejection) it broke off, or is no tree
  */
-export async function receiveTree(
+export async function receiveSnapshot(
   channel: QuorumChannel,
   options: NodeStoreOptions,
-  last: Zxid,
+  snapshotZxid: Zxid,
 ): Promise<TreeAndSessions> {
   const tree = new DataTree(options);
   const sessionTimeoutsMs = new Map<SessionId, number>();
-  await readCounted(channel, readSession, ([id, timeoutMs]) => sessionTimeoutsMs.set(id, timeoutMs));
-  await readCounted(channel, readAclEntry, ([id, acl]) => tree.acls.restore(Number(id), acl));
+  await readVector(channel, readSession, ([id, timeoutMs]) => sessionTimeoutsMs.set(id, timeoutMs));
+  await readVector(channel, readAclEntry, ([id, acl]) => tree.acls.restore(Number(id), acl));
   await channel.readUntil(readNode, (node) => {
     if (node !== null) restoreNode(tree, node);
     return node === null;
   });
-  const end = await readOne(channel, (archive) => archive.readString());
-  if (end !== SIGNATURE) throw new ChannelError(`has sent a tree that ends with ${JSON.stringify(end)}`);
+  const signature = await readOne(channel, (archive) => archive.readString());
+  if (signature !== SNAPSHOT_SIGNATURE)
+    throw new ChannelError(`has sent a tree that ends with ${JSON.stringify(signature)}`);
   tree.createReservedNodes();
   tree.quotas.restore();
   tree.acls.purgeUnused();
-  tree.lastProcessedZxid = last;
+  tree.lastProcessedZxid = snapshotZxid;
   return { tree, sessionTimeoutsMs };
 }
 
@@ -86,16 +87,16 @@ async function readOne<T>(channel: QuorumChannel, read: (archive: BinaryInputArc
 }
 
 /** A number, and so many things. */
-async function readCounted<T>(
+async function readVector<T>(
   channel: QuorumChannel,
   read: (archive: BinaryInputArchive) => T,
-  take: (value: T) => void,
+  onValue: (value: T) => void,
 ): Promise<void> {
-  let left = await readOne(channel, (archive) => archive.readInt());
-  if (left <= 0) return;
+  let remaining = await readOne(channel, (archive) => archive.readInt());
+  if (remaining <= 0) return;
   await channel.readUntil(read, (value) => {
-    take(value);
-    return --left === 0;
+    onValue(value);
+    return --remaining === 0;
   });
 }
 
@@ -121,8 +122,8 @@ function restoreNode(tree: DataTree, { path, data, aclId, stat }: ReceivedNode):
     tree.restoreNode(path, new DataNode(data, aclId, stat));
   } catch (error) {
     if (!(error instanceof KeeperException)) throw error;
-    const what = error.code === ErrorCode.NodeExists ? 'is there twice' : 'stands before its parent';
-    throw new ChannelError(`has sent what is no tree: the node ${JSON.stringify(path)} ${what}`);
+    const problem = error.code === ErrorCode.NodeExists ? 'is there twice' : 'stands before its parent';
+    throw new ChannelError(`has sent what is no tree: the node ${JSON.stringify(path)} ${problem}`);
   }
 }
 

@@ -9,17 +9,17 @@
 import type { Buffer } from 'node:buffer';
 import type { Id } from '#05-jute/records/data.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import { encodePacket, headOf } from '#29-zab/quorum-packets.js';
+import { encodePacket, peekPacket } from '#29-zab/quorum-packets.js';
 
-export const PROGRESS_STEP_BYTES = 0x1_0000;
+export const PROGRESS_INTERVAL_BYTES = 0x1_0000;
 
-const REQUEST: Id = { scheme: 'zoowalk', id: 'report-progress' };
+const PROGRESS_REQUEST_ID: Id = { scheme: 'zoowalk', id: 'report-progress' };
 
 /** @returns the same LEADERINFO, with the request for progress reports */
 export function withProgressRequest(leaderInfo: Buffer): Buffer {
-  const { type, zxid, data } = headOf(leaderInfo);
-  return encodePacket(type, zxid, data, [REQUEST]);
+  const { type, zxid, data } = peekPacket(leaderInfo);
+  return encodePacket(type, zxid, data, [PROGRESS_REQUEST_ID]);
 }
 
-export const requestsProgress = ({ authinfo }: QuorumPacket): boolean =>
-  authinfo?.some(({ scheme, id }) => scheme === REQUEST.scheme && id === REQUEST.id) ?? false;
+export const hasProgressRequest = ({ authinfo }: QuorumPacket): boolean =>
+  authinfo?.some(({ scheme, id }) => scheme === PROGRESS_REQUEST_ID.scheme && id === PROGRESS_REQUEST_ID.id) ?? false;

@@ -40,7 +40,7 @@ describe('a learner is brought up to date', () => {
     ['the history begins later', '1.1', '1.4 1.5', 'snap', '', 'SY-6'],
   ])('when %s', (_what, learner, leader, how, missing, id) => {
     const made = plan(learner, leader);
-    expect(made.kind === 'trunc' ? `trunc ${textOf(txnsUpTo(leader, made.last).slice(-1))}` : made.kind).toBe(how);
+    expect(made.kind === 'trunc' ? `trunc ${textOf(txnsUpTo(leader, made.truncZxid).slice(-1))}` : made.kind).toBe(how);
     expect(made.kind === 'snap' ? '' : textOf(made.missing)).toBe(missing);
     proves(id);
   });
@@ -82,6 +82,6 @@ const LOST = Buffer.from('lost');
 /** What the learner has when it has done what it was told. */
 function followed(made: SyncPlan, learner: readonly LoggedTxn[], leader: readonly LoggedTxn[]): readonly LoggedTxn[] {
   if (made.kind === 'snap') return leader;
-  const kept = made.kind === 'diff' ? learner : learner.filter((txn) => txn.zxid <= made.last);
+  const kept = made.kind === 'diff' ? learner : learner.filter((txn) => txn.zxid <= made.truncZxid);
   return [...kept, ...made.missing];
 }

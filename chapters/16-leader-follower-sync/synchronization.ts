@@ -24,14 +24,14 @@
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import { receiveTree, sendTree } from '#16-leader-follower-sync/snapshot-stream.js';
+import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, epochZxid, PacketType, txnOf } from '#29-zab/quorum-packets.js';
-import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { applyTo, type Database, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction as applyTo, type Database, type TreeAndSessions } from '#32-storage/database.js';
 
 // ------------------------------------------------------------------------------------------- the leader's side
 
@@ -39,7 +39,7 @@ export type SyncPlan =
   /** The learner keeps all that it has. */
   | { readonly kind: 'diff'; readonly missing: readonly LoggedTxn[] }
   /** It keeps what comes up to `last`. */
-  | { readonly kind: 'trunc'; readonly last: Zxid; readonly missing: readonly LoggedTxn[] }
+  | { readonly kind: 'trunc'; readonly truncZxid: Zxid; readonly missing: readonly LoggedTxn[] }
   /** It gets the whole tree. */
   | { readonly kind: 'snap' };
 
@@ -63,23 +63,23 @@ export function planSync(
   historyFrom: (zxid: Zxid) => readonly LoggedTxn[] | null,
 ): SyncPlan {
   if (learnerZxid === leaderZxid) return { kind: 'diff', missing: [] };
-  const [known, ...missing] = historyFrom(learnerZxid) ?? [];
-  if (known === undefined) return { kind: 'snap' };
-  if (known.zxid === learnerZxid || beginsEpoch(learnerZxid)) return { kind: 'diff', missing };
+  const [commonTxn, ...missing] = historyFrom(learnerZxid) ?? [];
+  if (commonTxn === undefined) return { kind: 'snap' };
+  if (commonTxn.zxid === learnerZxid || isEpochStart(learnerZxid)) return { kind: 'diff', missing };
   // Here the learner has gone its own way. In another epoch nobody can say where the ways parted.
-  const [next] = missing;
-  if (next === undefined || epochOf(next.zxid) === epochOf(learnerZxid)) {
-    return { kind: 'trunc', last: known.zxid, missing };
+  const [firstMissing] = missing;
+  if (firstMissing === undefined || epochOf(firstMissing.zxid) === epochOf(learnerZxid)) {
+    return { kind: 'trunc', truncZxid: commonTxn.zxid, missing };
   }
   return { kind: 'snap' };
 }
 
 /** @lab 16.1 helper */
-const beginsEpoch = (zxid: Zxid): boolean => (zxid & 0xffff_ffffn) === 0n;
+const isEpochStart = (zxid: Zxid): boolean => (zxid & 0xffff_ffffn) === 0n;
 
 /**
  * Sends a learner what it lacks, as `planSync` has it: DIFF, with the last transaction that is committed; TRUNC, with the one
- * to go back to; or SNAP, with the last one that is committed, and the tree behind it, which `sendTree` sends. Each transaction
+ * to go back to; or SNAP, with the last one that is committed, and the tree behind it, which `sendSnapshot` sends. Each transaction
  * that is missing follows as if it had just been made: as a PROPOSAL, and its COMMIT.
  *
  * All that is committed at this moment is on its way when the call returns, or will go before what is sent after it. So the
@@ -88,79 +88,79 @@ const beginsEpoch = (zxid: Zxid): boolean => (zxid & 0xffff_ffffn) === 0n;
  * @returns what it was given, for a log line; and a promise that settles when a tree, which takes a while, has been sent
  * @lab 16.2
  */
-export function bringUpToDate(
+export function syncFollower(
   channel: QuorumChannel,
   database: Database,
   learnerZxid: Zxid,
-): { readonly how: string; readonly sent: Promise<void> } {
+): { readonly description: string; readonly sent: Promise<void> } {
   const last = database.tree.lastProcessedZxid;
   const plan = planSync(learnerZxid, last, (zxid) => database.historyFrom(zxid));
   if (plan.kind === 'snap') {
     channel.send(encodePacket(PacketType.snap, last));
-    return { how: `the whole tree, ${database.tree.nodeCount} nodes`, sent: sendTree(channel, database) };
+    return { description: `the whole tree, ${database.tree.nodeCount} nodes`, sent: sendSnapshot(channel, database) };
   }
   const isTrunc = plan.kind === 'trunc';
-  channel.send(isTrunc ? encodePacket(PacketType.trunc, plan.last) : encodePacket(PacketType.diff, last));
+  channel.send(isTrunc ? encodePacket(PacketType.trunc, plan.truncZxid) : encodePacket(PacketType.diff, last));
   for (const { zxid, bytes } of plan.missing) {
     channel.send(encodePacket(PacketType.proposal, zxid, bytes));
     channel.send(encodePacket(PacketType.commit, zxid));
   }
   const missing = `${plan.missing.length} transactions`;
-  return { how: isTrunc ? `an earlier state, and ${missing}` : missing, sent: Promise.resolve() };
+  return { description: isTrunc ? `an earlier state, and ${missing}` : missing, sent: Promise.resolve() };
 }
 
 // ------------------------------------------------------------------------------------------ the learner's side
 
-type Learner = Pick<EnsembleMember, 'database' | 'epochs' | 'world'>;
+type SyncDependencies = Pick<EnsembleMember, 'database' | 'epochs' | 'world'>;
 
 /**
  * Hears how much of its history this server keeps, and gives up the rest: nothing for DIFF; for TRUNC what came after the
- * packet's transaction (`cutBackTo`). For SNAP all of it, as soon as there is something better: a tree follows (`receiveTree`),
+ * packet's transaction (`truncateTo`). For SNAP all of it, as soon as there is something better: a tree follows (`receiveSnapshot`),
  * as of the packet's transaction.
  * @returns where the leader's transactions go from here on; null when this server can't go back that far
  * @throws {ChannelError | DiskError} (as a rejection) the leader has begun with something else
  * @lab 16.3
  */
-export async function commonHistory(
+export async function beginSync(
   channel: QuorumChannel,
-  { database, world }: Learner,
-): Promise<LeadersHistory | null> {
-  const { type, zxid } = await channel.next();
+  { database, world }: SyncDependencies,
+): Promise<SyncTarget | null> {
+  const { type, zxid } = await channel.readPacket();
   switch (type) {
     case PacketType.diff:
-      return new FollowingHistory(database);
+      return new LogSyncTarget(database);
     case PacketType.trunc:
       world.log.info(`going back to 0x${hex(zxid)}: what came after it was never committed`);
-      return (await database.cutBackTo(zxid)) ? new FollowingHistory(database) : null;
+      return (await database.truncateTo(zxid)) ? new LogSyncTarget(database) : null;
     case PacketType.snap:
       world.log.info(`taking over the whole tree of the leader, as of 0x${hex(zxid)}`);
-      return new OtherHistory(database, await receiveTree(channel, database.treeOptions, zxid));
+      return new SnapshotSyncTarget(database, await receiveSnapshot(channel, database.treeOptions, zxid));
     default:
       throw new ChannelError(`has begun to synchronise with a packet of type ${type}`);
   }
 }
 
 /**
- * Takes what the leader sends, until a packet of a certain type has come. What it proposes is kept in `proposed`, and added to
+ * Takes what the leader sends, until a packet of a certain type has come. What it proposes is kept in `pendingTxns`, and added to
  * the history when it is committed, not before. An observer is sent both in one, as an INFORM. Other packets mean nothing here.
  * @throws {ChannelError | OutOfOrderError} (as a rejection)
  * @lab 16.4
  */
-export function followUntil(
+export function receiveTxnsUntil(
   channel: QuorumChannel,
-  lastType: number,
-  proposed: ProposedTxns,
-  history: LeadersHistory,
+  untilType: number,
+  pendingTxns: PendingTxns,
+  target: SyncTarget,
 ): Promise<void> {
   const commit = (txn: LoggedTxn | null): void => {
-    if (txn !== null) history.add(txn, decodeTransaction(txn.bytes));
+    if (txn !== null) target.add(txn, decodeTransaction(txn.bytes));
   };
   return channel.readUntil(QuorumPacket.read, (packet) => {
     const { type, zxid } = packet;
-    if (type === PacketType.proposal) proposed.propose(txnOf(packet));
-    else if (type === PacketType.commit) commit(proposed.commit(zxid));
-    else if (type === PacketType.inform && proposed.propose(txnOf(packet))) commit(proposed.commit(zxid));
-    return type === lastType;
+    if (type === PacketType.proposal) pendingTxns.propose(txnOf(packet));
+    else if (type === PacketType.commit) commit(pendingTxns.commit(zxid));
+    else if (type === PacketType.inform && pendingTxns.propose(txnOf(packet))) commit(pendingTxns.commit(zxid));
+    return type === untilType;
   });
 }
 
@@ -170,44 +170,48 @@ export function followUntil(
  *
  * The power may fail at any moment, and this server will be asked what it knows. So neither an ACK nor the current epoch may say
  * more than what is on its disk. And a log that is ahead of the current epoch is taken for that of another server, unless
- * `epochs.prepare` has announced the epoch before.
+ * `epochs.prepareCurrent` has announced the epoch before.
  * @param epoch the leader's, which this server has promised to take part in
  * @returns what was proposed to this server and is not committed yet; null when it can't go back to where its history is the
  *   leader's: it has to ask for everything
  * @throws {ChannelError | OutOfOrderError | DiskError} (as a rejection)
  * @lab 16.5
  */
-export async function catchUp(channel: QuorumChannel, learner: Learner, epoch: bigint): Promise<ProposedTxns | null> {
+export async function syncWithLeader(
+  channel: QuorumChannel,
+  learner: SyncDependencies,
+  epoch: bigint,
+): Promise<PendingTxns | null> {
   const { database, epochs } = learner;
-  epochs.prepare(epoch);
-  const history = await commonHistory(channel, learner);
-  if (history === null) return null;
-  const proposed = new ProposedTxns(history.lastZxid);
-  await followUntil(channel, PacketType.newLeader, proposed, history);
-  await history.makeDurable();
+  epochs.prepareCurrent(epoch);
+  const target = await beginSync(channel, learner);
+  if (target === null) return null;
+  const pendingTxns = new PendingTxns(target.lastZxid);
+  await receiveTxnsUntil(channel, PacketType.newLeader, pendingTxns, target);
+  await target.persist();
   epochs.setCurrent(epoch);
   const ack = encodePacket(PacketType.ack, epochZxid(epoch));
   channel.send(ack);
-  await followUntil(channel, PacketType.upToDate, proposed, new FollowingHistory(database));
+  await receiveTxnsUntil(channel, PacketType.upToDate, pendingTxns, new LogSyncTarget(database));
   await database.commit();
   channel.send(ack);
-  return proposed;
+  return pendingTxns;
 }
 
 /** Where the transactions go that the leader has committed. */
-export interface LeadersHistory {
+export interface SyncTarget {
   /** What follows has to follow on this one. */
   readonly lastZxid: Zxid;
   add(txn: LoggedTxn, transaction: Transaction): void;
-  /** Settles when all of it is on the disk. From then on it is what the database has, and goes on as a `FollowingHistory`. */
-  makeDurable(): Promise<void>;
+  /** Settles when all of it is on the disk. From then on it is what the database has, and goes on as a `LogSyncTarget`. */
+  persist(): Promise<void>;
 }
 
 /** So much of what the leader sends is kept in memory before it is written. */
 const MAX_PENDING_BYTES = 0x40_0000;
 
 /** They follow on what this server has. */
-class FollowingHistory implements LeadersHistory {
+class LogSyncTarget implements SyncTarget {
   private readonly database: Database;
 
   constructor(database: Database) {
@@ -224,30 +228,30 @@ class FollowingHistory implements LeadersHistory {
     if (this.database.pendingBytes > MAX_PENDING_BYTES) this.database.commitNow();
   }
 
-  makeDurable(): Promise<void> {
+  persist(): Promise<void> {
     return this.database.commit();
   }
 }
 
 /** They follow on a tree that the leader has sent. It takes the place of the old one when it is whole. */
-class OtherHistory implements LeadersHistory {
+class SnapshotSyncTarget implements SyncTarget {
   private readonly database: Database;
-  private readonly data: TreeAndSessions;
+  private readonly snapshot: TreeAndSessions;
 
-  constructor(database: Database, data: TreeAndSessions) {
+  constructor(database: Database, snapshot: TreeAndSessions) {
     this.database = database;
-    this.data = data;
+    this.snapshot = snapshot;
   }
 
   get lastZxid(): Zxid {
-    return this.data.tree.lastProcessedZxid;
+    return this.snapshot.tree.lastProcessedZxid;
   }
 
   add(_: LoggedTxn, transaction: Transaction): void {
-    applyTo(this.data, transaction);
+    applyTo(this.snapshot, transaction);
   }
 
-  makeDurable(): Promise<void> {
-    return this.database.replaceBy(this.data);
+  persist(): Promise<void> {
+    return this.database.replaceWith(this.snapshot);
   }
 }

@@ -10,10 +10,10 @@ import {
   EnsembleUnderTest,
   eventually,
   GENEROUS_LIMITS,
-  type Maker,
+  type Implementation,
   type MemberPorts,
 } from '#testing/processes/ensemble-under-test.node.js';
-import { type Gate, openGate } from '#testing/processes/switchable-proxy.node.js';
+import { type SwitchableProxy, startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
 const MULTI_ADDRESS = { 'multiAddress.enabled': 'true' };
 const SILENT = { info() {}, warn() {}, error() {} };
@@ -21,7 +21,7 @@ const SILENT = { info() {}, warn() {}, error() {} };
 /** A network in which each member has an address: its ports lead to the member, or refuse when the network is down. */
 class OneNetwork implements AsyncDisposable {
   readonly ports = new Map<number, MemberPorts>();
-  private gates: Gate[] = [];
+  private gates: SwitchableProxy[] = [];
   private readonly members: readonly EnsembleMember[];
 
   private constructor(members: readonly EnsembleMember[]) {
@@ -39,7 +39,10 @@ class OneNetwork implements AsyncDisposable {
   async up(): Promise<void> {
     for (const { id, quorumPort, electionPort } of this.members) {
       const here = this.ports.get(id) as MemberPorts;
-      this.gates.push(await openGate(quorumPort, here.quorumPort), await openGate(electionPort, here.electionPort));
+      this.gates.push(
+        await startSwitchableProxy(quorumPort, here.quorumPort),
+        await startSwitchableProxy(electionPort, here.electionPort),
+      );
     }
   }
 
@@ -53,7 +56,7 @@ class OneNetwork implements AsyncDisposable {
 }
 
 describeWithPeers([peers.apacheServer], 'members with two addresses each', () => {
-  test.each<{ makers: readonly Maker[] }>([
+  test.each<{ makers: readonly Implementation[] }>([
     { makers: ['apache', 'ours', 'apache'] },
     { makers: ['apache', 'ours', 'ours'] },
   ])('find each other through the network that is left: $makers', async ({ makers }) => {
@@ -64,10 +67,10 @@ describeWithPeers([peers.apacheServer], 'members with two addresses each', () =>
     const properties = { 'zookeeper.multiAddress.enabled': 'true' };
     await Promise.all(
       makers.map((maker, index) =>
-        maker === 'ours' ? zoo.startOurs(index + 1) : zoo.startApache(index + 1, { properties }),
+        maker === 'ours' ? zoo.startZoowalk(index + 1) : zoo.startApache(index + 1, { properties }),
       ),
     );
-    await zoo.allServe();
+    await zoo.waitUntilServing();
     await Promise.all([one.down(), other.down()]);
     for (const [name, network] of Object.entries({ one, other })) {
       await eventually('nobody leads', async () => {
@@ -75,7 +78,7 @@ describeWithPeers([peers.apacheServer], 'members with two addresses each', () =>
         return !modes.includes('leader');
       });
       await network.up();
-      await zoo.allServe();
+      await zoo.waitUntilServing();
       const client = await connect(zoo.connectString, { log: SILENT });
       expect(await client.create(`/${name}`)).toBe(`/${name}`);
       await client.close();

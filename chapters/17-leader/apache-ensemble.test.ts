@@ -4,11 +4,11 @@
  */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
-import { EnsembleUnderTest, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, type Implementation } from '#testing/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const KILLS = 7;
@@ -17,41 +17,41 @@ const LONG_ABSENCE_WRITES = 600;
 const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };
 
 describeWithPeers([peers.apacheServer], 'members that are killed while clients write', () => {
-  test.each<{ makers: readonly Maker[] }>([
+  test.each<{ makers: readonly Implementation[] }>([
     { makers: ['ours', 'ours', 'apache'] },
     { makers: ['ours', 'apache', 'apache'] },
     { makers: ['ours', 'apache', 'ours', 'apache', 'ours'] },
   ])('lose nothing: $makers', async ({ makers }) => {
     const ids = makers.map((_, index) => index + 1);
-    const start = (id: number) => zoo.start(id, makers[id - 1] as Maker);
+    const start = (id: number) => zoo.start(id, makers[id - 1] as Implementation);
     await using zoo = await EnsembleUnderTest.plan(ids, [], SETTINGS);
     await Promise.all(ids.map(start));
-    let leader = await zoo.allServe();
+    let leader = await zoo.waitUntilServing();
     const load = await EnsembleLoad.start(zoo.connectString, '/load');
     for (let kill = 0; kill < KILLS; kill++) {
-      await load.writes(100);
+      await load.waitForWrites(100);
       // In turn the leader, and one of the others.
       const victim = kill % 2 === 0 ? leader : (ids.filter((id) => id !== leader)[kill % (ids.length - 1)] as number);
       await zoo.kill(victim);
       if (kill % 3 === 2) rmSync(zoo.member(victim).dataDir, { recursive: true });
-      await load.writes(kill % 3 === 1 ? LONG_ABSENCE_WRITES : 100);
+      await load.waitForWrites(kill % 3 === 1 ? LONG_ABSENCE_WRITES : 100);
       await load.pauseWhile(start(victim));
-      leader = await zoo.allServe();
+      leader = await zoo.waitUntilServing();
     }
     // A snapshot that Apache's server took during writes may be a transaction ahead of its digest, which is counted once,
     // after a start. A tree that is another one is counted with each write.
     const apaches = ids.filter((id) => makers[id - 1] === 'apache');
     const mismatches = () => Promise.all(apaches.map((id) => digestMismatches(zoo, id)));
-    await load.writes(100);
+    await load.waitForWrites(100);
     const before = await mismatches();
-    await load.writes(100);
+    await load.waitForWrites(100);
     await expectAllThere(zoo, load);
     expect(await mismatches()).toEqual(before);
   });
 });
 
 async function digestMismatches(zoo: EnsembleUnderTest, id: number): Promise<number> {
-  const report = await fourLetterWord(zoo.member(id).clientPort, 'mntr');
+  const report = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
   const line = /^zk_digest_mismatches_count\t(\d+)$/m;
   expect(report).toMatch(line);
   return Number(line.exec(report)?.[1]);
@@ -59,6 +59,6 @@ async function digestMismatches(zoo: EnsembleUnderTest, id: number): Promise<num
 
 async function expectAllThere(zoo: EnsembleUnderTest, load: EnsembleLoad): Promise<void> {
   const acknowledged = await load.stop();
-  const tree = await treeOfAll(zoo);
+  const tree = await readConvergedTree(zoo);
   expect(acknowledged.filter((path) => !(path in tree))).toEqual([]);
 }

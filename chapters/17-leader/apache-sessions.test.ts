@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
@@ -10,7 +10,7 @@ import {
   EnsembleUnderTest,
   eventually,
   GENEROUS_LIMITS,
-  type Maker,
+  type Implementation,
 } from '#testing/processes/ensemble-under-test.node.js';
 
 const SETTINGS = { ...GENEROUS_LIMITS, localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' };
@@ -18,15 +18,15 @@ const SILENT = { info() {}, warn() {}, error() {} };
 
 describeWithPeers([peers.apacheServer], 'local sessions of an ensemble of Apache’s servers and ours', () => {
   // The one that has the greatest number leads.
-  test.each<{ makers: readonly Maker[] }>([
+  test.each<{ makers: readonly Implementation[] }>([
     { makers: ['ours', 'apache', 'apache'] },
     { makers: ['apache', 'apache', 'ours'] },
   ])('write, and become global before they have an ephemeral node: $makers', async ({ makers }) => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
     await Promise.all(makers.map((maker, index) => zoo.start(index + 1, maker)));
-    await zoo.allServe();
+    await zoo.waitUntilServing();
     const globalSessions = async (id: number) =>
-      /^zk_global_sessions\t(\d+)$/m.exec(await fourLetterWord(zoo.member(id).clientPort, 'mntr'))?.[1];
+      /^zk_global_sessions\t(\d+)$/m.exec(await sendFourLetterWord(zoo.member(id).clientPort, 'mntr'))?.[1];
     const clients = [];
     for (const { id, clientPort } of zoo.members.values()) {
       const client = await connect(`127.0.0.1:${clientPort}`, { log: SILENT });
@@ -48,37 +48,40 @@ describeWithPeers([peers.apacheServer], 'local sessions of an ensemble of Apache
 });
 
 describeWithPeers([peers.apacheServer], 'the last member of an ensemble', () => {
-  test.each<Maker>(['ours', 'apache'])('of %s is read from, and left when the others are back', async (maker) => {
-    const readOnlyMode = { 'readonlymode.enabled': 'true' };
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...SETTINGS, ...readOnlyMode });
-    const start = (id: number): Promise<unknown> => {
-      const isOurs = (maker === 'ours') === (id === 1);
-      return isOurs ? zoo.startOurs(id) : zoo.startApache(id, { properties: readOnlyMode });
-    };
-    await Promise.all([1, 2, 3].map(start));
-    await zoo.allServe();
-    const writer = await connect(zoo.connectString, { log: SILENT });
-    await writer.create('/payout', 'batch=7');
-    await writer.close();
-    await eventually('server 1 has it', async () => {
-      const client = await connect(`127.0.0.1:${zoo.member(1).clientPort}`, { log: SILENT });
-      const stat = await client.exists('/payout');
-      await client.close();
-      return stat !== null;
-    });
-    await Promise.all([zoo.kill(2), zoo.kill(3)]);
-    await eventually('server 1 can be read from', async () => {
-      const answer = await fourLetterWord(zoo.member(1).clientPort, 'srvr').catch(() => '');
-      return answer.includes('\nMode: read-only\n');
-    });
-    const reader = await connect(zoo.connectString, { canBeReadOnly: true, log: SILENT });
-    expect(reader.state).toBe('ConnectedReadOnly');
-    expect((await reader.getData('/payout')).data?.toString()).toBe('batch=7');
-    await expect(reader.setData('/payout', '')).rejects.toThrow('NotReadOnly');
-    await Promise.all([start(2), start(3)]);
-    await eventually('the client can write', () => reader.state === 'SyncConnected');
-    await reader.setData('/payout', 'batch=8');
-    await reader.close();
-    proves('EL-17', 'CH-6', 'PR-15');
-  });
+  test.each<Implementation>(['ours', 'apache'])(
+    'of %s is read from, and left when the others are back',
+    async (maker) => {
+      const readOnlyMode = { 'readonlymode.enabled': 'true' };
+      await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...SETTINGS, ...readOnlyMode });
+      const start = (id: number): Promise<unknown> => {
+        const isOurs = (maker === 'ours') === (id === 1);
+        return isOurs ? zoo.startZoowalk(id) : zoo.startApache(id, { properties: readOnlyMode });
+      };
+      await Promise.all([1, 2, 3].map(start));
+      await zoo.waitUntilServing();
+      const writer = await connect(zoo.connectString, { log: SILENT });
+      await writer.create('/payout', 'batch=7');
+      await writer.close();
+      await eventually('server 1 has it', async () => {
+        const client = await connect(`127.0.0.1:${zoo.member(1).clientPort}`, { log: SILENT });
+        const stat = await client.exists('/payout');
+        await client.close();
+        return stat !== null;
+      });
+      await Promise.all([zoo.kill(2), zoo.kill(3)]);
+      await eventually('server 1 can be read from', async () => {
+        const answer = await sendFourLetterWord(zoo.member(1).clientPort, 'srvr').catch(() => '');
+        return answer.includes('\nMode: read-only\n');
+      });
+      const reader = await connect(zoo.connectString, { canBeReadOnly: true, log: SILENT });
+      expect(reader.state).toBe('ConnectedReadOnly');
+      expect((await reader.getData('/payout')).data?.toString()).toBe('batch=7');
+      await expect(reader.setData('/payout', '')).rejects.toThrow('NotReadOnly');
+      await Promise.all([start(2), start(3)]);
+      await eventually('the client can write', () => reader.state === 'SyncConnected');
+      await reader.setData('/payout', 'batch=8');
+      await reader.close();
+      proves('EL-17', 'CH-6', 'PR-15');
+    },
+  );
 });

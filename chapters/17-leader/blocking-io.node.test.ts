@@ -4,9 +4,9 @@ import { rmSync } from 'node:fs';
 import { connect as connectSocket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { digestOf } from '#03-acl/auth-providers.js';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 import { programArguments, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
@@ -23,7 +23,7 @@ const SETTINGS = {
   'autopurge.purgeInterval': '200ms',
   'admin.serverAddress': '127.0.0.1',
   'admin.rateLimiterIntervalInMS': '0',
-  'DigestAuthenticationProvider.superDigest': digestOf(SUPER_USER),
+  'DigestAuthenticationProvider.superDigest': generateDigest(SUPER_USER),
 };
 /** These don't wait for a local disk: the kernel answers from memory. */
 const HARMLESS = /^BLOCKING (fstatSync \d+|closeSync \d+|\w+ \/proc\/.*)$/;
@@ -54,12 +54,12 @@ test('writes, snapshots, purges, a reconfig, DIFF, SNAP, monitoring, a backup an
   zoo.configOf = (id) => ({ ...configOf(id), 'admin.serverPort': String(adminPorts[id]) });
   const started: ZoowalkProcess[] = [];
   const start = async (id: number): Promise<ZoowalkProcess> => {
-    const server = await zoo.startOurs(id, { program: ['--import', TRACER, ...programArguments()] });
+    const server = await zoo.startZoowalk(id, { program: ['--import', TRACER, ...programArguments()] });
     started.push(server);
     return server;
   };
   const servers = await Promise.all([1, 2, 3].map(start));
-  const leaderId = await zoo.allServe();
+  const leaderId = await zoo.waitUntilServing();
   const leader = servers[leaderId - 1] as ZoowalkProcess;
   const followerId = leaderId === 1 ? 2 : 1;
   const client = await connect(zoo.connectStringOf(leaderId));
@@ -67,22 +67,23 @@ test('writes, snapshots, purges, a reconfig, DIFF, SNAP, monitoring, a backup an
   const write = (count: number) => Promise.all(Array.from({ length: count }, () => client.setData('/a', 'x')));
 
   while (!leader.logText().includes('purged: ')) await write(50);
-  await client.reconfigure({ joining: [zoo.lineOf(followerId)] });
+  await client.reconfigure({ joining: [zoo.serverSpecOf(followerId)] });
 
   // More than the 500 transactions that the leader keeps in memory.
   await zoo.kill(followerId);
   await write(600);
   await start(followerId);
-  await leader.logged(/is sent 6\d\d transactions/);
-  await zoo.allServe();
+  await leader.waitForLog(/is sent 6\d\d transactions/);
+  await zoo.waitUntilServing();
 
   await zoo.kill(followerId);
   rmSync(zoo.member(followerId).dataDir, { recursive: true });
-  await (await start(followerId)).logged(/taking over the whole tree/);
-  await zoo.allServe();
+  await (await start(followerId)).waitForLog(/taking over the whole tree/);
+  await zoo.waitUntilServing();
   await client.close();
 
-  for (const word of fourLetterWords().keys()) expect(await askAndHalfClose(leader.port, word), word).not.toBe('');
+  for (const word of createFourLetterWords().keys())
+    expect(await askAndHalfClose(leader.port, word), word).not.toBe('');
   const admin = async (path: string, request: RequestInit = {}): Promise<ArrayBuffer> => {
     const headers = { Authorization: `digest ${SUPER_USER}` };
     const response = await fetch(`http://127.0.0.1:${adminPorts[leaderId]}/commands/${path}`, { ...request, headers });
@@ -91,7 +92,7 @@ test('writes, snapshots, purges, a reconfig, DIFF, SNAP, monitoring, a backup an
   };
   for (const command of ['stats', 'dirs', 'last_snapshot', 'monitor', 'configuration']) await admin(command);
   await admin('restore', { method: 'POST', body: await admin('snapshot') });
-  await zoo.allServe();
+  await zoo.waitUntilServing();
 
   expect(leader.logText()).toContain('BLOCKING renameSync');
   expect([...new Set(started.flatMap(blockingCallsWhileServing))]).toEqual([]);

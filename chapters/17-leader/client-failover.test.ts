@@ -10,7 +10,7 @@ import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { openNodeClient } from '#testing/peers/node-client.node.js';
 import { cClientBinary, peers, systemPython, zkCliScript } from '#testing/peers/peers.node.js';
 import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
-import { converse } from '#testing/processes/interactive-process.node.js';
+import { spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
 /** The nodes of kazoo, cli_mt, zkCli.sh and node-zookeeper-client: each has made its own. */
 const NODES = ['/kazoo', '/c', '/shell', '/node'] as const;
@@ -24,18 +24,18 @@ describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'clients of others'
       return Promise.all(NODES.map(async (path) => (await us.getData(path)).stat));
     };
 
-    await using kazoo = converse(systemPython, ['-c', kazooProgram(zoo.connectString)]);
+    await using kazoo = spawnInteractive(systemPython, ['-c', kazooProgram(zoo.connectString)]);
     await kazoo.waitFor(/data before\n/);
-    await using cClient = converse(cClientBinary, ['-h', zoo.connectString]);
+    await using cClient = spawnInteractive(cClientBinary, ['-h', zoo.connectString]);
     await cClient.waitFor(/CONNECTED_STATE\n/);
-    cClient.type('create +e /c');
+    cClient.sendLine('create +e /c');
     await cClient.waitFor(/name = \/c\n/);
-    cClient.type('get /c');
+    cClient.sendLine('get /c');
     await cClient.waitFor(/ephemeralOwner.*\n/);
-    await using shell = converse(zkCliScript, ['-server', zoo.connectString], zkCliEnvironment());
+    await using shell = spawnInteractive(zkCliScript, ['-server', zoo.connectString], zkCliEnvironment());
     await shell.waitFor(/state:SyncConnected type:None/);
-    shell.type('create -e /shell before');
-    shell.type('get -s -w /shell');
+    shell.sendLine('create -e /shell before');
+    shell.sendLine('get -s -w /shell');
     await shell.waitFor(/ephemeralOwner = .*\n/);
     await using node = await openNodeClient(zoo.connectString);
     await node.create('/node', 'before', 'ephemeral');

@@ -1,17 +1,17 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
-import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
+import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
 test('one write, all the way', async () => {
-  const serving = await ServingEnsemble.start({ observers: 1 });
+  const serving = await RecordedEnsemble.start({ observers: 1 });
   const { zoo } = serving;
   const w1 = await serving.client('w1', 1);
   const startMs = zoo.simulation.nowMs;
-  const tookMs = await serving.timeOf(() => w1.setData('/payout', 'batch=8'));
+  const tookMs = await serving.measureMs(() => w1.setData('/payout', 'batch=8'));
   await zoo.simulation.runFor(10);
   expect(TEXT.table('| ms | from | to | |')).toEqual(serving.rowsSince(startMs));
   expect(TEXT.prose).toContain(`\`w1\` has its answer after ${tookMs.toFixed(1)} ms.`);
@@ -24,13 +24,13 @@ test('what it costs, on which server', async () => {
     ['a follower', 1],
     ['an observer', 4],
   ] as const) {
-    const serving = await ServingEnsemble.start({ observers: 1 });
+    const serving = await RecordedEnsemble.start({ observers: 1 });
     const w1 = await serving.client('w1', to);
     const writes: number[] = [];
     const reads: number[] = [];
     for (let i = 0; i < 200; i++) {
-      writes.push(await serving.timeOf(() => w1.setData('/payout', 'batch=8')));
-      reads.push(await serving.timeOf(() => w1.getData('/payout')));
+      writes.push(await serving.measureMs(() => w1.setData('/payout', 'batch=8')));
+      reads.push(await serving.measureMs(() => w1.getData('/payout')));
     }
     rows.push([server, `${median(writes).toFixed(1)} ms`, `${median(reads).toFixed(1)} ms`]);
   }
@@ -44,11 +44,11 @@ test('who is waited for', async () => {
     ['`zoo2`', [2]],
     ['`zoo1` and `zoo2`', [1, 2]],
   ] as const) {
-    const serving = await ServingEnsemble.start();
+    const serving = await RecordedEnsemble.start();
     const w1 = await serving.client('w1', 3);
     for (const id of ids) serving.zoo.member(id).machine.freeze(5000);
     const writes: number[] = [];
-    for (let i = 0; i < 50; i++) writes.push(await serving.timeOf(() => w1.setData('/payout', 'batch=8')));
+    for (let i = 0; i < 50; i++) writes.push(await serving.measureMs(() => w1.setData('/payout', 'batch=8')));
     rows.push([who, `${median(writes).toFixed(1)} ms`, `${Math.round(Math.max(...writes))} ms`]);
   }
   const header = '| stands still for five seconds | half of the writes take at most | the longest takes |';
@@ -56,7 +56,7 @@ test('who is waited for', async () => {
 });
 
 test('many writes at once', async () => {
-  const serving = await ServingEnsemble.start();
+  const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   await serving.client('first', 1);
   const clients = await zoo.settle(
@@ -64,15 +64,15 @@ test('many writes at once', async () => {
   );
   await zoo.simulation.runFor(100);
   const startMs = zoo.simulation.nowMs;
-  const tookMs = await serving.timeOf(() => Promise.all(clients.map((each) => each.setData('/payout', 'batch=8'))));
-  const { zoo1, zoo2, zoo3 } = serving.syncsSince(startMs);
+  const tookMs = await serving.measureMs(() => Promise.all(clients.map((each) => each.setData('/payout', 'batch=8'))));
+  const { zoo1, zoo2, zoo3 } = serving.fsyncsSince(startMs);
   expect(TEXT.prose).toContain(
     `All have their answers after ${tookMs.toFixed(0)} ms. \`zoo3\` has synced its log ${zoo3} times, \`zoo1\` ${zoo1} and \`zoo2\` ${zoo2} times.`,
   );
 });
 
 test('a leader that is cut off, and its client is not', async () => {
-  const serving = await ServingEnsemble.start();
+  const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   const { network } = zoo.simulation;
   const w1 = await serving.client('w1', 3);
@@ -82,7 +82,7 @@ test('a leader that is cut off, and its client is not', async () => {
   const error = await zoo.settle(w1.setData('/payout', 'batch=8').catch((thrown: unknown) => thrown));
   expect(error).toBeInstanceOf(KeeperException);
   expect(String(error)).toContain('ConnectionLoss');
-  expect(TEXT.prose).toContain(`After ${wholeMs(zoo.simulation.nowMs - startMs)} ms \`w1\` is told`);
+  expect(TEXT.prose).toContain(`After ${formatRoundedMs(zoo.simulation.nowMs - startMs)} ms \`w1\` is told`);
   await zoo.simulation.runUntil(() => zoo.member(2).state === 'leading', { withinMs: 1000 });
   const w2 = await zoo.settle(zoo.connect('w2', { to: 2 }));
   expect((await zoo.settle(w2.getData('/payout'))).data?.toString()).toBe('batch=7');

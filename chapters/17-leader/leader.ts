@@ -12,72 +12,72 @@ import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { AckQuorum } from '#17-leader/health/ack-quorum-check.js';
-import { LeaderServer, type Proposal } from '#17-leader/leader-zookeeper-server.js';
+import { AckQuorumCheck } from '#17-leader/health/ack-quorum-check.js';
+import { LeaderZooKeeperServer, type Proposal } from '#17-leader/leader-zookeeper-server.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
-import type { LearnerHandler, MasterOfLearners } from '#17-leader/learner-handler.js';
-import { type Asking, LearnerRequests } from '#17-leader/learner-packet-processor.js';
-import { Learners } from '#17-leader/learner-registry.js';
+import type { LearnerHandler, LearnerMaster } from '#17-leader/learner-handler.js';
+import { type LearnerLink, LearnerPacketProcessor } from '#17-leader/learner-packet-processor.js';
+import { LearnerRegistry } from '#17-leader/learner-registry.js';
 import { PING_ROUNDS_PER_TICK, PingRounds } from '#17-leader/ping-rounds.js';
-import { lastUsedEpoch, numberFirstConfiguration } from '#17-leader/reconfig/reconfig-coordinator.js';
-import { CONNECT_RETRY_MS } from '#18-follower/leader-connector.js';
-import { isWhereItWas } from '#25-production-ensemble/membership.js';
+import { lastUsedEpoch, versionInitialConfiguration } from '#17-leader/reconfig/reconfig-coordinator.js';
+import { CONNECT_RETRY_WINDOW_MS } from '#18-follower/leader-connector.js';
+import { hasSameQuorumAddresses } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { NewEpoch } from '#29-zab/new-epoch.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 
 /** What exists only while the leader serves clients. */
-interface Leading {
-  readonly server: LeaderServer;
-  readonly requests: LearnerRequests;
+interface BroadcastState {
+  readonly server: LeaderZooKeeperServer;
+  readonly packetProcessor: LearnerPacketProcessor;
   readonly pingRounds: PingRounds;
 }
 
-export class Leader implements Role, MasterOfLearners {
+export class Leader implements Role, LearnerMaster {
   readonly member: EnsembleMember;
   readonly newEpoch: NewEpoch;
   /** Settles when the leader serves clients. */
   readonly serving: Promise<void>;
   readonly restored: Promise<void> | null;
-  private readonly over: Promise<void>;
-  private readonly learners: Learners;
-  private readonly ackQuorum: AckQuorum;
+  private readonly stopped: Promise<void>;
+  private readonly learners: LearnerRegistry;
+  private readonly ackQuorumCheck: AckQuorumCheck;
   /** By which it listens for them. */
-  private readonly firstConfiguration: QuorumVerifier;
-  private leading: Leading | null = null;
-  private isOver = false;
+  private readonly initialConfiguration: QuorumVerifier;
+  private broadcast: BroadcastState | null = null;
+  private isStopped = false;
   private timer: Timer | null = null;
-  private hasRestored!: () => void;
-  private serves!: () => void;
-  private end!: () => void;
-  private endWith!: (error: unknown) => void;
+  private resolveRestored!: () => void;
+  private resolveServing!: () => void;
+  private shutdown!: () => void;
+  private fail!: (error: unknown) => void;
 
   constructor(member: EnsembleMember) {
     this.member = member;
-    this.firstConfiguration = member.membership.inForce;
+    this.initialConfiguration = member.membership.committed;
     this.newEpoch = new NewEpoch(member);
-    this.ackQuorum = new AckQuorum(member);
-    this.learners = new Learners(this, {
-      left: (id) => {
-        this.leading?.server.left(id);
-        this.leading?.pingRounds.forget(id);
+    this.ackQuorumCheck = new AckQuorumCheck(member);
+    this.learners = new LearnerRegistry(this, {
+      onDisconnect: (id) => {
+        this.broadcast?.server.removeLearner(id);
+        this.broadcast?.pingRounds.removeLearner(id);
       },
-      failed: (error) => this.endWith(error),
+      onFailure: (error) => this.fail(error),
     });
     this.serving = new Promise((resolve) => {
-      this.serves = resolve;
+      this.resolveServing = resolve;
     });
     this.restored =
       member.restore &&
       new Promise((resolve) => {
-        this.hasRestored = resolve;
+        this.resolveRestored = resolve;
       });
-    this.over = new Promise((resolve, reject) => {
-      this.end = resolve;
-      this.endWith = reject;
+    this.stopped = new Promise((resolve, reject) => {
+      this.shutdown = resolve;
+      this.fail = reject;
     });
     // It may fail when nobody waits for it any more.
-    this.over.catch(() => {});
+    this.stopped.catch(() => {});
   }
 
   // --------------------------------------------------------------------------------------- life cycle
@@ -87,26 +87,26 @@ export class Leader implements Role, MasterOfLearners {
     // A configuration that was learned during the election must be durable before this server begins an epoch under it.
     if (member.configurationStore.pending) await member.configurationStore.pending;
     // Before others can come: they alone may be a quorum, and would decide on an epoch that is too early.
-    const joined = this.newEpoch.join(member.id, lastUsedEpoch(member));
-    joined.catch(() => {});
+    const proposedEpoch = this.newEpoch.getEpochToPropose(member.id, lastUsedEpoch(member));
+    proposedEpoch.catch(() => {});
     const listeners = await this.listen();
     try {
-      await Promise.race([this.over, this.lead(joined)]);
-      await this.over;
+      await Promise.race([this.stopped, this.lead(proposedEpoch)]);
+      await this.stopped;
     } finally {
-      this.isOver = true;
+      this.isStopped = true;
       this.timer?.cancel();
-      this.leading?.server.stop();
+      this.broadcast?.server.stop();
       this.learners.close('is not led from here any more');
       await Promise.all(listeners.map((listener) => listener.close()));
-      if (member.restore) await member.restore.giveUp('This server has ceased to lead');
-      await member.database.bringForward(this.pending);
-      member.epochs.reached(member.database.lastLoggedZxid);
+      if (member.restore) await member.restore.abort('This server has ceased to lead');
+      await member.database.applyUncommitted(this.outstandingProposals);
+      member.epochs.advanceToZxid(member.database.lastLoggedZxid);
     }
   }
 
   stop(): void {
-    this.end();
+    this.shutdown();
   }
 
   /** @throws {NetworkError} (as a rejection) */
@@ -115,133 +115,135 @@ export class Leader implements Role, MasterOfLearners {
       return await listenForLearners(this.member, (connection) => this.learners.accept(connection));
     } catch (error) {
       // As a candidate, this server would win the next election too. It sits out until its followers have held one.
-      const timer = this.member.world.clock.schedule(2 * CONNECT_RETRY_MS, () => this.end());
-      await this.over.finally(() => timer.cancel());
+      const timer = this.member.world.clock.schedule(2 * CONNECT_RETRY_WINDOW_MS, () => this.shutdown());
+      await this.stopped.finally(() => timer.cancel());
       throw error;
     }
   }
 
-  private resign(why: string): void {
-    if (this.isOver) return;
-    this.isOver = true;
-    this.member.world.log.warn(`no longer leading: ${why}`);
-    this.end();
+  private stepDown(reason: string): void {
+    if (this.isStopped) return;
+    this.isStopped = true;
+    this.member.world.log.warn(`no longer leading: ${reason}`);
+    this.shutdown();
   }
 
   /**
-   * @param joined gives the new epoch
+   * @param proposedEpoch gives the new epoch
    * @throws {DiskError} (as a rejection)
    */
-  private async lead(joined: Promise<bigint>): Promise<void> {
+  private async lead(proposedEpoch: Promise<bigint>): Promise<void> {
     const { member, newEpoch } = this;
     const { clock, log } = member.world;
     this.enforceInitLimit(clock.monotonicMs());
-    const own = { epoch: member.epochs.current, zxid: member.database.lastLoggedZxid };
-    const epoch = await joined;
-    numberFirstConfiguration(member, epoch);
+    const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastLoggedZxid };
+    const epoch = await proposedEpoch;
+    versionInitialConfiguration(member, epoch);
     if (member.configurationStore.pending) {
       await member.configurationStore.pending;
-      if (this.isOver) return;
+      if (this.isStopped) return;
     }
-    await newEpoch.promise(member.id, own);
-    if (member.restore && !this.isOver) {
-      await member.restore.putInPlace(member.database, epoch);
-      if (this.isOver) return;
-      this.hasRestored();
+    await newEpoch.waitForEpochAck(member.id, stateSummary);
+    if (member.restore && !this.isStopped) {
+      await member.restore.install(member.database, epoch);
+      if (this.isStopped) return;
+      this.resolveRestored();
     }
-    await newEpoch.follow(member.id);
-    if (this.isOver) return;
+    await newEpoch.waitForNewLeaderAck(member.id);
+    if (this.isStopped) return;
     member.restore?.commit();
     this.timer?.cancel();
     // What an earlier leader had proposed: a quorum of it knows now, and one of the configuration before it.
     const { proposed } = member.membership;
-    if (member.limits.reconfigEnabled && proposed !== null) member.membership.activate(proposed);
-    const pingRounds = new PingRounds(member.server.tickTimeMs, clock.monotonicMs());
-    const server = new LeaderServer({
+    if (member.quorumConfig.reconfigEnabled && proposed !== null) member.membership.activate(proposed);
+    const pingRounds = new PingRounds(member.serverConfig.tickTimeMs, clock.monotonicMs());
+    const server = new LeaderZooKeeperServer({
       member,
       epoch,
-      audience: this.learners,
+      learners: this.learners,
       expiryHorizonMs: (nowMs) => pingRounds.expiryHorizonMs(nowMs, this.learners.syncedIds),
-      resign: (why) => this.resign(why),
-      failed: (error) => this.endWith(error),
+      stepDown: (reason) => this.stepDown(reason),
+      onFailure: (error) => this.fail(error),
     });
-    this.leading = { server, requests: new LearnerRequests(server, member), pingRounds };
-    member.established(epoch);
-    server.server.start();
+    this.broadcast = { server, packetProcessor: new LearnerPacketProcessor(server, member), pingRounds };
+    member.onEpochEstablished(epoch);
+    server.zkServer.start();
     log.info(`serving clients as the leader, in epoch ${epoch}`);
-    this.serves();
-    this.watchOver();
+    this.resolveServing();
+    this.checkQuorum();
   }
 
   /** Steps down when no quorum has formed within `initLimit`. The time starts over while a follower is receiving data. */
   private enforceInitLimit(sinceMs: number): void {
-    const { world, limits, server } = this.member;
-    const leftMs = sinceMs + limits.initLimitTicks * server.tickTimeMs - world.clock.monotonicMs();
-    this.timer = world.clock.schedule(Math.max(0, leftMs), () => {
+    const { world, quorumConfig, serverConfig } = this.member;
+    const remainingMs = sinceMs + quorumConfig.initLimitTicks * serverConfig.tickTimeMs - world.clock.monotonicMs();
+    this.timer = world.clock.schedule(Math.max(0, remainingMs), () => {
       const { lastFollowerTransferMs } = this.learners;
       if (lastFollowerTransferMs > sinceMs) this.enforceInitLimit(lastFollowerTransferMs);
-      else this.resign(`no quorum has followed within ${limits.initLimitTicks} ticks`);
+      else this.stepDown(`no quorum has followed within ${quorumConfig.initLimitTicks} ticks`);
     });
   }
 
-  private get pending(): readonly Proposal[] {
-    return this.leading?.server.proposals.pending ?? [];
+  private get outstandingProposals(): readonly Proposal[] {
+    return this.broadcast?.server.proposals.outstandingProposals ?? [];
   }
 
   /** Each half tick says that this server lives, and looks whether enough others do. */
-  private watchOver(): void {
-    const { id, world, server, verifier, membership } = this.member;
-    if (this.isOver || this.leading === null) return;
-    this.learners.dropLagging(this.leading.server.lastProposedZxid);
-    this.leading.pingRounds.begin(world.clock.monotonicMs());
-    this.learners.ping(encodePacket(PacketType.ping, this.leading.server.proposals.pingZxid));
-    const inStep = new Set([id, ...this.learners.syncedIds]);
-    const { inForce } = membership;
-    if (inForce instanceof QuorumOracleMaj) {
-      inForce.followersChanged(inStep.size - 1);
+  private checkQuorum(): void {
+    const { id, world, serverConfig, verifier, membership } = this.member;
+    if (this.isStopped || this.broadcast === null) return;
+    this.learners.disconnectLaggingFollowers(this.broadcast.server.lastProposedZxid);
+    this.broadcast.pingRounds.startRound(world.clock.monotonicMs());
+    this.learners.ping(encodePacket(PacketType.ping, this.broadcast.server.proposals.pingZxid));
+    const syncedIds = new Set([id, ...this.learners.syncedIds]);
+    const { committed } = membership;
+    if (committed instanceof QuorumOracleMaj) {
+      committed.onFollowerCountChange(syncedIds.size - 1);
       // What waits for a follower that is gone needs no word of it, if the oracle says so.
-      this.leading.server.proposals.acknowledged(id, NO_ZXID);
+      this.broadcast.server.proposals.processAck(id, NO_ZXID);
     }
-    const blocked = this.ackQuorum.check(inStep, this.learners.followers);
+    const blockedReason = this.ackQuorumCheck.check(syncedIds, this.learners.syncedFollowerIds);
     // Nobody else can take over, and nobody's leaving would end its time.
     if (
-      inForce.votingMembers.size === 1 &&
-      inForce.votingMembers.has(id) &&
-      !isWhereItWas(id, this.firstConfiguration, inForce)
+      committed.votingMembers.size === 1 &&
+      committed.votingMembers.has(id) &&
+      !hasSameQuorumAddresses(id, this.initialConfiguration, committed)
     ) {
-      this.resign('it has another address now');
-    } else if (blocked !== null) {
-      this.resign(blocked);
-    } else if (verifier.containsQuorum(inStep)) {
-      this.timer = world.clock.schedule(server.tickTimeMs / PING_ROUNDS_PER_TICK, () => this.watchOver());
-    } else this.resign(`only the servers ${[...inStep].join(', ')} are left, which are no quorum`);
+      this.stepDown('it has another address now');
+    } else if (blockedReason !== null) {
+      this.stepDown(blockedReason);
+    } else if (verifier.containsQuorum(syncedIds)) {
+      this.timer = world.clock.schedule(serverConfig.tickTimeMs / PING_ROUNDS_PER_TICK, () => this.checkQuorum());
+    } else this.stepDown(`only the servers ${[...syncedIds].join(', ')} are left, which are no quorum`);
   }
 
   // ---------------------------------------------------------------------------------------- learners
 
-  introduced(learner: LearnerHandler, id: ServerId | null): ServerId {
-    return this.learners.introduced(learner, id);
+  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId {
+    return this.learners.register(learner, id);
   }
 
-  keepInformed(learner: LearnerHandler): void {
-    this.learners.keepInformed(learner);
-    if (learner.isFollower) this.leading?.server.proposals.proposeTo((packet) => learner.channel.send(packet));
+  startForwarding(learner: LearnerHandler): void {
+    this.learners.startForwarding(learner);
+    if (learner.isFollower)
+      this.broadcast?.server.proposals.sendOutstandingProposals((packet) => learner.channel.send(packet));
   }
 
-  take(learner: Asking, packet: QuorumPacket): void {
-    this.leading?.requests.take(learner, packet);
-    if (packet.type === PacketType.ping) this.leading?.pingRounds.replied(learner.id);
+  processPacket(learner: LearnerLink, packet: QuorumPacket): void {
+    this.broadcast?.packetProcessor.processPacket(learner, packet);
+    if (packet.type === PacketType.ping) this.broadcast?.pingRounds.onPingReply(learner.id);
   }
 
   batchDone(): void {
-    if (this.leading === null) return;
-    this.leading.server.server.batchDone();
+    if (this.broadcast === null) return;
+    this.broadcast.server.zkServer.onBatchDone();
     // Stepping down helps only if the followers can go on without this server's disk.
-    const stall = this.leading.server.logStall;
-    if (stall !== null && this.member.verifier.containsQuorum(this.learners.followers)) this.resign(stall);
+    const stallReason = this.broadcast.server.logStallReason;
+    if (stallReason !== null && this.member.verifier.containsQuorum(this.learners.syncedFollowerIds))
+      this.stepDown(stallReason);
   }
 
   get outstandingBytes(): number {
-    return this.leading?.server.outstandingBytes ?? 0;
+    return this.broadcast?.server.outstandingBytes ?? 0;
   }
 }

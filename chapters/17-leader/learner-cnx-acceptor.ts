@@ -9,25 +9,25 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
  */
 export async function listenForLearners(
   member: EnsembleMember,
-  accept: (connection: Connection) => void,
+  onConnection: (connection: Connection) => void,
   port?: number,
 ): Promise<Listener[]> {
   const { network, log } = member.world;
-  const addresses = ownAddresses(member, port);
-  const attempts = await Promise.allSettled(addresses.map((address) => network.listen(address, accept)));
+  const addresses = listenAddresses(member, port);
+  const results = await Promise.allSettled(addresses.map((address) => network.listen(address, onConnection)));
   const listeners: Listener[] = [];
-  for (const attempt of attempts) {
-    if (attempt.status === 'fulfilled') listeners.push(attempt.value);
-    else log.warn('cannot listen for learners on one of the addresses', attempt.reason);
+  for (const result of results) {
+    if (result.status === 'fulfilled') listeners.push(result.value);
+    else log.warn('cannot listen for learners on one of the addresses', result.reason);
   }
-  const [first] = attempts;
+  const [first] = results;
   if (listeners.length === 0 && first?.status === 'rejected') throw first.reason;
   return listeners;
 }
 
-function ownAddresses({ id, verifier, limits }: EnsembleMember, port?: number): Address[] {
-  const self = verifier.allMembers.get(id)?.addresses ?? [];
-  const addresses = self.map(({ quorum }) => (port === undefined ? quorum : { ...quorum, port }));
-  if (!limits.quorumListenOnAllIps) return addresses;
+function listenAddresses({ id, verifier, quorumConfig }: EnsembleMember, port?: number): Address[] {
+  const serverAddresses = verifier.allMembers.get(id)?.addresses ?? [];
+  const addresses = serverAddresses.map(({ quorum }) => (port === undefined ? quorum : { ...quorum, port }));
+  if (!quorumConfig.quorumListenOnAllIps) return addresses;
   return [...new Set(addresses.map(({ port }) => port))].map((port) => ({ host: '', port }));
 }

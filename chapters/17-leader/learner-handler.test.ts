@@ -10,7 +10,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import { receiveTree } from '#16-leader-follower-sync/snapshot-stream.js';
+import { receiveSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodeInt, encodeLearnerInfo, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 
 /** Why the leader has given up learners. */
-const complaints = (): string[] =>
+const warnings = (): string[] =>
   zoo
     .member(2)
     .machine.logEntries.map(({ message }) => message)
@@ -48,7 +48,7 @@ class ScriptedLearner {
   static async connect(): Promise<ScriptedLearner> {
     const { clock, network } = zoo.simulation.machine('learner').world;
     const channel = new QuorumChannel(clock);
-    channel.believe(1_000_000);
+    channel.setMaxPacketBytes(1_000_000);
     await zoo.settle(channel.connect(network, { host: 'zoo2', port: QUORUM_PORT }));
     return new ScriptedLearner(channel);
   }
@@ -76,12 +76,12 @@ class ScriptedLearner {
   }
 
   next(): Promise<QuorumPacket> {
-    return zoo.settle(this.channel.next());
+    return zoo.settle(this.channel.readPacket());
   }
 
   /** Reads the tree that follows on a SNAP. */
   async takeTree(last: Zxid): Promise<void> {
-    await zoo.settle(receiveTree(this.channel, { extendedTypes: true, digest: true }, last));
+    await zoo.settle(receiveSnapshot(this.channel, { extendedTypes: true, digest: true }, last));
   }
 
   /** Passes over what comes before a packet of that type; answers pings, and keeps proposals. */
@@ -162,7 +162,7 @@ describe('a learner that comes', () => {
     const learner = await ScriptedLearner.connect();
     learner.say(type, zxid(0n), data);
     await expect(learner.next()).rejects.toThrow(ChannelError);
-    expect(complaints()).toEqual([expect.stringContaining(why)]);
+    expect(warnings()).toEqual([expect.stringContaining(why)]);
     proves('ZB-05');
   });
 
@@ -189,7 +189,7 @@ describe('a learner that comes', () => {
     ];
     await first.catchUp(PacketType.observerInfo, 7n);
     await expect(second.catchUp(PacketType.observerInfo, 8n)).rejects.toThrow(ChannelError);
-    expect(complaints()).toEqual([expect.stringContaining('has to come again: 1 others are being brought up to date')]);
+    expect(warnings()).toEqual([expect.stringContaining('has to come again: 1 others are being brought up to date')]);
     await follower.catchUp(PacketType.followerInfo, 3n);
     for (const ready of [first, follower]) {
       ready.say(PacketType.ack, epochZxid(EPOCH));
@@ -208,7 +208,7 @@ describe('a learner that comes', () => {
     learner.say(PacketType.ack, epochZxid(EPOCH + 1n));
     learner.say(PacketType.ping, NONE, Buffer.alloc(0));
     await expect(learner.hear(PacketType.upToDate)).rejects.toThrow(ChannelError);
-    expect(complaints()).toEqual([expect.stringContaining('has answered to a new leader with a packet of type 5')]);
+    expect(warnings()).toEqual([expect.stringContaining('has answered to a new leader with a packet of type 5')]);
     proves('ZB-28', 'ZB-30');
   });
 });
@@ -294,7 +294,7 @@ describe('a learner asks in the name of its clients', () => {
     await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
     expect(zoo.simulation.nowMs - proposedMs).toBeGreaterThanOrEqual(10_000);
     expect(zoo.simulation.nowMs - proposedMs).toBeLessThan(12_500);
-    expect(complaints()).toEqual([
+    expect(warnings()).toEqual([
       expect.stringContaining(`has not acknowledged proposal 0x${proposed.toString(16)} within syncLimit`),
     ]);
     proves('ZB-12');
@@ -303,6 +303,6 @@ describe('a learner asks in the name of its clients', () => {
   test('nothing that no learner asks', async () => {
     learner.say(PacketType.proposal);
     await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
-    expect(complaints()).toEqual([expect.stringContaining("a packet of type 2, which is none of a learner's")]);
+    expect(warnings()).toEqual([expect.stringContaining("a packet of type 2, which is none of a learner's")]);
   });
 });

@@ -11,53 +11,53 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { serverIdOf } from '#09-session-creation/session-handshake.js';
-import { decodeRequest, unknownWrite } from '#12-request-processors/operations/operation-table.js';
+import { decodeRequest, unimplementedWrite } from '#12-request-processors/operations/operation-table.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import type { LeaderServer } from '#17-leader/leader-zookeeper-server.js';
+import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 
 /** A learner that takes part. */
-export interface Asking {
+export interface LearnerLink {
   readonly id: ServerId;
   send(packet: Uint8Array): void;
 }
 
-export class LearnerRequests {
-  private readonly leader: LeaderServer;
+export class LearnerPacketProcessor {
+  private readonly leaderServer: LeaderZooKeeperServer;
   private readonly clock: Clock;
   private readonly metrics: MemberMetrics;
   /** Whether a session that the leader does not know may be open all the same. */
-  private readonly mayBeOpen: (id: SessionId) => boolean;
+  private readonly isForeignLocalSession: (id: SessionId) => boolean;
 
-  constructor(leader: LeaderServer, { id: leaderId, limits, world, metrics }: EnsembleMember) {
+  constructor(leaderServer: LeaderZooKeeperServer, { id: leaderId, quorumConfig, world, metrics }: EnsembleMember) {
     this.metrics = metrics;
-    this.leader = leader;
+    this.leaderServer = leaderServer;
     this.clock = world.clock;
     // Another server's local session: that server sees to it.
-    const ownNumber = Number(BigInt.asUintN(8, leaderId));
-    this.mayBeOpen = (id) => limits.localSessionsEnabled && serverIdOf(id) !== ownNumber;
+    const leaderIdByte = Number(BigInt.asUintN(8, leaderId));
+    this.isForeignLocalSession = (id) => quorumConfig.localSessionsEnabled && serverIdOf(id) !== leaderIdByte;
   }
 
   /** @throws {ChannelError | ArchiveError} what no learner sends */
-  take(learner: Asking, packet: QuorumPacket): void {
-    const { type, zxid: last, data } = packet;
-    if (type === PacketType.ack) this.leader.acknowledged(learner.id, last);
+  processPacket(learner: LearnerLink, packet: QuorumPacket): void {
+    const { type, zxid: packetZxid, data } = packet;
+    if (type === PacketType.ack) this.leaderServer.processAck(learner.id, packetZxid);
     else if (type === PacketType.ping) {
-      this.touched(data ?? NO_BYTES);
-      this.leader.proposals.answered(learner.id, last);
-    } else if (type === PacketType.request) this.passedOn(learner, packet);
-    else if (type === PacketType.revalidate) this.revalidate(learner, data ?? NO_BYTES);
+      this.touchSessions(data ?? NO_BYTES);
+      this.leaderServer.proposals.onPingReply(learner.id, packetZxid);
+    } else if (type === PacketType.request) this.submitLearnerRequest(learner, packet);
+    else if (type === PacketType.revalidate) this.revalidateSession(learner, data ?? NO_BYTES);
     else throw new ChannelError(`has sent a packet of type ${type}, which is none of a learner's`);
   }
 
-  private touched(data: Buffer): void {
+  private touchSessions(data: Buffer): void {
     const archive = new BinaryInputArchive(data);
-    const { sessions } = this.leader.chain;
+    const { sessions } = this.leaderServer.chain;
     while (archive.remainingBytes > 0) {
       const session = sessions.get(sessionId(archive.readLong()));
       const timeoutMs = archive.readInt();
@@ -67,28 +67,28 @@ export class LearnerRequests {
     }
   }
 
-  private revalidate(learner: Asking, data: Buffer): void {
+  private revalidateSession(learner: LearnerLink, data: Buffer): void {
     this.metrics.sessionsRevalidated++;
     const archive = new BinaryInputArchive(data);
     const id = sessionId(archive.readLong());
     const timeoutMs = archive.readInt();
-    const session = this.leader.chain.findSession(id);
+    const session = this.leaderServer.chain.findSession(id);
     const isOpen = session !== undefined && !session.isClosing;
-    if (isOpen) this.leader.chain.moved(session, timeoutMs, learner.id);
-    const answer = new BinaryOutputArchive(9);
-    answer.writeLong(id);
-    answer.writeBoolean(isOpen);
-    learner.send(encodePacket(PacketType.revalidate, zxid(-1n), answer.bytes()));
+    if (isOpen) this.leaderServer.chain.onSessionMoved(session, timeoutMs, learner.id);
+    const reply = new BinaryOutputArchive(9);
+    reply.writeLong(id);
+    reply.writeBoolean(isOpen);
+    learner.send(encodePacket(PacketType.revalidate, zxid(-1n), reply.bytes()));
   }
 
-  private passedOn(learner: Asking, { data, authinfo }: QuorumPacket): void {
+  private submitLearnerRequest(learner: LearnerLink, { data, authinfo }: QuorumPacket): void {
     const bytes = data ?? NO_BYTES;
     const archive = new BinaryInputArchive(bytes, 0, bytes.length, bytes.length);
     const id = sessionId(archive.readLong());
     const xid = archive.readInt();
     const opcode = archive.readInt();
     if (opcode === OpCode.sync) {
-      this.leader.whenInStep(() => learner.send(encodePacket(PacketType.sync, zxid(0n))));
+      this.leaderServer.readBarrier(() => learner.send(encodePacket(PacketType.sync, zxid(0n))));
       return;
     }
     const request: Request = {
@@ -96,33 +96,33 @@ export class LearnerRequests {
       identities: authinfo ?? [],
       xid,
       owner: learner.id,
-      sent: null,
+      raw: null,
       receivedMs: this.clock.monotonicMs(),
       largeBytes: 0,
       awaitsCommit: true,
       txn: null,
-      ...this.read(learner.id, id, opcode, archive),
+      ...this.decodeLearnerRequest(learner.id, id, opcode, archive),
     };
-    this.leader.chain.submit(request);
+    this.leaderServer.chain.submit(request);
   }
 
-  private read(
+  private decodeLearnerRequest(
     owner: ServerId,
     id: SessionId,
     opcode: number,
     archive: BinaryInputArchive,
   ): Pick<Request, 'session' | 'operation' | 'record'> {
-    const { sessions } = this.leader.chain;
+    const { sessions } = this.leaderServer.chain;
     if (opcode === OpCode.createSession) {
       const session = sessions.track(id, archive.readInt());
       session.owner = owner;
       return { session, operation: createSession, record: null };
     }
-    const session = sessions.get(id) ?? { id, timeoutMs: 0, isClosing: !this.mayBeOpen(id), owner };
+    const session = sessions.get(id) ?? { id, timeoutMs: 0, isClosing: !this.isForeignLocalSession(id), owner };
     if (opcode === OpCode.closeSession) return { session, operation: closeSession, record: null };
     const decoded = decodeRequest(opcode, archive);
     // It must get its number all the same: the learner waits for it before it goes on.
-    if (decoded?.operation.kind !== 'write') return { session, operation: unknownWrite, record: null };
+    if (decoded?.operation.kind !== 'write') return { session, operation: unimplementedWrite, record: null };
     return { session, ...decoded };
   }
 }

@@ -7,109 +7,109 @@ import type { Connection } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
-import type { Audience, AudienceCounts } from '#17-leader/leader-zookeeper-server.js';
-import { LearnerHandler, type MasterOfLearners } from '#17-leader/learner-handler.js';
+import type { LearnerCounts, LearnerSet } from '#17-leader/leader-zookeeper-server.js';
+import { LearnerHandler, type LearnerMaster } from '#17-leader/learner-handler.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { headOf } from '#29-zab/quorum-packets.js';
+import { peekPacket } from '#29-zab/quorum-packets.js';
 
 /** Connections that have not said yet who they are; and learners that this configuration does not know. */
-const MAX_UNKNOWN = 100;
+const MAX_UNKNOWN_LEARNERS = 100;
 
-interface Departures {
+interface LearnerRegistryCallbacks {
   /** A server is gone, and has not connected again. */
-  left(id: ServerId): void;
+  onDisconnect(id: ServerId): void;
   /** It is this server that can't go on. */
-  failed(error: unknown): void;
+  onFailure(error: unknown): void;
 }
 
-export class Learners implements Audience {
-  private readonly master: MasterOfLearners;
-  private readonly departures: Departures;
-  private readonly all = new Set<LearnerHandler>();
+export class LearnerRegistry implements LearnerSet {
+  private readonly learnerMaster: LearnerMaster;
+  private readonly callbacks: LearnerRegistryCallbacks;
+  private readonly handlers = new Set<LearnerHandler>();
   /** Those who are sent what happens. */
-  private readonly informed = new Set<LearnerHandler>();
-  private lastGivenId = serverId(0n);
-  private isOver = false;
+  private readonly forwarding = new Set<LearnerHandler>();
+  private lastAssignedId = serverId(0n);
+  private isClosed = false;
 
-  constructor(master: MasterOfLearners, departures: Departures) {
-    this.master = master;
-    this.departures = departures;
+  constructor(learnerMaster: LearnerMaster, callbacks: LearnerRegistryCallbacks) {
+    this.learnerMaster = learnerMaster;
+    this.callbacks = callbacks;
   }
 
   accept(connection: Connection): void {
-    const channel = new QuorumChannel(this.master.member.world.clock);
+    const channel = new QuorumChannel(this.learnerMaster.member.world.clock);
     channel.attach(connection);
-    if (this.isOver) {
+    if (this.isClosed) {
       channel.close();
       return;
     }
-    const learner = new LearnerHandler(connection, channel, this.master);
-    this.all.add(learner);
-    learner.run().catch((error) => this.gone(learner, error));
+    const learner = new LearnerHandler(connection, channel, this.learnerMaster);
+    this.handlers.add(learner);
+    learner.run().catch((error) => this.remove(learner, error));
     // A server says at once who it is; who has said nothing for the longest time is none.
-    const silent = [...this.all].filter(({ id }) => id === null);
-    if (silent.length > MAX_UNKNOWN) silent[0]?.channel.close('has not said who it is');
+    const unidentified = [...this.handlers].filter(({ id }) => id === null);
+    if (unidentified.length > MAX_UNKNOWN_LEARNERS) unidentified[0]?.channel.close('has not said who it is');
   }
 
   /** @throws {ChannelError} there are too many of its kind */
-  introduced(learner: LearnerHandler, id: ServerId | null): ServerId {
+  register(learner: LearnerHandler, id: ServerId | null): ServerId {
     if (id === null) {
-      this.lastGivenId = serverId(this.lastGivenId - 1n);
-      return this.lastGivenId;
+      this.lastAssignedId = serverId(this.lastAssignedId - 1n);
+      return this.lastAssignedId;
     }
     if (!acceptClaim(learner.connection, id)) {
       throw new ChannelError(`claims to be server ${id}, which its certificate does not name`);
     }
-    const { allMembers } = this.master.member.verifier;
-    const strangers = [...this.all].filter((other) => other.id !== null && !allMembers.has(other.id));
-    if (!allMembers.has(id) && strangers.length >= MAX_UNKNOWN) {
+    const { allMembers } = this.learnerMaster.member.verifier;
+    const nonMembers = [...this.handlers].filter((other) => other.id !== null && !allMembers.has(other.id));
+    if (!allMembers.has(id) && nonMembers.length >= MAX_UNKNOWN_LEARNERS) {
       throw new ChannelError('is not in the configuration, as too many others');
     }
-    for (const other of this.all) {
+    for (const other of this.handlers) {
       if (other !== learner && other.id === id) other.channel.close('has connected again');
     }
     return id;
   }
 
-  private gone(learner: LearnerHandler, error: unknown): void {
+  private remove(learner: LearnerHandler, error: unknown): void {
     const { id, channel } = learner;
     channel.close();
-    this.all.delete(learner);
-    this.informed.delete(learner);
-    const isReplaced = [...this.all].some((other) => other.id === id);
-    if (id !== null && !isReplaced) this.departures.left(id);
-    if (this.isOver) return;
-    const who = id === null ? `a server at ${channel.remoteText}` : `server ${id}`;
+    this.handlers.delete(learner);
+    this.forwarding.delete(learner);
+    const isReplaced = [...this.handlers].some((other) => other.id === id);
+    if (id !== null && !isReplaced) this.callbacks.onDisconnect(id);
+    if (this.isClosed) return;
+    const label = id === null ? `a server at ${channel.remoteText}` : `server ${id}`;
     if (error instanceof ChannelError) {
-      this.master.member.world.log.warn(`${who} is no longer with this server: it ${error.message}`);
-    } else this.departures.failed(error);
+      this.learnerMaster.member.world.log.warn(`${label} is no longer with this server: it ${error.message}`);
+    } else this.callbacks.onFailure(error);
   }
 
   /** All of them have to go, and whoever comes after them. */
-  close(why: string): void {
-    this.isOver = true;
-    for (const { channel } of this.all) channel.close(why);
+  close(reason: string): void {
+    this.isClosed = true;
+    for (const { channel } of this.handlers) channel.close(reason);
   }
 
   // ------------------------------------------------------------------------------- what they are told
 
   /** Sends a PING to the learners that are synchronized. */
   ping(packet: Uint8Array): void {
-    for (const { isInStep, channel } of this.all) if (isInStep) channel.send(packet);
+    for (const { isSynced, channel } of this.handlers) if (isSynced) channel.send(packet);
   }
 
   /** Disconnects the followers that have left a proposal unacknowledged for `syncLimit`. */
-  dropLagging(lastProposed: Zxid): void {
-    for (const learner of this.all) learner.enforceSyncLimit(lastProposed);
+  disconnectLaggingFollowers(lastProposedZxid: Zxid): void {
+    for (const learner of this.handlers) learner.enforceSyncLimit(lastProposedZxid);
   }
 
   get syncedIds(): ServerId[] {
-    return [...this.all].flatMap(({ isInStep, id }) => (isInStep && id !== null ? [id] : []));
+    return [...this.handlers].flatMap(({ isSynced, id }) => (isSynced && id !== null ? [id] : []));
   }
 
   /** When the synchronization of any follower last made progress, in monotonic milliseconds. */
   get lastFollowerTransferMs(): number {
-    const followers = [...this.all].filter(({ isFollower }) => isFollower);
+    const followers = [...this.handlers].filter(({ isFollower }) => isFollower);
     return Math.max(...followers.map(({ channel }) => channel.lastTransferMs));
   }
 
@@ -118,45 +118,47 @@ export class Learners implements Audience {
    * @throws {ChannelError} an observer, and too many servers are being brought up to date
    * @apache server.quorum.LearnerSyncThrottler
    */
-  keepInformed(learner: LearnerHandler): void {
-    const { maxConcurrentSnapSyncs, maxConcurrentDiffSyncs } = this.master.member.limits;
-    const limit = learner.getsTree ? maxConcurrentSnapSyncs : maxConcurrentDiffSyncs;
-    const others = [...this.informed].filter(({ isInStep, getsTree }) => !isInStep && getsTree === learner.getsTree);
-    if (!learner.isFollower && others.length >= limit) {
-      throw new ChannelError(`has to come again: ${others.length} others are being brought up to date`);
+  startForwarding(learner: LearnerHandler): void {
+    const { maxConcurrentSnapSyncs, maxConcurrentDiffSyncs } = this.learnerMaster.member.quorumConfig;
+    const limit = learner.needsSnapshot ? maxConcurrentSnapSyncs : maxConcurrentDiffSyncs;
+    const syncing = [...this.forwarding].filter(
+      ({ isSynced, needsSnapshot }) => !isSynced && needsSnapshot === learner.needsSnapshot,
+    );
+    if (!learner.isFollower && syncing.length >= limit) {
+      throw new ChannelError(`has to come again: ${syncing.length} others are being brought up to date`);
     }
-    this.informed.add(learner);
+    this.forwarding.add(learner);
   }
 
-  toFollowers(packet: Uint8Array): void {
-    for (const { isFollower, channel } of this.informed) if (isFollower) channel.send(packet);
+  sendToFollowers(packet: Uint8Array): void {
+    for (const { isFollower, channel } of this.forwarding) if (isFollower) channel.send(packet);
   }
 
-  toObservers(packet: Buffer): void {
+  sendToObservers(packet: Buffer): void {
     let zxid: LearnerHandler['lastInformedZxid'] = null;
-    for (const learner of this.informed) {
+    for (const learner of this.forwarding) {
       if (learner.isFollower) continue;
       learner.channel.send(packet);
-      zxid ??= headOf(packet).zxid;
+      zxid ??= peekPacket(packet).zxid;
       learner.lastInformedZxid = zxid;
     }
   }
 
-  get followers(): ReadonlySet<ServerId> {
-    const inStep = [...this.all].filter(({ isFollower, isInStep }) => isFollower && isInStep);
-    return new Set(inStep.flatMap(({ id }) => id ?? []));
+  get syncedFollowerIds(): ReadonlySet<ServerId> {
+    const synced = [...this.handlers].filter(({ isFollower, isSynced }) => isFollower && isSynced);
+    return new Set(synced.flatMap(({ id }) => id ?? []));
   }
 
   get syncedObservers(): readonly LearnerHandler[] {
-    return [...this.all].filter(({ isFollower, isInStep }) => !isFollower && isInStep);
+    return [...this.handlers].filter(({ isFollower, isSynced }) => !isFollower && isSynced);
   }
 
-  get counts(): AudienceCounts {
-    const { votingMembers } = this.master.member.verifier;
-    const inStep = [...this.all].filter(({ isInStep }) => isInStep);
-    const logging = inStep.filter(({ isFollower }) => isFollower);
-    const followers = logging.filter(({ id }) => id !== null && votingMembers.has(id)).length;
-    const observers = inStep.length - logging.length;
-    return { followers, nonVotingFollowers: logging.length - followers, observers };
+  get counts(): LearnerCounts {
+    const { votingMembers } = this.learnerMaster.member.verifier;
+    const synced = [...this.handlers].filter(({ isSynced }) => isSynced);
+    const allFollowers = synced.filter(({ isFollower }) => isFollower);
+    const followers = allFollowers.filter(({ id }) => id !== null && votingMembers.has(id)).length;
+    const observers = synced.length - allFollowers.length;
+    return { followers, nonVotingFollowers: allFollowers.length - followers, observers };
   }
 }

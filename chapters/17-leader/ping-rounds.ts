@@ -14,8 +14,8 @@ const STALL_FACTOR = 1.5;
 
 export class PingRounds {
   private readonly maxGapMs: number;
-  private latestMs: number;
-  private previousMs: number;
+  private latestRoundMs: number;
+  private previousRoundMs: number;
   /** When the last stall ended; null once every learner has reported since. */
   private stallEndMs: number | null = null;
   /** For each learner, the time up to which the leader knows the activity of its sessions. */
@@ -24,41 +24,41 @@ export class PingRounds {
   /** All times are monotonic milliseconds. */
   constructor(tickTimeMs: number, nowMs: number) {
     this.maxGapMs = (STALL_FACTOR * tickTimeMs) / PING_ROUNDS_PER_TICK;
-    this.latestMs = nowMs;
-    this.previousMs = nowMs;
+    this.latestRoundMs = nowMs;
+    this.previousRoundMs = nowMs;
   }
 
   /** The leader pings its learners. */
-  begin(nowMs: number): void {
-    if (this.isOverdue(nowMs)) this.stallEndMs = nowMs;
-    this.previousMs = this.latestMs;
-    this.latestMs = nowMs;
+  startRound(nowMs: number): void {
+    if (this.isRoundOverdue(nowMs)) this.stallEndMs = nowMs;
+    this.previousRoundMs = this.latestRoundMs;
+    this.latestRoundMs = nowMs;
   }
 
   /** A reply may have waited in the socket since before the latest round, so it only vouches for the previous one. */
-  replied(id: ServerId): void {
-    this.reportedUpToMs.set(id, this.previousMs);
+  onPingReply(id: ServerId): void {
+    this.reportedUpToMs.set(id, this.previousRoundMs);
   }
 
-  forget(id: ServerId): void {
+  removeLearner(id: ServerId): void {
     this.reportedUpToMs.delete(id);
   }
 
   /**
    * The latest deadline that a session can be known to have missed. It keeps advancing even if stalls never stop, so a
    * dead client's session always expires eventually.
-   * @param learners those that are synchronized
+   * @param learnerIds those that are synchronized
    */
-  expiryHorizonMs(nowMs: number, learners: readonly ServerId[]): number {
-    const stallEndMs = this.isOverdue(nowMs) ? nowMs : this.stallEndMs;
+  expiryHorizonMs(nowMs: number, learnerIds: readonly ServerId[]): number {
+    const stallEndMs = this.isRoundOverdue(nowMs) ? nowMs : this.stallEndMs;
     if (stallEndMs === null) return nowMs;
-    const reportedMs = Math.min(this.previousMs, ...learners.map((id) => this.reportedUpToMs.get(id) ?? 0));
+    const reportedMs = Math.min(this.previousRoundMs, ...learnerIds.map((id) => this.reportedUpToMs.get(id) ?? 0));
     if (reportedMs < stallEndMs) return reportedMs;
     this.stallEndMs = null;
     return nowMs;
   }
 
-  private isOverdue(nowMs: number): boolean {
-    return nowMs - this.latestMs > this.maxGapMs;
+  private isRoundOverdue(nowMs: number): boolean {
+    return nowMs - this.latestRoundMs > this.maxGapMs;
   }
 }

@@ -22,8 +22,8 @@ let proposals: Proposals<LoggedTxn>;
 beforeEach(() => {
   done = [];
   proposals = new Proposals({ id: LEADER, verifier }, 1n, {
-    toFollowers: (packet) => done.push(`followers: ${textOf(packet)}`),
-    toObservers: (packet) => done.push(`observers: ${textOf(packet)}`),
+    sendToFollowers: (packet) => done.push(`followers: ${formatPacket(packet)}`),
+    sendToObservers: (packet) => done.push(`observers: ${formatPacket(packet)}`),
     log: (txn) => done.push(`log ${counterOf(txn.zxid)}`),
     apply: (txn) => done.push(`apply ${counterOf(txn.zxid)}`),
   });
@@ -32,7 +32,7 @@ beforeEach(() => {
 const NAMES = new Map<number, string>(Object.entries(PacketType).map(([name, type]) => [type, name]));
 const counterOf = (number: bigint): bigint => BigInt.asUintN(32, number);
 
-function textOf(bytes: Buffer): string {
+function formatPacket(bytes: Buffer): string {
   const { type, zxid: number, data } = QuorumPacket.read(new BinaryInputArchive(bytes));
   return [NAMES.get(type), counterOf(number), ...(data ? [data] : [])].join(' ');
 }
@@ -40,7 +40,7 @@ function textOf(bytes: Buffer): string {
 const numbered = (counter: bigint): Zxid => zxid(0x1_0000_0000n + counter);
 const propose = (...counters: bigint[]): boolean[] =>
   counters.map((counter) => proposals.propose({ zxid: numbered(counter), bytes: Buffer.from(`txn${counter}`) }));
-const acknowledge = (id: bigint, counter: bigint): void => proposals.acknowledged(serverId(id), numbered(counter));
+const acknowledge = (id: bigint, counter: bigint): void => proposals.processAck(serverId(id), numbered(counter));
 const applied = (): string[] => done.filter((text) => text.startsWith('apply')).map((text) => text.slice(6));
 
 test('the followers hear of a transaction before this server logs it, the others when it is committed', () => {
@@ -69,7 +69,7 @@ describe('a proposal is committed', () => {
     acknowledge(1n, 3n);
     acknowledge(2n, 2n);
     expect(applied()).toEqual(['1', '2']);
-    expect(proposals.pending.map(({ zxid: number }) => number)).toEqual([numbered(3n)]);
+    expect(proposals.outstandingProposals.map(({ zxid: number }) => number)).toEqual([numbered(3n)]);
     acknowledge(3n, 3n);
     expect(applied()).toEqual(['1', '2', '3']);
   });
@@ -91,7 +91,7 @@ describe('a proposal is committed', () => {
   test('not by the word of one that has gone since: it may come back without its disk', () => {
     propose(1n);
     acknowledge(2n, 1n);
-    proposals.forget(serverId(2n));
+    proposals.removeLearner(serverId(2n));
     acknowledge(1n, 1n);
     expect(applied()).toEqual([]);
     acknowledge(2n, 1n);
@@ -101,18 +101,18 @@ describe('a proposal is committed', () => {
 
 test('the last number of an epoch is not given to anybody, nor what comes after it', () => {
   expect(propose(0xffff_fffen, 0xffff_ffffn, 0x1_0000_0000n)).toEqual([true, false, false]);
-  expect(proposals.pending).toHaveLength(1);
+  expect(proposals.outstandingProposals).toHaveLength(1);
 });
 
 describe('who asks whether this server knows everything', () => {
   let told: string[];
   /** @returns what the followers are sent */
   const ask = (name: string): Zxid => {
-    proposals.whenInStep(() => told.push(name));
+    proposals.readBarrier(() => told.push(name));
     return proposals.pingZxid;
   };
   const answer = (call: Zxid, ...ids: bigint[]): void => {
-    for (const id of ids) proposals.answered(serverId(id), call);
+    for (const id of ids) proposals.onPingReply(serverId(id), call);
   };
   beforeEach(() => {
     told = [];
@@ -126,7 +126,7 @@ describe('who asks whether this server knows everything', () => {
     expect(told).toEqual([]);
     answer(second, 2n);
     expect(told).toEqual(['first', 'second']);
-    expect([proposals.questionCount, proposals.pingZxid]).toEqual([0, numbered(0n)]);
+    expect([proposals.pendingSyncCount, proposals.pingZxid]).toEqual([0, numbered(0n)]);
   });
 
   test('is not told because of what was said before, nor of ordinary pings', () => {
@@ -151,7 +151,7 @@ describe('who asks whether this server knows everything', () => {
     acknowledge(2n, 0n);
     expect(told).toEqual([]);
     propose(1n);
-    proposals.whenInStep(() => told.push(`second after ${applied()}`));
+    proposals.readBarrier(() => told.push(`second after ${applied()}`));
     propose(2n);
     acknowledge(2n, 2n);
     expect(told).toEqual(['first']);

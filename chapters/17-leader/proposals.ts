@@ -23,11 +23,11 @@ import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
 /** What becomes of proposals. */
-export interface Broadcast<P> {
+export interface ProposalSink<P> {
   /** To those who log what is proposed. */
-  toFollowers(packet: Buffer): void;
+  sendToFollowers(packet: Buffer): void;
   /** To those who only hear what is committed. */
-  toObservers(packet: Buffer): void;
+  sendToObservers(packet: Buffer): void;
   /** Begins to write it to the log of this server, which acknowledges it when it is on disk, like any other. */
   log(proposal: P): void;
   /** It takes effect on this server, and who has asked for it is answered. */
@@ -35,54 +35,54 @@ export interface Broadcast<P> {
 }
 
 /** Somebody wants to know everything that was ever acknowledged. */
-interface Question {
+interface PendingSync {
   /** Goes to the followers in place of a zxid. They send it back. */
-  readonly call: Zxid;
+  readonly heartbeatId: Zxid;
   /** What had been proposed last when it was asked. */
-  readonly newest: Zxid;
-  readonly tell: () => void;
+  readonly barrierZxid: Zxid;
+  readonly callback: () => void;
 }
 
 /** So many transactions can be numbered in an epoch: the next number would belong to the epoch after it. */
-const MOST_TRANSACTIONS = 0xffff_fffen;
+const MAX_ZXID_COUNTER = 0xffff_fffen;
 
 export class Proposals<P extends LoggedTxn> {
   private readonly leader: Pick<EnsembleMember, 'id' | 'verifier'>;
-  private readonly broadcast: Broadcast<P>;
+  private readonly sink: ProposalSink<P>;
   /** Those that are not committed yet, the oldest first. */
   private readonly outstanding = new Fifo<P>();
   /** Up to where each server has everything on disk. They say it in order, so the last word of each is enough. */
-  private readonly durable = new Map<ServerId, Zxid>();
+  private readonly ackedZxids = new Map<ServerId, Zxid>();
   /** The last number of the epoch. */
-  private readonly lastNumber: Zxid;
-  private lastProposed: Zxid;
-  private lastCommitted: Zxid;
-  private readonly questions = new Fifo<Question>();
-  private lastCall = NO_ZXID;
+  private readonly maxZxid: Zxid;
+  private lastProposedZxid: Zxid;
+  private lastCommittedZxid: Zxid;
+  private readonly pendingSyncs = new Fifo<PendingSync>();
+  private lastHeartbeatId = NO_ZXID;
   /** The last call that each server has answered. */
-  private readonly answers = new Map<ServerId, Zxid>();
+  private readonly ackedHeartbeatIds = new Map<ServerId, Zxid>();
 
-  constructor(leader: Pick<EnsembleMember, 'id' | 'verifier'>, epoch: bigint, broadcast: Broadcast<P>) {
+  constructor(leader: Pick<EnsembleMember, 'id' | 'verifier'>, epoch: bigint, sink: ProposalSink<P>) {
     this.leader = leader;
-    this.broadcast = broadcast;
-    this.lastProposed = epochZxid(epoch);
-    this.lastCommitted = this.lastProposed;
-    this.lastNumber = zxid(this.lastProposed + MOST_TRANSACTIONS);
+    this.sink = sink;
+    this.lastProposedZxid = epochZxid(epoch);
+    this.lastCommittedZxid = this.lastProposedZxid;
+    this.maxZxid = zxid(this.lastProposedZxid + MAX_ZXID_COUNTER);
   }
 
   /** Those that are not committed yet, the oldest first. */
-  get pending(): readonly P[] {
+  get outstandingProposals(): readonly P[] {
     return this.outstanding.toArray();
   }
 
   /** How many wait to be told that this server knows everything. */
-  get questionCount(): number {
-    return this.questions.length;
+  get pendingSyncCount(): number {
+    return this.pendingSyncs.length;
   }
 
   /** What a PING says: the last transaction, or else the call that some have not answered yet. */
   get pingZxid(): Zxid {
-    return this.questions.length > 0 ? this.lastCall : this.lastProposed;
+    return this.pendingSyncs.length > 0 ? this.lastHeartbeatId : this.lastProposedZxid;
   }
 
   /**
@@ -93,12 +93,12 @@ export class Proposals<P extends LoggedTxn> {
    * @lab 17.1
    */
   propose(proposal: P): boolean {
-    const { zxid: number, bytes } = proposal;
-    if (number > this.lastNumber) return false;
-    this.lastProposed = number;
+    const { zxid: proposalZxid, bytes } = proposal;
+    if (proposalZxid > this.maxZxid) return false;
+    this.lastProposedZxid = proposalZxid;
     this.outstanding.push(proposal);
-    this.broadcast.toFollowers(encodePacket(PacketType.proposal, number, bytes));
-    this.broadcast.log(proposal);
+    this.sink.sendToFollowers(encodePacket(PacketType.proposal, proposalZxid, bytes));
+    this.sink.log(proposal);
     return true;
   }
 
@@ -106,18 +106,18 @@ export class Proposals<P extends LoggedTxn> {
    * A server says that it has a transaction on disk, and so everything before it. It may say so again, or late.
    * @lab 17.2
    */
-  noteDurable(id: ServerId, last: Zxid): void {
-    if (last > (this.durable.get(id) ?? NO_ZXID)) this.durable.set(id, last);
+  recordAck(id: ServerId, ackedZxid: Zxid): void {
+    if (ackedZxid > (this.ackedZxids.get(id) ?? NO_ZXID)) this.ackedZxids.set(id, ackedZxid);
   }
 
   /**
    * Whether a quorum has said that it has a transaction on disk. This server counts as any other does.
    * @lab 17.2
    */
-  isDurable(number: Zxid): boolean {
-    const ids = new Set<ServerId>();
-    for (const [id, last] of this.durable) if (last >= number) ids.add(id);
-    return this.leader.verifier.containsQuorum(ids);
+  hasQuorumAck(proposalZxid: Zxid): boolean {
+    const ackSet = new Set<ServerId>();
+    for (const [id, ackedZxid] of this.ackedZxids) if (ackedZxid >= proposalZxid) ackSet.add(id);
+    return this.leader.verifier.containsQuorum(ackSet);
   }
 
   /**
@@ -125,27 +125,31 @@ export class Proposals<P extends LoggedTxn> {
    * proposed earlier. The followers get a COMMIT with the number, since they have the rest. Observers get all of it with
    * INFORM. Then it takes effect here.
    *
-   * `settle` tells those who wait to be in step. It is called before each commit, and when there is none left: who has asked
+   * `releasePendingSyncs` tells those who wait to be in step. It is called before each commit, and when there is none left: who has asked
    * before a transaction was proposed is told before that is committed.
    * @lab 17.3
    */
-  acknowledged(id: ServerId, last: Zxid): void {
-    this.noteDurable(id, last);
-    this.settle();
-    for (let next = this.outstanding.peek(); next && this.isDurable(next.zxid); next = this.outstanding.peek()) {
+  processAck(id: ServerId, ackedZxid: Zxid): void {
+    this.recordAck(id, ackedZxid);
+    this.releasePendingSyncs();
+    for (
+      let oldest = this.outstanding.peek();
+      oldest && this.hasQuorumAck(oldest.zxid);
+      oldest = this.outstanding.peek()
+    ) {
       this.outstanding.shift();
-      this.commit(next);
-      this.settle();
+      this.commit(oldest);
+      this.releasePendingSyncs();
     }
   }
 
   /** @lab 17.3 helper */
   private commit(proposal: P): void {
-    const { zxid: number, bytes } = proposal;
-    this.lastCommitted = number;
-    this.broadcast.toFollowers(encodePacket(PacketType.commit, number));
-    this.broadcast.toObservers(encodePacket(PacketType.inform, number, bytes));
-    this.broadcast.apply(proposal);
+    const { zxid: proposalZxid, bytes } = proposal;
+    this.lastCommittedZxid = proposalZxid;
+    this.sink.sendToFollowers(encodePacket(PacketType.commit, proposalZxid));
+    this.sink.sendToObservers(encodePacket(PacketType.inform, proposalZxid, bytes));
+    this.sink.apply(proposal);
   }
 
   /**
@@ -153,16 +157,17 @@ export class Proposals<P extends LoggedTxn> {
    * what lies between: the proposals whose COMMIT is still to come.
    * @lab 17.4
    */
-  proposeTo(send: (packet: Buffer) => void): void {
-    for (const { zxid: number, bytes } of this.pending) send(encodePacket(PacketType.proposal, number, bytes));
+  sendOutstandingProposals(send: (packet: Buffer) => void): void {
+    for (const { zxid: proposalZxid, bytes } of this.outstandingProposals)
+      send(encodePacket(PacketType.proposal, proposalZxid, bytes));
   }
 
   /**
    * The connection to a server has ended. What it has then, it will say when it is back; it may have lost its disk.
    * @lab 17.4
    */
-  forget(id: ServerId): void {
-    this.durable.delete(id);
+  removeLearner(id: ServerId): void {
+    this.ackedZxids.delete(id);
   }
 
   /**
@@ -171,29 +176,33 @@ export class Proposals<P extends LoggedTxn> {
    * call of its own in place of a zxid: 1, 2, 3 and so on.
    * @lab 17.5
    */
-  whenInStep(tell: () => void): void {
-    this.lastCall = zxid(this.lastCall + 1n);
-    this.questions.push({ call: this.lastCall, newest: this.lastProposed, tell });
-    this.broadcast.toFollowers(encodePacket(PacketType.ping, this.lastCall));
-    this.settle();
+  readBarrier(callback: () => void): void {
+    this.lastHeartbeatId = zxid(this.lastHeartbeatId + 1n);
+    this.pendingSyncs.push({ heartbeatId: this.lastHeartbeatId, barrierZxid: this.lastProposedZxid, callback });
+    this.sink.sendToFollowers(encodePacket(PacketType.ping, this.lastHeartbeatId));
+    this.releasePendingSyncs();
   }
 
   /**
    * A PING has come back: one with a call, or one of those that only say that this server lives.
    * @lab 17.5
    */
-  answered(id: ServerId, number: Zxid): void {
+  onPingReply(id: ServerId, echoedZxid: Zxid): void {
     // Those have the zxid of a transaction, and so an epoch.
-    if (epochOf(number) !== 0n) return;
-    this.answers.set(id, number);
-    this.settle();
+    if (epochOf(echoedZxid) !== 0n) return;
+    this.ackedHeartbeatIds.set(id, echoedZxid);
+    this.releasePendingSyncs();
   }
 
   /** Tells all who need not wait any longer. */
-  private settle(): void {
-    for (let first = this.questions.peek(); first && this.isInStep(first); first = this.questions.peek()) {
-      this.questions.shift();
-      first.tell();
+  private releasePendingSyncs(): void {
+    for (
+      let oldest = this.pendingSyncs.peek();
+      oldest && this.canReleaseSync(oldest);
+      oldest = this.pendingSyncs.peek()
+    ) {
+      this.pendingSyncs.shift();
+      oldest.callback();
     }
   }
 
@@ -203,11 +212,11 @@ export class Proposals<P extends LoggedTxn> {
    * after the question.
    * @lab 17.5
    */
-  private isInStep({ call, newest }: Question): boolean {
-    if (this.lastCommitted < newest) return false;
-    const present = new Set([this.leader.id]);
-    for (const [id, last] of this.answers) if (last >= call) present.add(id);
-    for (const [id, last] of this.durable) if (last > newest) present.add(id);
-    return this.leader.verifier.containsQuorum(present);
+  private canReleaseSync({ heartbeatId, barrierZxid }: PendingSync): boolean {
+    if (this.lastCommittedZxid < barrierZxid) return false;
+    const confirmedIds = new Set([this.leader.id]);
+    for (const [id, acked] of this.ackedHeartbeatIds) if (acked >= heartbeatId) confirmedIds.add(id);
+    for (const [id, acked] of this.ackedZxids) if (acked > barrierZxid) confirmedIds.add(id);
+    return this.leader.verifier.containsQuorum(confirmedIds);
   }
 }

@@ -1,7 +1,7 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.js';
-import { ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -10,7 +10,7 @@ const READS = 300;
 test('how old the past is', async () => {
   const rows: string[][] = [];
   for (const afterMs of [0, 0.5, 1]) {
-    const serving = await ServingEnsemble.start();
+    const serving = await RecordedEnsemble.start();
     const { zoo } = serving;
     const [w1, w2] = [await serving.client('w1', 3), await serving.client('w2', 1)];
     const isOld = async (data: string, isSynced: boolean): Promise<boolean> => {
@@ -31,7 +31,7 @@ test('how old the past is', async () => {
 });
 
 test('a follower that does not hear its leader', async () => {
-  const serving = await ServingEnsemble.start();
+  const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   const [w1, w2] = [await serving.client('w1', 1), await serving.client('w2', 2)];
   zoo.simulation.network.partitionOneWay('zoo3', 'zoo2');
@@ -50,7 +50,7 @@ test('a follower that does not hear its leader', async () => {
 });
 
 test('a client that has seen more than its new server', async () => {
-  const serving = await ServingEnsemble.start();
+  const serving = await RecordedEnsemble.start();
   const { zoo, clients } = serving;
   await serving.client('w0', 1);
   const w1 = await zoo.settle(connect(zoo.simulation.machine('w1').world, 'zoo1:2181,zoo2:2181'));

@@ -5,77 +5,77 @@
  * @apache server.quorum.Follower
  */
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import { mastersAt } from '#18-follower/leader-connector.js';
-import type { LearnerKind, LearnerPart, LearnerPlace } from '#18-follower/learner.js';
+import { leaderAddresses } from '#18-follower/leader-connector.js';
+import type { LearnerContext, LearnerRole, LearnerType } from '#18-follower/learner.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType, txnOf } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 /** Observers that learn from a follower, to spare the leader (chapter 19). They ask the leader over its connection. */
-export interface Company {
+export interface ObserverRelay {
   /** This server asks the leader something for itself. */
-  asks(packet: Uint8Array): void;
+  onLocalRequest(packet: Uint8Array): void;
   /** The leader has answered. @returns whether one of them had asked */
-  takeAnswer(packet: QuorumPacket): boolean;
+  relayReply(packet: QuorumPacket): boolean;
   /** A transaction is committed, and has taken effect here. */
-  committed(txn: LoggedTxn): void;
+  onCommit(txn: LoggedTxn): void;
   stop(): Promise<void>;
 }
 
-/** @param gather lets others learn from this server. Default: nobody does */
-export const following = (gather?: (place: LearnerPlace) => Company): LearnerKind => ({
+/** @param createObserverRelay lets others learn from this server. Default: nobody does */
+export const createFollowerType = (createObserverRelay?: (context: LearnerContext) => ObserverRelay): LearnerType => ({
   mode: 'follower',
-  masters: mastersAt,
-  begin: (place) => new Follower(place, gather?.(place) ?? null),
+  masterAddresses: leaderAddresses,
+  createRole: (context) => new Follower(context, createObserverRelay?.(context) ?? null),
 });
 
-class Follower implements LearnerPart {
-  private readonly place: LearnerPlace;
-  private readonly company: Company | null;
+class Follower implements LearnerRole {
+  private readonly context: LearnerContext;
+  private readonly observerRelay: ObserverRelay | null;
 
-  constructor(place: LearnerPlace, company: Company | null) {
-    this.place = place;
-    this.company = company;
+  constructor(context: LearnerContext, observerRelay: ObserverRelay | null) {
+    this.context = context;
+    this.observerRelay = observerRelay;
   }
 
-  ask(packet: Uint8Array): void {
-    this.company?.asks(packet);
-    this.place.joined.channel.send(packet);
+  request(packet: Uint8Array): void {
+    this.observerRelay?.onLocalRequest(packet);
+    this.context.upstream.channel.send(packet);
   }
 
-  durable({ zxid }: LoggedTxn): void {
-    this.place.joined.channel.send(encodePacket(PacketType.ack, zxid));
+  onLogged({ zxid }: LoggedTxn): void {
+    this.context.upstream.channel.send(encodePacket(PacketType.ack, zxid));
   }
 
   async stop(): Promise<void> {
-    await this.company?.stop();
+    await this.observerRelay?.stop();
   }
 
-  take(packet: QuorumPacket): void {
-    const { chain, log, joined } = this.place;
-    const { channel, proposed } = joined;
+  processPacket(packet: QuorumPacket): void {
+    const { chain, log, upstream } = this.context;
+    const { channel, pendingTxns } = upstream;
     const { type, zxid, data } = packet;
     switch (type) {
       case PacketType.proposal: {
         const txn = txnOf(packet);
-        if (proposed.propose(txn)) log.add(txn);
+        if (pendingTxns.propose(txn)) log.add(txn);
         return;
       }
       case PacketType.commit: {
-        const txn = proposed.commit(zxid);
+        const txn = pendingTxns.commit(zxid);
         if (txn === null) return;
-        chain.committed(txn);
-        this.company?.committed(txn);
+        chain.commit(txn);
+        this.observerRelay?.onCommit(txn);
         return;
       }
       case PacketType.ping:
-        channel.send(encodePacket(PacketType.ping, zxid, chain.takeTouched()));
+        channel.send(encodePacket(PacketType.ping, zxid, chain.drainTouchedSessions()));
         return;
       case PacketType.revalidate:
-        if (!this.company?.takeAnswer(packet) && data) chain.revalidated(data);
+        if (!this.observerRelay?.relayReply(packet) && data) chain.onRevalidateReply(data);
         return;
       case PacketType.sync:
-        if (!this.company?.takeAnswer(packet)) chain.synced();
+        if (!this.observerRelay?.relayReply(packet)) chain.onSyncReply();
         return;
       default:
         throw new ChannelError(`has sent a packet of type ${type}, which this server does not know`);

@@ -21,41 +21,41 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { PROGRESS_STEP_BYTES } from '#16-leader-follower-sync/sync-progress.js';
-import { isWhereItWas } from '#25-production-ensemble/membership.js';
+import { PROGRESS_INTERVAL_BYTES } from '#16-leader-follower-sync/sync-progress.js';
+import { hasSameQuorumAddresses } from '#25-production-ensemble/membership.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 
-type Listening = Pick<
+type LearnerChannelDependencies = Pick<
   EnsembleMember,
-  'id' | 'world' | 'membership' | 'quorumOptions' | 'limits' | 'database' | 'designate'
+  'id' | 'world' | 'membership' | 'quorumOptions' | 'quorumConfig' | 'database' | 'designateLeader'
 >;
 
 export class LearnerChannel extends QuorumChannel {
-  private readonly member: Listening;
-  private readonly leader: ServerId;
+  private readonly member: LearnerChannelDependencies;
+  private readonly leaderId: ServerId;
   private readonly role: PeerRole;
   /** What the leader went by when this server came, and the zxid before its first transaction. */
-  private ofLeader: { readonly configuration: QuorumVerifier; readonly epochBegins: Zxid } | null = null;
+  private newLeaderInfo: { readonly configuration: QuorumVerifier; readonly epochStartZxid: Zxid } | null = null;
   /** The configuration in which this server has learned from this leader so far. */
-  private known: QuorumVerifier;
+  private knownConfiguration: QuorumVerifier;
   /** Who leads in the one in force, if that was said. */
-  named: ServerId | null = null;
+  designatedLeaderId: ServerId | null = null;
   /** The bytes received since the last progress report; null while the leader expects none. */
   private unreportedBytes: number | null = null;
 
-  constructor(member: Listening, leader: ServerId) {
+  constructor(member: LearnerChannelDependencies, leaderId: ServerId) {
     super(member.world.clock);
     this.member = member;
-    this.leader = leader;
+    this.leaderId = leaderId;
     this.role = member.membership.roleOf(member.id);
-    this.known = member.membership.inForce;
+    this.knownConfiguration = member.membership.committed;
   }
 
   /** Sends progress reports from now until NEWLEADER. */
-  reportProgress(): void {
+  startProgressReports(): void {
     this.unreportedBytes = 0;
   }
 
@@ -63,72 +63,73 @@ export class LearnerChannel extends QuorumChannel {
     super.data(chunk);
     if (this.unreportedBytes === null) return;
     this.unreportedBytes += chunk.length;
-    if (this.unreportedBytes < PROGRESS_STEP_BYTES) return;
+    if (this.unreportedBytes < PROGRESS_INTERVAL_BYTES) return;
     this.unreportedBytes = 0;
     this.send(encodePacket(PacketType.ping));
   }
 
   override readUntil<T>(
     read: (archive: BinaryInputArchive) => T,
-    take: (value: T) => boolean,
-    caughtUp?: () => void,
+    onValue: (value: T) => boolean,
+    onBatchEnd?: () => void,
   ): Promise<void> {
-    if ((read as unknown) !== QuorumPacket.read) return super.readUntil(read, take, caughtUp);
-    const takeRest = (value: T): boolean => take(this.hear(value as QuorumPacket) as T);
-    if (!caughtUp) return super.readUntil(read, takeRest);
-    return super.readUntil(read, takeRest, () => {
+    if ((read as unknown) !== QuorumPacket.read) return super.readUntil(read, onValue, onBatchEnd);
+    const onPacket = (value: T): boolean => onValue(this.interceptReconfig(value as QuorumPacket) as T);
+    if (!onBatchEnd) return super.readUntil(read, onPacket);
+    return super.readUntil(read, onPacket, () => {
       // First: the client that wanted this is answered.
-      caughtUp();
-      this.goOn();
+      onBatchEnd();
+      this.checkConfiguration();
     });
   }
 
   /** @throws {ChannelError} another configuration is in force, and this server has to begin anew in it */
-  goOn(): void {
-    const { known, leader } = this;
-    const { id, membership, designate } = this.member;
-    const { inForce } = membership;
-    if (inForce === known) return;
-    this.known = inForce;
-    const isLeaderStill = inForce.votingMembers.has(leader) && isWhereItWas(leader, known, inForce);
-    const next = this.named ?? (isLeaderStill ? leader : null);
-    if (next === leader && membership.roleOf(id) === this.role) return;
-    if (next !== null) designate(next);
-    const how = next === null ? 'and looks for a leader' : `under server ${next}`;
-    throw new ChannelError(`has changed the ensemble: this server begins anew, ${how}`);
+  checkConfiguration(): void {
+    const { knownConfiguration, leaderId } = this;
+    const { id, membership, designateLeader } = this.member;
+    const { committed } = membership;
+    if (committed === knownConfiguration) return;
+    this.knownConfiguration = committed;
+    const isLeaderUnchanged =
+      committed.votingMembers.has(leaderId) && hasSameQuorumAddresses(leaderId, knownConfiguration, committed);
+    const nextLeaderId = this.designatedLeaderId ?? (isLeaderUnchanged ? leaderId : null);
+    if (nextLeaderId === leaderId && membership.roleOf(id) === this.role) return;
+    if (nextLeaderId !== null) designateLeader(nextLeaderId);
+    const nextStep = nextLeaderId === null ? 'and looks for a leader' : `under server ${nextLeaderId}`;
+    throw new ChannelError(`has changed the ensemble: this server begins anew, ${nextStep}`);
   }
 
   /** @throws {ChannelError} */
-  private hear(packet: QuorumPacket): QuorumPacket {
+  private interceptReconfig(packet: QuorumPacket): QuorumPacket {
     const { type, zxid, data } = packet;
     switch (type) {
       case PacketType.proposal:
-        if (isChange(data)) this.proposed(this.changeIn(data));
+        if (isReconfigTxn(data)) this.onReconfigProposal(this.decodeConfiguration(data));
         return packet;
       case PacketType.commit:
-        this.committed(zxid, null);
+        this.onCommit(zxid, null);
         return packet;
       case PacketType.commitAndActivate:
-        this.committed(zxid, leaderIn(data));
+        this.onCommit(zxid, readDesignatedLeader(data));
         return { ...packet, type: PacketType.commit, data: null };
       case PacketType.inform:
-        if (isChange(data)) this.inForce(this.changeIn(data), null);
+        if (isReconfigTxn(data)) this.activateConfiguration(this.decodeConfiguration(data), null);
         return packet;
       case PacketType.informAndActivate: {
-        const txn = data?.subarray(LEADER_BYTES) ?? null;
-        if (isChange(txn)) this.inForce(this.changeIn(txn), leaderIn(data));
+        const txn = data?.subarray(LEADER_ID_BYTES) ?? null;
+        if (isReconfigTxn(txn)) this.activateConfiguration(this.decodeConfiguration(txn), readDesignatedLeader(data));
         return { ...packet, type: PacketType.inform, data: txn };
       }
       case PacketType.newLeader:
         this.unreportedBytes = null;
-        if (data !== null && data.length > 1 && this.member.limits.reconfigEnabled) {
-          const configuration = this.parse(data.toString());
+        if (data !== null && data.length > 1 && this.member.quorumConfig.reconfigEnabled) {
+          const configuration = this.parseConfiguration(data.toString());
           this.member.membership.propose(configuration);
-          this.ofLeader = { configuration, epochBegins: zxid };
+          this.newLeaderInfo = { configuration, epochStartZxid: zxid };
         }
         return packet;
       case PacketType.upToDate:
-        this.upToDate();
+        this.onUpToDate();
         return packet;
       default:
         return packet;
@@ -136,42 +137,42 @@ export class LearnerChannel extends QuorumChannel {
   }
 
   /** The version of a change is its zxid. One that this very leader has proposed may never be agreed to. */
-  private upToDate(): void {
-    if (this.ofLeader === null) return;
-    const { configuration, epochBegins } = this.ofLeader;
+  private onUpToDate(): void {
+    if (this.newLeaderInfo === null) return;
+    const { configuration, epochStartZxid } = this.newLeaderInfo;
     const { version } = configuration;
-    const isOfThisLeader = version > epochBegins && epochOf(version as Zxid) === epochOf(epochBegins);
-    const isUnderWay = isOfThisLeader && version > this.member.database.tree.lastProcessedZxid;
-    if (!isUnderWay) this.inForce(configuration, null);
+    const isFromCurrentEpoch = version > epochStartZxid && epochOf(version as Zxid) === epochOf(epochStartZxid);
+    const isUncommitted = isFromCurrentEpoch && version > this.member.database.tree.lastProcessedZxid;
+    if (!isUncommitted) this.activateConfiguration(configuration, null);
   }
 
   /** History may come once more that this server knows better already. */
-  private proposed(configuration: QuorumVerifier | null): void {
+  private onReconfigProposal(configuration: QuorumVerifier | null): void {
     const { membership } = this.member;
-    if (configuration !== null && configuration.version > membership.newest.version) membership.propose(configuration);
+    if (configuration !== null && configuration.version > membership.latest.version) membership.propose(configuration);
   }
 
-  private committed(zxid: bigint, nextLeader: ServerId | null): void {
+  private onCommit(zxid: bigint, designatedLeaderId: ServerId | null): void {
     const { proposed } = this.member.membership;
-    if (proposed?.version === zxid) this.inForce(proposed, nextLeader);
+    if (proposed?.version === zxid) this.activateConfiguration(proposed, designatedLeaderId);
   }
 
-  private inForce(configuration: QuorumVerifier | null, named: ServerId | null): void {
+  private activateConfiguration(configuration: QuorumVerifier | null, designatedLeaderId: ServerId | null): void {
     const { membership, world } = this.member;
     if (configuration === null || configuration.version <= membership.version) return;
     membership.activate(configuration);
-    this.named = named;
+    this.designatedLeaderId = designatedLeaderId;
     world.log.info(`another configuration is in force:\n${configuration.toText()}`);
   }
 
   /** @returns null when this server does not go by what clients change */
-  private changeIn(txn: NonNullable<QuorumPacket['data']>): QuorumVerifier | null {
-    if (!this.member.limits.reconfigEnabled) return null;
+  private decodeConfiguration(txn: NonNullable<QuorumPacket['data']>): QuorumVerifier | null {
+    if (!this.member.quorumConfig.reconfigEnabled) return null;
     const { body } = decodeTransaction(txn);
-    return body.type === OpCode.reconfig ? this.parse(body.record.data?.toString() ?? '') : null;
+    return body.type === OpCode.reconfig ? this.parseConfiguration(body.record.data?.toString() ?? '') : null;
   }
 
-  private parse(text: string): QuorumVerifier {
+  private parseConfiguration(text: string): QuorumVerifier {
     try {
       return parseQuorum(text, 'the configuration of the leader', this.member.quorumOptions);
     } catch (error) {
@@ -182,15 +183,15 @@ export class LearnerChannel extends QuorumChannel {
 }
 
 /** Before the transaction of an INFORMANDACTIVATE. */
-const LEADER_BYTES = 8;
+const LEADER_ID_BYTES = 8;
 /** Where a transaction says what it is: behind session, cxid, zxid and time. */
-const TYPE_POSITION = 28;
+const TXN_TYPE_OFFSET = 28;
 
 /** Whether a transaction changes who is in the ensemble. */
-export const isChange = (txn: QuorumPacket['data']): txn is NonNullable<QuorumPacket['data']> =>
-  txn !== null && txn.length >= TYPE_POSITION + 4 && txn.readInt32BE(TYPE_POSITION) === OpCode.reconfig;
+export const isReconfigTxn = (txn: QuorumPacket['data']): txn is NonNullable<QuorumPacket['data']> =>
+  txn !== null && txn.length >= TXN_TYPE_OFFSET + 4 && txn.readInt32BE(TXN_TYPE_OFFSET) === OpCode.reconfig;
 
-function leaderIn(data: QuorumPacket['data']): ServerId {
-  if (data === null || data.length < LEADER_BYTES) throw new ChannelError('has not said who leads from now on');
+function readDesignatedLeader(data: QuorumPacket['data']): ServerId {
+  if (data === null || data.length < LEADER_ID_BYTES) throw new ChannelError('has not said who leads from now on');
   return serverId(data.readBigInt64BE());
 }

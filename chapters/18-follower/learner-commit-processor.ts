@@ -18,12 +18,12 @@ import { firstSessionIdAfter, nextSessionId } from '#09-session-creation/session
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
 import { createSession } from '#12-request-processors/operations/session.js';
-import { type Request, requestOfServer } from '#12-request-processors/request.js';
+import { createInternalRequest, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { encodeRequest } from '#18-follower/request-packet.js';
+import { encodeRequestPacket } from '#18-follower/request-packet.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { memberReport } from '#29-zab/member/member-report.js';
+import { createMemberReport } from '#29-zab/member/member-report.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
@@ -34,39 +34,42 @@ export interface LeaderLink {
   send(packet: Uint8Array): void;
 }
 
-export class LearnerChain implements RequestChain {
+export class LearnerCommitProcessor implements RequestChain {
   readonly mode: 'follower' | 'observer';
-  readonly passesOnWrites = true;
-  readonly isOneOfSeveral = true;
+  readonly forwardsWrites = true;
+  readonly isReplicated = true;
   private readonly member: EnsembleMember;
   private readonly owner: ChainOwner;
   private readonly leader: LeaderLink;
-  private readonly final: FinalRequestProcessor;
+  private readonly finalProcessor: FinalRequestProcessor;
   /** Those whose clients speak to this server, or did. */
-  private readonly known = new Map<SessionId, Session>();
+  private readonly knownSessions = new Map<SessionId, Session>();
   /** Those that were heard since the leader was told last. */
-  private touched = new Map<SessionId, Session>();
+  private touchedSessions = new Map<SessionId, Session>();
   private lastSessionId: SessionId;
   /** Writes that the leader was asked for, and whose transactions have not come back; the oldest first. */
-  private readonly passedOn = new Fifo<Request>();
+  private readonly forwardedWrites = new Fifo<Request>();
   /** The same for `sync`. */
-  private readonly awaitingSync = new Fifo<Request>();
+  private readonly pendingSyncs = new Fifo<Request>();
   /** Sessions of which the leader was asked whether they are open, the oldest question first. */
-  private readonly resuming = new Fifo<{ readonly id: SessionId; readonly answer: (isOpen: boolean) => void }>();
+  private readonly pendingRevalidations = new Fifo<{
+    readonly id: SessionId;
+    readonly callback: (isOpen: boolean) => void;
+  }>();
 
-  constructor(mode: LearnerChain['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
+  constructor(mode: LearnerCommitProcessor['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
     this.mode = mode;
     this.member = member;
     this.owner = owner;
     this.leader = leader;
-    this.final = new FinalRequestProcessor(owner.state, (transaction) => member.database.apply(transaction));
+    this.finalProcessor = new FinalRequestProcessor(owner.state, (transaction) => member.database.apply(transaction));
     const { clock } = member.world;
     this.lastSessionId = firstSessionIdAfter(member.database, clock.wallMs(), Number(BigInt.asUintN(8, member.id)));
   }
 
   get report(): RoleReport {
     const isObserver = this.mode === 'observer';
-    return memberReport(this.member, {
+    return createMemberReport(this.member, {
       state: isObserver ? 'observing' : 'following',
       metrics: isObserver ? [['observer_master_id', String(this.leader.id)]] : [],
     });
@@ -74,7 +77,7 @@ export class LearnerChain implements RequestChain {
 
   start(): void {}
   stop(): void {}
-  batchDone(): void {}
+  onBatchDone(): void {}
 
   /** The leader counts their time. */
   get sessions(): RequestChain['sessions'] {
@@ -84,32 +87,38 @@ export class LearnerChain implements RequestChain {
   newSession(timeoutMs: number): Session {
     this.lastSessionId = nextSessionId(this.lastSessionId);
     const session = { id: this.lastSessionId, timeoutMs, isClosing: false, owner: this.member.id };
-    this.known.set(session.id, session);
+    this.knownSessions.set(session.id, session);
     return session;
   }
 
-  adopt(session: Session): void {
+  upgradeSession(session: Session): void {
     const { world, id } = this.member;
-    const about = { owner: id, receivedMs: world.clock.monotonicMs(), session, operation: createSession, record: null };
-    const request = requestOfServer(about);
-    this.known.set(session.id, session);
-    this.passedOn.push(request);
-    this.leader.send(encodeRequest(request));
+    const fields = {
+      owner: id,
+      receivedMs: world.clock.monotonicMs(),
+      session,
+      operation: createSession,
+      record: null,
+    };
+    const request = createInternalRequest(fields);
+    this.knownSessions.set(session.id, session);
+    this.forwardedWrites.push(request);
+    this.leader.send(encodeRequestPacket(request));
   }
 
   /** Only the leader can say: any session may be open. */
   findSession(id: SessionId): Session {
-    return this.known.get(id) ?? { id, timeoutMs: 0, isClosing: false, owner: this.member.id };
+    return this.knownSessions.get(id) ?? { id, timeoutMs: 0, isClosing: false, owner: this.member.id };
   }
 
   // ------------------------------------------------------------------------------- requests, and answers
 
   /**
    * A client of this server has asked for something. What has to wait for the leader (`awaitsCommit`: a write, or a `sync`)
-   * is sent to it, and answered when `committed` or `synced` is called. All else is read from the tree of this server: at
+   * is sent to it, and answered when `commit` or `onSyncReply` is called. All else is read from the tree of this server: at
    * once, or, if something of the same client is under way, in its turn.
    *
-   * `requester.order` keeps the turns. It has to know of all that is not answered at once. When `final` has answered what
+   * `requester.order` keeps the turns. It has to know of all that is not answered at once. When `finalProcessor` has answered what
    * the leader had to say something to, it goes on with the reads behind it.
    * @throws {Error} nobody waits for an answer: a learner asks nothing of itself
    * @lab 18.1
@@ -120,9 +129,9 @@ export class LearnerChain implements RequestChain {
     if (request.awaitsCommit) {
       requester.order.add(request);
       const isSync = request.operation.kind === 'read';
-      (isSync ? this.awaitingSync : this.passedOn).push(request);
-      this.leader.send(encodeRequest(request));
-    } else if (requester.order.isIdle) this.final.read(request);
+      (isSync ? this.pendingSyncs : this.forwardedWrites).push(request);
+      this.leader.send(encodeRequestPacket(request));
+    } else if (requester.order.isIdle) this.finalProcessor.processRead(request);
     else requester.order.add(request);
   }
 
@@ -132,15 +141,15 @@ export class LearnerChain implements RequestChain {
    * it has asked for that itself.
    * @lab 18.2
    */
-  committed(txn: LoggedTxn): void {
+  commit(txn: LoggedTxn): void {
     const transaction = decodeTransaction(txn.bytes);
     const result = this.member.database.applyCommitted(txn, transaction);
     const { clientId } = transaction.header;
-    const request = this.takeAskedFor(transaction);
-    if (request) this.final.answerWrite(request, result);
+    const request = this.matchForwardedWrite(transaction);
+    if (request) this.finalProcessor.completeWrite(request, result);
     if (transaction.body.type !== OpCode.closeSession) return;
-    this.known.delete(clientId);
-    if (!request) this.owner.closeConnectionOf(clientId);
+    this.knownSessions.delete(clientId);
+    if (!request) this.owner.closeSessionConnection(clientId);
   }
 
   /**
@@ -148,10 +157,10 @@ export class LearnerChain implements RequestChain {
    * The leader takes what this server passes on in its order, and commits in the order in which it took it.
    * @lab 18.2
    */
-  private takeAskedFor({ header }: Transaction): Request | null {
-    const oldest = this.passedOn.peek();
+  private matchForwardedWrite({ header }: Transaction): Request | null {
+    const oldest = this.forwardedWrites.peek();
     if (oldest?.session.id !== header.clientId || oldest.xid !== header.cxid) return null;
-    this.passedOn.shift();
+    this.forwardedWrites.shift();
     return oldest;
   }
 
@@ -160,9 +169,9 @@ export class LearnerChain implements RequestChain {
    * questions.
    * @lab 18.2
    */
-  synced(): void {
-    const request = this.awaitingSync.shift();
-    if (request) this.final.answerAwaited(request);
+  onSyncReply(): void {
+    const request = this.pendingSyncs.shift();
+    if (request) this.finalProcessor.completeSync(request);
   }
 
   // ------------------------------------------------------------------------------------------ sessions
@@ -173,13 +182,13 @@ export class LearnerChain implements RequestChain {
    * server knows it from then on.
    * @lab 18.3
    */
-  resume(session: Session, timeoutMs: number, answer: (isOpen: boolean) => void): void {
+  resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
     session.timeoutMs = timeoutMs;
-    const answered = (isOpen: boolean): void => {
-      if (isOpen) this.known.set(session.id, session);
-      answer(isOpen);
+    const onReply = (isOpen: boolean): void => {
+      if (isOpen) this.knownSessions.set(session.id, session);
+      callback(isOpen);
     };
-    this.resuming.push({ id: session.id, answer: answered });
+    this.pendingRevalidations.push({ id: session.id, callback: onReply });
     const archive = new BinaryOutputArchive(12);
     archive.writeLong(session.id);
     archive.writeInt(timeoutMs);
@@ -191,12 +200,12 @@ export class LearnerChain implements RequestChain {
    * questions; what is no answer to the oldest of them is left aside.
    * @lab 18.3
    */
-  revalidated(data: Buffer): void {
+  onRevalidateReply(data: Buffer): void {
     const archive = new BinaryInputArchive(data);
     const id = sessionId(archive.readLong());
     const isOpen = archive.readBoolean();
-    if (this.resuming.peek()?.id !== id) return;
-    this.resuming.shift()?.answer(isOpen);
+    if (this.pendingRevalidations.peek()?.id !== id) return;
+    this.pendingRevalidations.shift()?.callback(isOpen);
   }
 
   /**
@@ -204,7 +213,7 @@ export class LearnerChain implements RequestChain {
    * @lab 18.4
    */
   touch(session: Session): void {
-    this.touched.set(session.id, session);
+    this.touchedSessions.set(session.id, session);
   }
 
   /**
@@ -212,13 +221,13 @@ export class LearnerChain implements RequestChain {
    * to know that at each ping, since it counts the time of all sessions.
    * @lab 18.4
    */
-  takeTouched(): Buffer {
-    const archive = new BinaryOutputArchive(this.touched.size * 12);
-    for (const { id, timeoutMs } of this.touched.values()) {
+  drainTouchedSessions(): Buffer {
+    const archive = new BinaryOutputArchive(this.touchedSessions.size * 12);
+    for (const { id, timeoutMs } of this.touchedSessions.values()) {
       archive.writeLong(id);
       archive.writeInt(timeoutMs);
     }
-    this.touched = new Map();
+    this.touchedSessions = new Map();
     return archive.bytes();
   }
 }

@@ -1,6 +1,6 @@
 /**
  * To learn from a leader: joins it, and serves clients as long as that one leads. Followers and observers do this alike;
- * what sets them apart is what they hear, and whether their word counts (`LearnerKind`).
+ * what sets them apart is what they hear, and whether their word counts (`LearnerType`).
  *
  * @apache server.quorum.Learner
  */
@@ -11,178 +11,189 @@ import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import { type Joined, Joining, type LearnerMaster } from '#18-follower/leader-connector.js';
-import { LearnerChain } from '#18-follower/learner-commit-processor.js';
+import { LeaderConnector, type MasterAddress, type Upstream } from '#18-follower/leader-connector.js';
+import { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError, MemberLog } from '#29-zab/member/member-log.js';
-import { memberServer } from '#29-zab/member/quorum-zookeeper-server.js';
+import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { OutOfOrderError, type ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import { OutOfOrderError, type PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 /** A way to learn. */
-export interface LearnerKind {
+export interface LearnerType {
   readonly mode: 'follower' | 'observer';
   /** Where it may go, the first choice first. */
-  masters(member: EnsembleMember, leader: ServerId): readonly LearnerMaster[];
+  masterAddresses(member: EnsembleMember, leader: ServerId): readonly MasterAddress[];
   /** How its log is synced, if not like everybody's. */
-  batches?(member: EnsembleMember): Partial<BatchSettings>;
+  batchSettings?(member: EnsembleMember): Partial<BatchSettings>;
   /** It has what its leader has, and takes part from now on. */
-  begin(place: LearnerPlace): LearnerPart;
+  createRole(context: LearnerContext): LearnerRole;
 }
 
 /** What a learner finds when it begins to take part. */
-export interface LearnerPlace {
+export interface LearnerContext {
   readonly member: EnsembleMember;
-  readonly joined: Joined;
-  readonly chain: LearnerChain;
+  readonly upstream: Upstream;
+  readonly chain: LearnerCommitProcessor;
   readonly log: Pick<MemberLog, 'add'>;
 }
 
-export interface LearnerPart {
+export interface LearnerRole {
   /** A packet has come, in its turn. @throws {ChannelError | OutOfOrderError} it is not what has to come */
-  take(packet: QuorumPacket): void;
+  processPacket(packet: QuorumPacket): void;
   /** This server asks for something: a packet for the other side. */
-  ask(packet: Uint8Array): void;
+  request(packet: Uint8Array): void;
   /** A transaction is on the disk of this server, and all before it. */
-  durable(txn: LoggedTxn): void;
+  onLogged(txn: LoggedTxn): void;
   stop(): Promise<void>;
 }
 
 export class Learner implements Role {
   private readonly member: EnsembleMember;
   private readonly vote: Vote;
-  private readonly kind: LearnerKind;
-  private readonly joining: Joining;
+  private readonly learnerType: LearnerType;
+  private readonly connector: LeaderConnector;
   private isStopped = false;
 
-  constructor(member: EnsembleMember, vote: Vote, kind: LearnerKind) {
+  constructor(member: EnsembleMember, vote: Vote, learnerType: LearnerType) {
     this.member = member;
     this.vote = vote;
-    this.kind = kind;
-    this.joining = new Joining(member, vote.leader, kind.masters(member, vote.leader), kind.mode);
+    this.learnerType = learnerType;
+    this.connector = new LeaderConnector(
+      member,
+      vote.leader,
+      learnerType.masterAddresses(member, vote.leader),
+      learnerType.mode,
+    );
   }
 
   stop(): void {
     this.isStopped = true;
-    this.joining.stop();
+    this.connector.stop();
   }
 
   async run(): Promise<void> {
     const { world, database, epochs, metrics } = this.member;
-    let proposed: ProposedTxns | null = null;
+    let pendingTxns: PendingTxns | null = null;
     try {
-      const beginMs = world.clock.monotonicMs();
-      const joined = await this.joining.run();
+      const startMs = world.clock.monotonicMs();
+      const upstream = await this.connector.run();
       const nowMs = world.clock.monotonicMs();
       const { followerSyncTimes, observerSyncTimes } = metrics;
-      (this.kind.mode === 'follower' ? followerSyncTimes : observerSyncTimes).add(nowMs - beginMs, nowMs);
-      proposed = joined.proposed;
-      await new LearnerServer(this.member, this.kind, joined).run();
+      (this.learnerType.mode === 'follower' ? followerSyncTimes : observerSyncTimes).add(nowMs - startMs, nowMs);
+      pendingTxns = upstream.pendingTxns;
+      await new LearnerZooKeeperServer(this.member, this.learnerType, upstream).run();
     } catch (error) {
       if (error instanceof LogStalledError) {
         world.log.warn(`no longer ${this.vote.state}: ${error.message}`);
         return;
       }
       if (!(error instanceof ChannelError) && !(error instanceof OutOfOrderError)) throw error;
-      const master = this.joining.master ?? this.vote.leader;
-      if (!this.isStopped) world.log.warn(`no longer ${this.vote.state}: server ${master} ${error.message}`);
+      const masterId = this.connector.masterId ?? this.vote.leader;
+      if (!this.isStopped) world.log.warn(`no longer ${this.vote.state}: server ${masterId} ${error.message}`);
     } finally {
-      this.joining.stop();
-      await database.bringForward(proposed?.pending ?? []);
-      epochs.reached(database.lastLoggedZxid);
+      this.connector.stop();
+      await database.applyUncommitted(pendingTxns?.uncommitted ?? []);
+      epochs.advanceToZxid(database.lastLoggedZxid);
     }
   }
 }
 
 /** What a learner does once it has what its leader has. */
-class LearnerServer {
+class LearnerZooKeeperServer {
   private readonly member: EnsembleMember;
-  private readonly joined: Joined;
-  private readonly server: ZooKeeperServer;
+  private readonly upstream: Upstream;
+  private readonly zkServer: ZooKeeperServer;
   private readonly log: MemberLog;
-  private readonly part: LearnerPart;
-  private lastMeasured: Zxid | null = null;
+  private readonly role: LearnerRole;
+  private lastMeasuredZxid: Zxid | null = null;
 
-  constructor(member: EnsembleMember, kind: LearnerKind, joined: Joined) {
-    const { channel, master } = joined;
-    const failed = (error: unknown): void => channel.fail(error);
+  constructor(member: EnsembleMember, learnerType: LearnerType, upstream: Upstream) {
+    const { channel, masterId } = upstream;
+    const onFailure = (error: unknown): void => channel.fail(error);
     this.member = member;
-    this.joined = joined;
-    this.lastMeasured = member.database.committed.last?.zxid ?? null;
-    let chain!: LearnerChain;
-    this.server = memberServer(
+    this.upstream = upstream;
+    this.lastMeasuredZxid = member.database.committedLog.last?.zxid ?? null;
+    let chain!: LearnerCommitProcessor;
+    this.zkServer = createQuorumZooKeeperServer(
       member,
       (owner) => {
-        chain = new LearnerChain(kind.mode, member, owner, { id: master, send: (packet) => this.part.ask(packet) });
+        chain = new LearnerCommitProcessor(learnerType.mode, member, owner, {
+          id: masterId,
+          send: (packet) => this.role.request(packet),
+        });
         return chain;
       },
-      failed,
+      onFailure,
     );
-    const settings = { ...member.server, ...kind.batches?.(member) };
+    const settings = { ...member.serverConfig, ...learnerType.batchSettings?.(member) };
     this.log = new MemberLog(member, settings, {
-      durable: (txn) => this.part.durable(txn),
-      failed,
+      onLogged: (txn) => this.role.onLogged(txn),
+      onFailure,
     });
-    this.part = kind.begin({ member, joined, chain, log: this.log });
+    this.role = learnerType.createRole({ member, upstream, chain, log: this.log });
   }
 
   /** @throws {ChannelError | OutOfOrderError | LogStalledError | DiskError} (as a rejection) why it is over */
   async run(): Promise<void> {
-    const { member, server, log, part } = this;
-    const { channel, epoch, proposed } = this.joined;
+    const { member, zkServer, log, role } = this;
+    const { channel, epoch, pendingTxns } = this.upstream;
     try {
-      member.established(epoch);
-      server.start();
-      for (const txn of proposed.pending) log.add(txn);
-      member.world.log.info(`serving clients as ${server.mode}, in epoch ${epoch}`);
-      channel.limitSilence(member.limits.syncLimitTicks * member.server.tickTimeMs);
-      await channel.listen(
+      member.onEpochEstablished(epoch);
+      zkServer.start();
+      for (const txn of pendingTxns.uncommitted) log.add(txn);
+      member.world.log.info(`serving clients as ${zkServer.mode}, in epoch ${epoch}`);
+      channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
+      await channel.readPackets(
         (packet) => {
-          this.count(packet);
-          part.take(packet);
+          this.countPacket(packet);
+          role.processPacket(packet);
         },
         () => {
-          this.measureDelay();
-          server.batchDone();
-          this.checkLog();
+          this.recordPropagationLatency();
+          zkServer.onBatchDone();
+          this.checkLogStall();
         },
       );
     } catch (error) {
       // If the leader has dropped this server because of its disk, the disk is what the operator needs to hear about.
-      if (error instanceof ChannelError) this.checkLog();
+      if (error instanceof ChannelError) this.checkLogStall();
       throw error;
     } finally {
-      member.serveNobody();
-      server.stop();
+      member.stopServing();
+      zkServer.stop();
       log.stop();
-      await part.stop();
+      await role.stop();
     }
   }
 
   /** @throws {LogStalledError} */
-  private checkLog(): void {
-    const stall = this.log.stall(this.joined.proposed.pendingBytes);
-    if (stall !== null) throw new LogStalledError(stall);
+  private checkLogStall(): void {
+    const stallReason = this.log.stallReason(this.upstream.pendingTxns.sizeBytes);
+    if (stallReason !== null) throw new LogStalledError(stallReason);
   }
 
-  private count({ type }: QuorumPacket): void {
+  private countPacket({ type }: QuorumPacket): void {
     const { metrics } = this.member;
     if (type === PacketType.proposal) metrics.proposalsReceived++;
     else if (type === PacketType.commit || type === PacketType.inform) metrics.commitsReceived++;
   }
 
   /** Of what has come together, the last one is enough. */
-  private measureDelay(): void {
+  private recordPropagationLatency(): void {
     const { database, metrics, world } = this.member;
-    const { last } = database.committed;
-    if (last === undefined || last.zxid === this.lastMeasured) return;
-    this.lastMeasured = last.zxid;
-    metrics.propagationTimes.add(Math.max(0, world.clock.wallMs() - timeOf(last.bytes)), world.clock.monotonicMs());
+    const { last } = database.committedLog;
+    if (last === undefined || last.zxid === this.lastMeasuredZxid) return;
+    this.lastMeasuredZxid = last.zxid;
+    metrics.propagationLatencies.add(
+      Math.max(0, world.clock.wallMs() - readTxnTimeMs(last.bytes)),
+      world.clock.monotonicMs(),
+    );
   }
 }
 
 /** Of a transaction as it is logged: its session, its number there and its zxid stand before that. */
-const TIME_AT = 20;
-const timeOf = (txn: Buffer): number => Number(txn.readBigInt64BE(TIME_AT));
+const TXN_TIME_OFFSET = 20;
+const readTxnTimeMs = (txn: Buffer): number => Number(txn.readBigInt64BE(TXN_TIME_OFFSET));

@@ -5,13 +5,13 @@
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, eventually, type Implementation } from '#testing/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };
@@ -22,7 +22,7 @@ const OBSERVERS = [4, 5];
 
 interface Case {
   /** Whose servers 1 to 5 are. */
-  readonly makers: readonly Maker[];
+  readonly makers: readonly Implementation[];
 }
 
 /** Clients of the observers write all the time, while one member after the other is killed. Server 5 loses its disk, too. */
@@ -31,24 +31,24 @@ async function survives(
   { makers }: Case,
   victims: readonly ('leader' | 'follower' | number)[],
 ): Promise<void> {
-  const start = (id: number) => zoo.start(id, makers[id - 1] as Maker);
+  const start = (id: number) => zoo.start(id, makers[id - 1] as Implementation);
   await Promise.all([...VOTERS, ...OBSERVERS].map(start));
-  let leader = await zoo.allServe();
+  let leader = await zoo.waitUntilServing();
   const load = await EnsembleLoad.start(zoo.connectStringOf(...OBSERVERS), '/load');
   for (const victim of victims) {
     const follower = VOTERS.find((id) => id !== leader) as number;
     const id = victim === 'leader' ? leader : victim === 'follower' ? follower : victim;
-    await load.writes(100);
+    await load.waitForWrites(100);
     await zoo.kill(id);
     if (id === 5) rmSync(zoo.member(id).dataDir, { recursive: true });
-    await load.writes(id === 4 ? LONG_ABSENCE_WRITES : 100);
+    await load.waitForWrites(id === 4 ? LONG_ABSENCE_WRITES : 100);
     await load.pauseWhile(start(id));
-    leader = await zoo.allServe();
+    leader = await zoo.waitUntilServing();
   }
   const acknowledged = await load.stop();
-  const tree = await treeOfAll(zoo);
+  const tree = await readConvergedTree(zoo);
   expect(acknowledged.filter((path) => !(path in tree))).toEqual([]);
-  for (const id of OBSERVERS) expect(await zoo.modeOf(id, GUARD_MS)).toBe('observer');
+  for (const id of OBSERVERS) expect(await zoo.modeOf(id, HANG_TIMEOUT_MS)).toBe('observer');
 }
 
 describeWithPeers([peers.apacheServer], 'observers of the other maker', () => {
@@ -68,10 +68,10 @@ describeWithPeers([peers.apacheServer], 'observers of the other maker', () => {
     const settings = { ...SETTINGS, observerMasterPort: `${await freePort()}` };
     await using zoo = await EnsembleUnderTest.plan(VOTERS, OBSERVERS, settings);
     await survives(zoo, members, ['follower', 5, 'leader']);
-    const leader = await zoo.allServe();
+    const leader = await zoo.waitUntilServing();
     for (const id of OBSERVERS) {
       const masterOf = async (): Promise<number> => {
-        const report = await fourLetterWord(zoo.member(id).clientPort, 'mntr');
+        const report = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
         return Number(/^zk_observer_master_id\t(-?\d+)$/m.exec(report)?.[1]);
       };
       await eventually(`observer ${id} has a follower`, async () => VOTERS.includes(await masterOf()));

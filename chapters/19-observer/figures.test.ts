@@ -1,7 +1,7 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -10,9 +10,9 @@ const MASTER_PORT = 2191;
 
 const write = (client: ZooKeeper, data: string) => client.setData('/payout', data);
 
-async function timesOf(serving: ServingEnsemble, count: number, action: () => Promise<unknown>): Promise<number[]> {
+async function timesOf(serving: RecordedEnsemble, count: number, action: () => Promise<unknown>): Promise<number[]> {
   const timesMs: number[] = [];
-  for (let i = 0; i < count; i++) timesMs.push(await serving.timeOf(action));
+  for (let i = 0; i < count; i++) timesMs.push(await serving.measureMs(action));
   return timesMs;
 }
 
@@ -29,7 +29,7 @@ test('what the leader has to say for a write', async () => {
   ];
   const rows: string[][] = [];
   for (const { name, ...options } of ensembles) {
-    const serving = await ServingEnsemble.start(options);
+    const serving = await RecordedEnsemble.start(options);
     const leader = Number(serving.zoo.leader?.id);
     const client = await serving.client('w1', leader);
     const startMs = serving.zoo.simulation.nowMs;
@@ -45,21 +45,21 @@ test('what the leader has to say for a write', async () => {
 // ------------------------------------------------------------------------------------- two data centres
 
 /** zoo1 and up are in Frankfurt, but for those in Singapore. */
-async function twoPlaces(singapore: readonly number[], observers: number): Promise<ServingEnsemble> {
-  const serving = await ServingEnsemble.start({ observers });
+async function twoDataCenters(singapore: readonly number[], observers: number): Promise<RecordedEnsemble> {
+  const serving = await RecordedEnsemble.start({ observers });
   const { zoo } = serving;
   const there = [...singapore.map((id) => `zoo${id}`), 'w2'];
   const here = [...zoo.members.map(({ machine }) => machine.name), 'w1'].filter((name) => !there.includes(name));
   for (const one of there) {
     for (const other of here) {
-      zoo.simulation.network.setLatency(one, other, ACROSS_MS);
-      zoo.simulation.network.setLatency(other, one, ACROSS_MS);
+      zoo.simulation.network.setLatency(one, other, WAN_LATENCY_MS);
+      zoo.simulation.network.setLatency(other, one, WAN_LATENCY_MS);
     }
   }
   return serving;
 }
 
-const ACROSS_MS = [80, 82] as const;
+const WAN_LATENCY_MS = [80, 82] as const;
 const FEW = 30;
 const about = (timesMs: readonly number[]): string => `${Math.round(median(timesMs))} ms`;
 
@@ -69,7 +69,7 @@ test('a client that is far away', async () => {
     ['the leader, in Frankfurt', 3],
     ['an observer, in Singapore', 4],
   ] as const) {
-    const serving = await twoPlaces([4], 1);
+    const serving = await twoDataCenters([4], 1);
     const near = await serving.client('w1', 3);
     const far = await serving.client('w2', to);
     await serving.zoo.simulation.runFor(1000);
@@ -84,7 +84,7 @@ test('a client that is far away', async () => {
 });
 
 test('a vote that is far away', async () => {
-  const serving = await twoPlaces([1], 0);
+  const serving = await twoDataCenters([1], 0);
   const client = await serving.client('w1', 3);
   const before = about(await timesOf(serving, FEW, () => write(client, 'batch=8')));
   serving.zoo.member(2).crash();
@@ -97,7 +97,7 @@ test('a vote that is far away', async () => {
 test('the leader dies', async () => {
   const times = { zoo1: [] as number[], zoo4: [] as number[] };
   for (let seed = 1; seed <= 20; seed++) {
-    const { zoo } = await ServingEnsemble.start({ observers: 1, seed });
+    const { zoo } = await RecordedEnsemble.start({ observers: 1, seed });
     zoo.member(3).crash();
     const startMs = zoo.simulation.nowMs;
     const isServing = (id: number): boolean => zoo.member(id).peer?.report.isServing === true;
@@ -114,7 +114,7 @@ test('the leader dies', async () => {
 });
 
 test('two of the three that vote are lost', async () => {
-  const serving = await ServingEnsemble.start({ observers: 10 });
+  const serving = await RecordedEnsemble.start({ observers: 10 });
   const { zoo } = serving;
   for (const id of [1, 2]) zoo.member(id).crash();
   await zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => !peer?.report.isServing));

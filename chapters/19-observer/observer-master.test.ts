@@ -39,7 +39,7 @@ function mastersOf(): Map<number, SimulatedMember> {
 async function callFollower(...said: readonly Uint8Array[]): Promise<QuorumChannel> {
   const { clock, network } = zoo.simulation.machine('zoo99').world;
   const channel = new QuorumChannel(clock);
-  channel.believe(1_000_000);
+  channel.setMaxPacketBytes(1_000_000);
   await zoo.settle(channel.connect(network, { host: follower().machine.name, port: MASTER_PORT }));
   for (const packet of said) channel.send(packet);
   return channel;
@@ -48,7 +48,7 @@ async function callFollower(...said: readonly Uint8Array[]): Promise<QuorumChann
 const follower = (): SimulatedMember => zoo.members.find(({ state }) => state === 'following') as SimulatedMember;
 
 /** @returns why the follower has hung up */
-async function reasonToHangUp(channel: QuorumChannel): Promise<string> {
+async function disconnectReason(channel: QuorumChannel): Promise<string> {
   await zoo.simulation.runUntil(() => channel.isClosed);
   const messages = follower().machine.logEntries.map(({ message }) => message);
   return messages.findLast((message) => message.startsWith('server 99 is') || message.startsWith('a server at')) ?? '';
@@ -70,14 +70,14 @@ describe('a follower takes observers', () => {
 
   test('and nobody who wants to follow', async () => {
     const other = encodePacket(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
-    expect(await reasonToHangUp(await callFollower(other))).toMatch(/wants to follow a server that does not lead$/);
+    expect(await disconnectReason(await callFollower(other))).toMatch(/wants to follow a server that does not lead$/);
     proves('ZB-37');
   });
 
   test('and no word of them about transactions', async () => {
     const vote = encodePacket(PacketType.ack, zxid(epoch + 1n));
     const channel = await callFollower(info, promise(epoch), encodePacket(PacketType.ack, epoch), vote);
-    expect(await reasonToHangUp(channel)).toMatch(/has acknowledged a transaction, without a vote$/);
+    expect(await disconnectReason(channel)).toMatch(/has acknowledged a transaction, without a vote$/);
     proves('ZB-37');
   });
 
@@ -86,8 +86,8 @@ describe('a follower takes observers', () => {
     await zoo.simulation.runFor(1000);
     const next = zxid((follower().peer?.database.lastLoggedZxid ?? 0n) + 1n);
     const channel = await callFollower(info, promise(next));
-    expect((await zoo.settle(channel.next())).type).toBe(PacketType.leaderInfo);
-    const answer = channel.next();
+    expect((await zoo.settle(channel.readPacket())).type).toBe(PacketType.leaderInfo);
+    const answer = channel.readPacket();
     await zoo.settle(client.create('/a'));
     expect(await zoo.settle(answer)).toMatchObject({ type: PacketType.diff, zxid: next });
   });

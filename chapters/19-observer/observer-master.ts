@@ -18,12 +18,12 @@ import { sessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
-import type { LearnerHandler, MasterOfLearners } from '#17-leader/learner-handler.js';
-import type { Asking } from '#17-leader/learner-packet-processor.js';
-import { Learners } from '#17-leader/learner-registry.js';
-import type { Company } from '#18-follower/follower.js';
-import type { LearnerPlace } from '#18-follower/learner.js';
-import { isChange } from '#18-follower/learner-channel.js';
+import type { LearnerHandler, LearnerMaster } from '#17-leader/learner-handler.js';
+import type { LearnerLink } from '#17-leader/learner-packet-processor.js';
+import { LearnerRegistry } from '#17-leader/learner-registry.js';
+import type { ObserverRelay } from '#18-follower/follower.js';
+import type { LearnerContext } from '#18-follower/learner.js';
+import { isReconfigTxn } from '#18-follower/learner-channel.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
@@ -31,30 +31,36 @@ import { encodeInt, encodePacket, epochZxid, PacketType, PROTOCOL_VERSION } from
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
-export class ObserverMaster implements Company, MasterOfLearners {
+export class ObserverMaster implements ObserverRelay, LearnerMaster {
   readonly member: EnsembleMember;
   readonly serving = Promise.resolve();
-  readonly newEpoch: MasterOfLearners['newEpoch'] = {
-    admit: (channel) => this.admit(channel),
-    follow: () => this.serving,
+  readonly newEpoch: LearnerMaster['newEpoch'] = {
+    negotiateEpoch: (channel) => this.negotiateEpoch(channel),
+    waitForNewLeaderAck: () => this.serving,
   };
-  private readonly place: LearnerPlace;
-  private readonly observers: Learners;
-  private readonly listening: Promise<readonly Listener[]>;
+  private readonly context: LearnerContext;
+  private readonly observers: LearnerRegistry;
+  private readonly listeners: Promise<readonly Listener[]>;
   private timer: Timer | null = null;
   /** Who has asked the leader something that it has not answered; null: this server. The oldest question first. */
-  private readonly askers = { sync: new Fifo<Asking | null>(), revalidate: new Fifo<Asking | null>() };
+  private readonly pendingReplies = {
+    sync: new Fifo<LearnerLink | null>(),
+    revalidate: new Fifo<LearnerLink | null>(),
+  };
   /** Observers that have heard of more than this server has. */
-  private readonly waiting = new Set<{ readonly last: Zxid; readonly go: () => void }>();
+  private readonly zxidWaiters = new Set<{ readonly targetZxid: Zxid; readonly wake: () => void }>();
 
-  constructor(place: LearnerPlace) {
-    const { member, joined } = place;
-    this.place = place;
+  constructor(context: LearnerContext) {
+    const { member, upstream } = context;
+    this.context = context;
     this.member = member;
-    this.observers = new Learners(this, { left: () => {}, failed: (error) => joined.channel.fail(error) });
+    this.observers = new LearnerRegistry(this, {
+      onDisconnect: () => {},
+      onFailure: (error) => upstream.channel.fail(error),
+    });
     member.metrics.listObservers = () => this.observers.syncedObservers;
-    const port = member.limits.observerMasterPort;
-    this.listening = listenForLearners(member, (connection) => this.observers.accept(connection), port).catch(
+    const port = member.quorumConfig.observerMasterPort;
+    this.listeners = listenForLearners(member, (connection) => this.observers.accept(connection), port).catch(
       (error) => {
         member.world.log.warn(`observers can't learn from this server: it can't listen on port ${port}`, error);
         return [];
@@ -67,32 +73,34 @@ export class ObserverMaster implements Company, MasterOfLearners {
     this.timer?.cancel();
     this.member.metrics.listObservers = null;
     this.observers.close('has no leader any more from which it could learn');
-    for (const listener of await this.listening) await listener.close();
+    for (const listener of await this.listeners) await listener.close();
   }
 
   private ping(): void {
-    const { world, server, database } = this.member;
+    const { world, serverConfig, database } = this.member;
     this.observers.ping(encodePacket(PacketType.ping, database.tree.lastProcessedZxid));
-    this.timer = world.clock.schedule(server.tickTimeMs / 2, () => this.ping());
+    this.timer = world.clock.schedule(serverConfig.tickTimeMs / 2, () => this.ping());
   }
 
   // ------------------------------------------------------------------------------------ an observer comes
 
   /** @throws {ChannelError} it wants to follow, and only the leader counts votes */
-  introduced(learner: LearnerHandler, id: ServerId | null): ServerId {
+  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId {
     if (learner.isFollower) throw new ChannelError('wants to follow a server that does not lead');
-    return this.observers.introduced(learner, id);
+    return this.observers.register(learner, id);
   }
 
   /** The epoch is that of the leader, and nobody's promise is waited for. */
-  private async admit(channel: Pick<QuorumChannel, 'next' | 'send'>): Promise<{ epoch: bigint; lastZxid: Zxid }> {
-    const { epoch } = this.place.joined;
+  private async negotiateEpoch(
+    channel: Pick<QuorumChannel, 'readPacket' | 'send'>,
+  ): Promise<{ epoch: bigint; lastZxid: Zxid }> {
+    const { epoch } = this.context.upstream;
     channel.send(encodePacket(PacketType.leaderInfo, epochZxid(epoch), encodeInt(PROTOCOL_VERSION)));
-    const { type, zxid: lastZxid } = await channel.next();
+    const { type, zxid: lastZxid } = await channel.readPacket();
     if (type !== PacketType.ackEpoch) {
       throw new ChannelError(`has answered to an epoch with a packet of type ${type}`);
     }
-    await this.reach(lastZxid);
+    await this.waitForZxid(lastZxid);
     return { epoch, lastZxid };
   }
 
@@ -100,50 +108,55 @@ export class ObserverMaster implements Company, MasterOfLearners {
    * An observer may have come from a server that was quicker. What it has of this epoch will be here in a moment, and it need
    * not go back. A number without a transaction, with which an epoch begins, is as good as reached.
    */
-  private async reach(last: Zxid): Promise<void> {
-    const { world, server, database } = this.member;
-    const { epoch } = this.place.joined;
-    if (epochOf(last) !== epoch || last === epochZxid(epoch) || last <= database.tree.lastProcessedZxid) return;
+  private async waitForZxid(targetZxid: Zxid): Promise<void> {
+    const { world, serverConfig, database } = this.member;
+    const { epoch } = this.context.upstream;
+    if (
+      epochOf(targetZxid) !== epoch ||
+      targetZxid === epochZxid(epoch) ||
+      targetZxid <= database.tree.lastProcessedZxid
+    )
+      return;
     await new Promise<void>((resolve) => {
       const waiter = {
-        last,
-        go: (): void => {
-          this.waiting.delete(waiter);
+        targetZxid,
+        wake: (): void => {
+          this.zxidWaiters.delete(waiter);
           resolve();
         },
       };
-      this.waiting.add(waiter);
-      world.clock.schedule(server.tickTimeMs, waiter.go);
+      this.zxidWaiters.add(waiter);
+      world.clock.schedule(serverConfig.tickTimeMs, waiter.wake);
     });
   }
 
-  keepInformed(learner: LearnerHandler): void {
-    this.observers.keepInformed(learner);
+  startForwarding(learner: LearnerHandler): void {
+    this.observers.startForwarding(learner);
   }
 
-  committed(txn: LoggedTxn): void {
+  onCommit(txn: LoggedTxn): void {
     const { zxid } = txn;
-    this.observers.toObservers(this.informOf(txn));
-    for (const { last, go } of this.waiting) if (last <= zxid) go();
+    this.observers.sendToObservers(this.encodeInform(txn));
+    for (const { targetZxid, wake } of this.zxidWaiters) if (targetZxid <= zxid) wake();
   }
 
   /** Who changes the ensemble says who leads from then on. */
-  private informOf({ zxid, bytes }: LoggedTxn): Buffer {
-    if (!isChange(bytes)) return encodePacket(PacketType.inform, zxid, bytes);
-    const leader = Buffer.alloc(8);
-    leader.writeBigInt64BE(this.place.joined.channel.named ?? this.place.joined.master);
-    return encodePacket(PacketType.informAndActivate, zxid, Buffer.concat([leader, bytes]));
+  private encodeInform({ zxid, bytes }: LoggedTxn): Buffer {
+    if (!isReconfigTxn(bytes)) return encodePacket(PacketType.inform, zxid, bytes);
+    const leaderIdBytes = Buffer.alloc(8);
+    leaderIdBytes.writeBigInt64BE(this.context.upstream.channel.designatedLeaderId ?? this.context.upstream.masterId);
+    return encodePacket(PacketType.informAndActivate, zxid, Buffer.concat([leaderIdBytes, bytes]));
   }
 
   // -------------------------------------------------------------------------- what observers say and ask
 
-  take(observer: Asking, packet: QuorumPacket): void {
+  processPacket(observer: LearnerLink, packet: QuorumPacket): void {
     const { type, zxid, authinfo } = packet;
     const data = packet.data ?? NO_BYTES;
-    if (type === PacketType.ping) this.touched(data);
+    if (type === PacketType.ping) this.touchSessions(data);
     else if (type === PacketType.request || type === PacketType.revalidate) {
-      this.note(type, data, observer);
-      this.place.joined.channel.send(encodePacket(type, zxid, data, authinfo));
+      this.trackPendingReply(type, data, observer);
+      this.context.upstream.channel.send(encodePacket(type, zxid, data, authinfo));
     } else if (type !== PacketType.ack) {
       throw new ChannelError(`has sent a packet of type ${type}, which is none of an observer's`);
     } else if (zxid !== epochZxid(epochOf(zxid)))
@@ -153,40 +166,40 @@ export class ObserverMaster implements Company, MasterOfLearners {
   batchDone(): void {}
 
   /** Clients of an observer live. The leader hears of it with the next answer to its pings. */
-  private touched(data: Buffer): void {
+  private touchSessions(data: Buffer): void {
     const archive = new BinaryInputArchive(data);
     while (archive.remainingBytes > 0) {
       const id = sessionId(archive.readLong());
-      this.place.chain.touch({ id, timeoutMs: archive.readInt(), isClosing: false, owner: this.member.id });
+      this.context.chain.touch({ id, timeoutMs: archive.readInt(), isClosing: false, owner: this.member.id });
     }
   }
 
   // ------------------------------------------------------------------------------------ whose answer is it?
 
-  asks(packet: Uint8Array): void {
+  onLocalRequest(packet: Uint8Array): void {
     const { buffer, byteOffset, length } = packet;
     const bytes = Buffer.from(buffer, byteOffset, length);
-    this.note(bytes.readInt32BE(0), bytes.subarray(DATA_AT), null);
+    this.trackPendingReply(bytes.readInt32BE(0), bytes.subarray(PACKET_DATA_OFFSET), null);
   }
 
-  takeAnswer({ type, zxid, data }: QuorumPacket): boolean {
-    const asker = (type === PacketType.sync ? this.askers.sync : this.askers.revalidate).shift();
-    asker?.send(encodePacket(type, zxid, data));
-    return Boolean(asker);
+  relayReply({ type, zxid, data }: QuorumPacket): boolean {
+    const requester = (type === PacketType.sync ? this.pendingReplies.sync : this.pendingReplies.revalidate).shift();
+    requester?.send(encodePacket(type, zxid, data));
+    return Boolean(requester);
   }
 
   /** The answer to a write is the transaction, and says whose it is. */
-  private note(type: number, data: Buffer, asker: Asking | null): void {
-    if (type === PacketType.revalidate) this.askers.revalidate.push(asker);
-    else if (type === PacketType.request && opcodeOf(data) === OpCode.sync) this.askers.sync.push(asker);
+  private trackPendingReply(type: number, data: Buffer, requester: LearnerLink | null): void {
+    if (type === PacketType.revalidate) this.pendingReplies.revalidate.push(requester);
+    else if (type === PacketType.request && readOpcode(data) === OpCode.sync) this.pendingReplies.sync.push(requester);
   }
 }
 
 /** Type, zxid and length stand before the data of a packet. */
-const DATA_AT = 16;
+const PACKET_DATA_OFFSET = 16;
 
 /** @throws {ArchiveError} */
-function opcodeOf(request: Buffer): number {
+function readOpcode(request: Buffer): number {
   const archive = new BinaryInputArchive(request);
   archive.readLong(); // the session
   archive.readInt(); // its number

@@ -1,37 +1,38 @@
 /** An observer that is slow, or does not move at all: what it costs the others, and how it comes back. */
 import { expect, test } from 'vitest';
-import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 
 const OBSERVER = 4;
 const LIMIT_BYTES = 200_000;
 const DATA = 'x'.repeat(20_000);
 const WRITES = 50;
 
-async function startServing(): Promise<ServingEnsemble> {
-  const serving = await ServingEnsemble.start({ observers: 1, peer: { observerSizeLimitBytes: LIMIT_BYTES } });
+async function startServing(): Promise<RecordedEnsemble> {
+  const serving = await RecordedEnsemble.start({ observers: 1, peer: { observerSizeLimitBytes: LIMIT_BYTES } });
   await serving.zoo.simulation.runUntil(() => isServing(serving));
   return serving;
 }
 
-const isServing = ({ zoo }: ServingEnsemble): boolean => zoo.member(OBSERVER).peer?.report.isServing === true;
+const isServing = ({ zoo }: RecordedEnsemble): boolean => zoo.member(OBSERVER).peer?.report.isServing === true;
 
 /** What the leader has said when it gave up the observer. */
-const complaints = ({ zoo }: ServingEnsemble): string[] =>
+const warnings = ({ zoo }: RecordedEnsemble): string[] =>
   zoo.members
     .flatMap(({ machine }) => machine.logEntries.map(({ message }) => message))
     .filter((message) => message.startsWith(`server ${OBSERVER} is no longer with`));
 
 /** @returns how long each write took */
-async function write(serving: ServingEnsemble): Promise<number[]> {
+async function write(serving: RecordedEnsemble): Promise<number[]> {
   const client = await serving.client('w1', 3);
   const timesMs: number[] = [];
-  for (let i = 0; i < WRITES; i++) timesMs.push(await serving.timeOf(() => client.setData('/payout', `${i} ${DATA}`)));
+  for (let i = 0; i < WRITES; i++)
+    timesMs.push(await serving.measureMs(() => client.setData('/payout', `${i} ${DATA}`)));
   await serving.zoo.settle(client.close());
   return timesMs;
 }
 
 /** The observer has what the others have. */
-async function expectBack(serving: ServingEnsemble): Promise<void> {
+async function expectRejoined(serving: RecordedEnsemble): Promise<void> {
   const { zoo } = serving;
   const [one, other] = [zoo.member(1), zoo.member(OBSERVER)].map(({ peer }) => peer?.database.tree);
   await zoo.simulation.runUntil(
@@ -48,8 +49,8 @@ test('an observer that does not move slows nobody down, and is brought up to dat
   const timesMs = await write(serving);
   expect(median(timesMs)).toBeLessThan(1.2 * usual);
   expect(Math.max(...timesMs)).toBeLessThan(10 * usual);
-  expect(complaints(serving)).toEqual([expect.stringMatching(/has left \d+ bytes unread$/)]);
-  await expectBack(serving);
+  expect(warnings(serving)).toEqual([expect.stringMatching(/has left \d+ bytes unread$/)]);
+  await expectRejoined(serving);
 });
 
 test('an observer on a slow line takes no more memory from the leader than it may', async () => {
@@ -62,23 +63,23 @@ test('an observer on a slow line takes no more memory from the leader than it ma
     network.setLatency(from, to, [900, 1000]);
   }
   await write(serving);
-  const [complaint = ''] = complaints(serving);
+  const [complaint = ''] = warnings(serving);
   const unreadBytes = Number(/has left (\d+) bytes unread$/.exec(complaint)?.[1]);
   expect(unreadBytes).toBeGreaterThan(LIMIT_BYTES);
   expect(unreadBytes).toBeLessThan(LIMIT_BYTES + 3 * DATA.length);
   network.heal();
-  await expectBack(serving);
+  await expectRejoined(serving);
 });
 
 test('an observer with syncEnabled=false syncs its log about once a second, and has all of it', async () => {
   const syncs: number[] = [];
   for (const syncEnabled of [true, false]) {
-    const serving = await ServingEnsemble.start({ observers: 1, peer: { syncEnabled } });
+    const serving = await RecordedEnsemble.start({ observers: 1, peer: { syncEnabled } });
     const startMs = serving.zoo.simulation.nowMs;
     await write(serving);
     await serving.zoo.simulation.runFor(2000);
     expect(serving.zoo.simulation.nowMs - startMs).toBeLessThan(4000);
-    syncs.push(serving.syncsSince(startMs).zoo4 ?? 0);
+    syncs.push(serving.fsyncsSince(startMs).zoo4 ?? 0);
     await serving.zoo.settle(serving.zoo.member(OBSERVER).stop());
     await serving.zoo.settle(serving.zoo.member(OBSERVER).start());
     const [one, other] = [1, OBSERVER].map((id) => serving.zoo.member(id).peer?.database.tree.digest?.value);

@@ -34,8 +34,8 @@ export function readEpochFile(disk: Disk, path: string): bigint | null {
   }
   const [line = ''] = text.split(/\r\n|\r|\n/);
   if (/^\d{1,19}$/.test(line)) return BigInt(line);
-  const found = JSON.stringify(line.slice(0, 40));
-  throw new EpochFileError(`${path}: ${found} is no epoch; put the file back from a copy of this server's data`);
+  const excerpt = JSON.stringify(line.slice(0, 40));
+  throw new EpochFileError(`${path}: ${excerpt} is no epoch; put the file back from a copy of this server's data`);
 }
 
 /**

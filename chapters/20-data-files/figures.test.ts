@@ -11,7 +11,7 @@ import { dumpLog } from '#20-data-files/dump/dump-log.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 import { temporaryDirectory } from '#testing/harness/platform.node.js';
 
@@ -62,7 +62,7 @@ const put = (name: string, bytes: Uint8Array): void => writeFileSync(join(folder
 
 /** What `zoowalk files` prints of these files, as if they lay in /data. */
 async function toolText(...args: readonly string[]): Promise<string> {
-  const { out, errors } = await runFiles(args.map((arg) => arg.replace('/data', folder)));
+  const { out, errors } = await runFilesCommand(args.map((arg) => arg.replace('/data', folder)));
   expect(errors).toEqual([]);
   return onOneLine(out).replaceAll(folder, '/data');
 }
@@ -175,8 +175,8 @@ test('what can be recovered', async () => {
     [['--past-damage'], '0x3'],
   ] as const) {
     const into = join(folder, `new-${more.length}`);
-    await runFiles(['mend', folder, '--into', into, ...more]);
-    const { out } = await runFiles(['check', into]);
+    await runFilesCommand(['mend', folder, '--into', into, ...more]);
+    const { out } = await runFilesCommand(['check', into]);
     // One less than with `/payout`.
     expect(out.at(-1)).toContain(`finds 5 nodes, as they were at transaction ${last};`);
   }

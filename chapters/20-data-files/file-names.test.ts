@@ -8,7 +8,7 @@ import {
   parseSnapshotName,
   sortLogNames,
   sortSnapshotNames,
-  VERSION_FOLDER,
+  VERSION_DIR,
 } from '#20-data-files/file-names.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -41,7 +41,7 @@ describe('names of data files', () => {
     expect(formatLogName(zxid(0x1_0000_00abn))).toBe('log.1000000ab');
     expect(formatSnapshotName(zxid(0n))).toBe('snapshot.0');
     expect(formatSnapshotName(zxid(0xffn), 'gz')).toBe('snapshot.ff.gz');
-    expect(VERSION_FOLDER).toBe('version-2');
+    expect(VERSION_DIR).toBe('version-2');
     proves('TL-01');
   });
 

@@ -12,7 +12,7 @@
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 
 /** The folder inside `dataDir` and `dataLogDir`. The number is the version of the formats. */
-export const VERSION_FOLDER = 'version-2';
+export const VERSION_DIR = 'version-2';
 
 /** How a snapshot is packed: `snapshot.compression.method`. A reader goes by the end of the name. */
 export type SnapshotCompression = 'none' | 'gz' | 'snappy';

@@ -7,10 +7,10 @@ import type { ACL } from '#05-jute/records/data.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
 import { type ByteSource, bufferSource } from '#20-data-files/io/byte-source.js';
-import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { isPlausibleSnapshot, isValidSnapshotTail } from '#20-data-files/snapshot-format.js';
 import { readSnapshot, type SnapshotSections } from '#20-data-files/snapshot-reader.js';
-import { type SnapshotEnd, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
+import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { encodeEntry, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
@@ -35,7 +35,7 @@ function copySnapshot(source: ByteSource) {
   return { sessions, nodes, sections, bytes: writer.drain() };
 }
 
-function endOf({ digest, lastProcessedZxid }: SnapshotSections): SnapshotEnd {
+function endOf({ digest, lastProcessedZxid }: SnapshotSections): SnapshotTrailer {
   return { ...(digest && { digest }), ...(lastProcessedZxid !== null && { lastProcessedZxid }) };
 }
 
@@ -52,7 +52,7 @@ describe("Apache's log", () => {
       expect(archive.bytes().subarray(startBytes).equals(bytes.subarray(startBytes, endBytes))).toBe(true);
       types.push(opCodeName(transaction.body.type));
     }
-    expect(log.end).toEqual({ reason: 'padding', endBytes: 4946, needsCut: false });
+    expect(log.end).toEqual({ reason: 'padding', endBytes: 4946, needsTruncation: false });
     expect(types).toHaveLength(27);
     expect(new Set(types)).toEqual(
       new Set(
@@ -112,7 +112,7 @@ describe("Apache's snapshots", () => {
   it.each(['gz', 'snappy'] as const)('have the same contents when they are packed (%s)', (compression) => {
     const file = new RealDisk().open(golden(`snapshot.1b.${compression}`), 'read');
     expect(isPlausibleSnapshot(file, compression)).toBe(true);
-    const { nodes } = copySnapshot(unpacked(file, compression));
+    const { nodes } = copySnapshot(decompress(file, compression));
     file.close();
     expect(nodes).toEqual(copySnapshot(bufferSource('s', readFileSync(golden('snapshot.1b')))).nodes);
     proves('SN-07', 'SN-08');

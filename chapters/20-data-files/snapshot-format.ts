@@ -65,13 +65,13 @@ type SizedSource = Pick<DiskFile, 'sizeBytes' | 'read'>;
 export function isValidSnapshotTail(file: SizedSource): boolean {
   const sizeBytes = file.sizeBytes();
   if (sizeBytes < MIN_SNAPSHOT_BYTES) return false;
-  return readsAs(file, SNAPSHOT_TAIL, sizeBytes - SNAPSHOT_TAIL.length);
+  return hasBytesAt(file, SNAPSHOT_TAIL, sizeBytes - SNAPSHOT_TAIL.length);
 }
 
 /** The same for packed files, which only show what packed them. */
 export function isPlausibleSnapshot(file: SizedSource, compression: SnapshotCompression): boolean {
   if (compression === 'none') return isValidSnapshotTail(file);
-  return readsAs(file, compression === 'gz' ? GZIP_MAGIC : SNAPPY_MAGIC, 0);
+  return hasBytesAt(file, compression === 'gz' ? GZIP_MAGIC : SNAPPY_MAGIC, 0);
 }
 
 /** Below that there is no room for a header and the last "/". */
@@ -81,7 +81,7 @@ export const SNAPSHOT_TAIL = Buffer.from([0, 0, 0, 1, 0x2f]);
 const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 export const SNAPPY_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
 
-function readsAs(file: SizedSource, expected: Buffer, positionBytes: number): boolean {
-  const found = Buffer.alloc(expected.length);
-  return file.read(found, positionBytes) === expected.length && found.equals(expected);
+function hasBytesAt(file: SizedSource, expected: Buffer, positionBytes: number): boolean {
+  const actual = Buffer.alloc(expected.length);
+  return file.read(actual, positionBytes) === expected.length && actual.equals(expected);
 }

@@ -56,17 +56,17 @@ export class SnapshotError extends Error {
   /** Where in the (unpacked) file. */
   readonly offsetBytes: number;
   /** What is wrong with it, without what to do. */
-  readonly what: string;
-  constructor(reason: SnapshotError['reason'], path: string, offsetBytes: number, what: string) {
+  readonly detail: string;
+  constructor(reason: SnapshotError['reason'], path: string, offsetBytes: number, detail: string) {
     super(
-      `${path}: ${what} (offset ${offsetBytes}). This snapshot can't be used. A server takes the next older one and ` +
+      `${path}: ${detail} (offset ${offsetBytes}). This snapshot can't be used. A server takes the next older one and ` +
         'replays the logs from there, if both still exist; move this file out of the folder. Without an older one, a ' +
         'server of an ensemble gets its data from the leader when its version-2 folders are moved away.',
     );
     this.reason = reason;
     this.path = path;
     this.offsetBytes = offsetBytes;
-    this.what = `${what} (offset ${offsetBytes})`;
+    this.detail = `${detail} (offset ${offsetBytes})`;
   }
 }
 
@@ -87,7 +87,7 @@ export function readSnapshot(
       throw new ContentError('not-a-snapshot', `it begins with 0x${(magic >>> 0).toString(16)}, not with ZKSN`);
     }
     readSnapshotContents(archive, visitor, options.maxElementBytes);
-    checkSeal(archive);
+    verifySeal(archive);
     return readSections(archive);
   } catch (error) {
     if (error instanceof ArchiveError || error instanceof ContentError) {
@@ -112,12 +112,12 @@ export function readSnapshotContents(
     visitor.session(sessionId(archive.readLong()), archive.readInt());
   }
   // A list came in one request, so it can't have more lines than fit there.
-  const maxLines = Math.floor(maxElementBytes / MIN_ACL_BYTES);
+  const maxEntries = Math.floor(maxElementBytes / MIN_ACL_BYTES);
   for (let count = readCount(archive, 'access control lists'); count > 0; count--) {
     const aclId = archive.readLong();
-    const lines = readCount(archive, 'lines in an access control list', maxLines);
+    const entryCount = readCount(archive, 'lines in an access control list', maxEntries);
     const acl: ACL[] = [];
-    for (let i = 0; i < lines; i++) acl.push(ACL.read(archive));
+    for (let i = 0; i < entryCount; i++) acl.push(ACL.read(archive));
     visitor.acl(aclId, acl);
   }
   for (let path = readPath(archive); path !== TERMINATOR; path = readPath(archive)) {
@@ -131,7 +131,7 @@ function readTreeNode(archive: SourceInputArchive): DataNode {
   if (dataBytes < 0 || dataBytes > SHORT_DATA_BYTES) {
     return new DataNode(archive.readBuffer(), Number(archive.readLong()), StatPersisted.read(archive));
   }
-  const start = archive.takeView(4 + dataBytes + ACL_ID_AND_STAT_BYTES);
+  const start = archive.consumeView(4 + dataBytes + ACL_ID_AND_STAT_BYTES);
   return DataNode.fromSnapshot(archive.windowView, start + 4, dataBytes);
 }
 
@@ -150,20 +150,20 @@ export class ContentError extends Error {
 /** Permissions, and two lengths. */
 const MIN_ACL_BYTES = 12;
 /** More than any of the sections has. */
-const MORE_THAN_A_SECTION_BYTES = LAST_ZXID_SECTION_BYTES + 1;
+const SECTION_LOOKAHEAD_BYTES = LAST_ZXID_SECTION_BYTES + 1;
 
 /** The sections tell themselves apart by their lengths. What may come after them is of a later version, and is left. */
 function readSections(archive: SourceInputArchive): SnapshotSections {
   let digest: ZxidDigest | null = null;
   let lastProcessedZxid: Zxid | null = null;
-  const remaining = archive.countRemaining(MORE_THAN_A_SECTION_BYTES);
+  const remaining = archive.countRemaining(SECTION_LOOKAHEAD_BYTES);
   if (remaining > 0 && remaining !== LAST_ZXID_SECTION_BYTES) {
     digest = readDigest(archive);
-    checkSeal(archive);
+    verifySeal(archive);
   }
   if (archive.countRemaining(1) > 0) {
     lastProcessedZxid = zxid(archive.readLong());
-    checkSeal(archive);
+    verifySeal(archive);
   }
   return { digest, lastProcessedZxid };
 }
@@ -178,12 +178,12 @@ function readDigest(archive: SourceInputArchive): ZxidDigest {
   return { zxid: id, version, digest: BigInt.asIntN(64, digits.startsWith('-') ? -magnitude : magnitude) };
 }
 
-function checkSeal(archive: SourceInputArchive): void {
+function verifySeal(archive: SourceInputArchive): void {
   const expected = archive.checksum;
-  const found = BigInt.asUintN(64, archive.readLong());
-  if (found !== BigInt(expected)) {
-    const what = `the seal says 0x${found.toString(16)}, but the bytes before it give 0x${expected.toString(16)}`;
-    throw new ContentError('checksum', what);
+  const actual = BigInt.asUintN(64, archive.readLong());
+  if (actual !== BigInt(expected)) {
+    const message = `the seal says 0x${actual.toString(16)}, but the bytes before it give 0x${expected.toString(16)}`;
+    throw new ContentError('checksum', message);
   }
   const end = archive.readString();
   if (end !== TERMINATOR)
@@ -196,8 +196,8 @@ function readPath(archive: BinaryInputArchive): string {
   return path;
 }
 
-function readCount(archive: BinaryInputArchive, of: string, most = 0x7fff_ffff): number {
+function readCount(archive: BinaryInputArchive, description: string, max = 0x7fff_ffff): number {
   const count = archive.readInt();
-  if (count < 0 || count > most) throw new ContentError('bad-content', `${count} ${of}`);
+  if (count < 0 || count > max) throw new ContentError('bad-content', `${count} ${description}`);
   return count;
 }

@@ -22,7 +22,7 @@ import { SNAPSHOT_DBID, SNAPSHOT_MAGIC, TERMINATOR, toSnapshotPath } from '#20-d
 import { DATA_FILE_VERSION } from '#20-data-files/txn-log-format.js';
 
 /** How a snapshot ends. Leave out `lastProcessedZxid` for readers of 3.8; they pass over it, though. */
-export interface SnapshotEnd {
+export interface SnapshotTrailer {
   /** `EMPTY_DIGEST` when none is known. Leave it out when digests are switched off. */
   readonly digest?: ZxidDigest;
   /** Needs a digest before it: see snapshot-format.ts. */
@@ -33,8 +33,8 @@ export class SnapshotWriter {
   private readonly archive = new BinaryOutputArchive(0x1_0000);
   private readonly adler = new Adler32();
   /** Up to here the archive's bytes are in the checksum. */
-  private summedTo = 0;
-  private step: 'header' | 'nodes' | 'finished' = 'header';
+  private checksummedTo = 0;
+  private phase: 'header' | 'nodes' | 'finished' = 'header';
 
   /** What `drain` would give out. */
   get pendingBytes(): number {
@@ -46,8 +46,8 @@ export class SnapshotWriter {
    * @param acls the lists that nodes name by their id
    */
   writeHeader(sessionTimeoutsMs: ReadonlyMap<SessionId, number>, acls: ReadonlyMap<bigint, readonly ACL[]>): void {
-    invariant('snapshot-header-comes-first', this.step === 'header');
-    this.step = 'nodes';
+    invariant('snapshot-header-comes-first', this.phase === 'header');
+    this.phase = 'nodes';
     FileHeader.write(this.archive, { magic: SNAPSHOT_MAGIC, version: DATA_FILE_VERSION, dbid: SNAPSHOT_DBID });
     writeSessions(this.archive, sessionTimeoutsMs);
     writeAclTable(this.archive, acls);
@@ -58,51 +58,54 @@ export class SnapshotWriter {
    * @param path as everywhere: the root is "/"
    */
   writeNode(path: string, data: Uint8Array | null, aclId: bigint, stat: StatPersisted): void {
-    invariant('snapshot-nodes-lie-between-header-and-end', this.step === 'nodes');
+    invariant('snapshot-nodes-lie-between-header-and-end', this.phase === 'nodes');
     writeNode(this.archive, path, data, aclId, stat);
   }
 
   /** Writes what comes after the nodes. `drain` once more after it. */
-  finish(end: SnapshotEnd = {}): void {
-    invariant('snapshot-is-finished-once', this.step === 'nodes');
-    invariant('snapshot-last-zxid-follows-a-digest', end.lastProcessedZxid === undefined || end.digest !== undefined);
+  finish(trailer: SnapshotTrailer = {}): void {
+    invariant('snapshot-is-finished-once', this.phase === 'nodes');
+    invariant(
+      'snapshot-last-zxid-follows-a-digest',
+      trailer.lastProcessedZxid === undefined || trailer.digest !== undefined,
+    );
     invariant(
       'snapshot-digest-has-a-current-version',
-      end.digest === undefined || end.digest.version >= DIGEST_VERSION,
+      trailer.digest === undefined || trailer.digest.version >= DIGEST_VERSION,
     );
-    this.step = 'finished';
+    this.phase = 'finished';
     this.archive.writeString(TERMINATOR);
     this.seal();
-    if (end.digest) {
-      this.archive.writeLong(end.digest.zxid);
-      this.archive.writeInt(end.digest.version);
-      this.archive.writeLong(end.digest.digest);
+    if (trailer.digest) {
+      this.archive.writeLong(trailer.digest.zxid);
+      this.archive.writeInt(trailer.digest.version);
+      this.archive.writeLong(trailer.digest.digest);
       this.seal();
     }
-    if (end.lastProcessedZxid !== undefined) {
-      this.archive.writeLong(end.lastProcessedZxid);
+    if (trailer.lastProcessedZxid !== undefined) {
+      this.archive.writeLong(trailer.lastProcessedZxid);
       this.seal();
     }
   }
 
   /** The bytes since the last call. They are good until something is written again: the memory is used for that. */
   drain(): Buffer {
-    this.sum();
+    this.updateChecksum();
     const bytes = this.archive.bytes();
     this.archive.reset();
-    this.summedTo = 0;
+    this.checksummedTo = 0;
     return bytes;
   }
 
   private seal(): void {
-    this.sum();
+    this.updateChecksum();
     this.archive.writeLong(BigInt(this.adler.value));
     this.archive.writeString(TERMINATOR);
   }
 
-  private sum(): void {
-    this.adler.update(this.archive.bytes(), this.summedTo, this.archive.position);
-    this.summedTo = this.archive.position;
+  private updateChecksum(): void {
+    this.adler.update(this.archive.bytes(), this.checksummedTo, this.archive.position);
+    this.checksummedTo = this.archive.position;
   }
 }
 

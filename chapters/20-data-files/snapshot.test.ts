@@ -10,8 +10,8 @@ import { adler32 } from '#20-data-files/io/adler32.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { EMPTY_DIGEST, isPlausibleSnapshot, isValidSnapshotTail } from '#20-data-files/snapshot-format.js';
 import { readSnapshot, SnapshotError, type SnapshotOptions } from '#20-data-files/snapshot-reader.js';
-import { type SnapshotEnd, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
-import { inPieces, OPEN_ACL } from '#testing/fixtures/sample-log.js';
+import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
+import { OPEN_ACL, withShortReads } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 import { thrownBy } from '#testing/harness/thrown-by.js';
 
@@ -53,7 +53,7 @@ const SMALL: Contents = {
 };
 
 /** @param drainEvery how many nodes are written between two drains */
-function write(contents: Contents, end: SnapshotEnd = {}, drainEvery = 1): Buffer {
+function write(contents: Contents, end: SnapshotTrailer = {}, drainEvery = 1): Buffer {
   const writer = new SnapshotWriter();
   const pieces: Buffer[] = [];
   writer.writeHeader(contents.sessions, contents.acls);
@@ -71,7 +71,7 @@ function read(bytes: Buffer, options: SnapshotOptions = {}, pieceBytes = bytes.l
   const sessions = new Map<SessionId, number>();
   const acls = new Map<bigint, readonly ACL[]>();
   const nodes: Node[] = [];
-  const source = inPieces(bufferSource(PATH, bytes), pieceBytes);
+  const source = withShortReads(bufferSource(PATH, bytes), pieceBytes);
   const sections = readSnapshot(
     source,
     {
@@ -91,7 +91,7 @@ function readForTree(bytes: Buffer, options: SnapshotOptions, pieceBytes: number
     const stat = Object.fromEntries(Object.keys(STAT).map((name) => [name, node[name as keyof StatPersisted]]));
     nodes.push({ path, data: node.data, aclId: BigInt(node.aclId), stat: stat as unknown as StatPersisted });
   };
-  readSnapshot(inPieces(bufferSource(PATH, bytes), pieceBytes), { session() {}, acl() {}, treeNode }, options);
+  readSnapshot(withShortReads(bufferSource(PATH, bytes), pieceBytes), { session() {}, acl() {}, treeNode }, options);
   return nodes;
 }
 
@@ -150,7 +150,7 @@ describe('a snapshot', () => {
         fc.array(session, { maxLength: 5 }),
         fc.array(fc.tuple(fc.bigInt({ min: 1n, max: 99n }), fc.constant(OPEN_ACL)), { maxLength: 5 }),
         fc.array(node, { maxLength: 20 }),
-        fc.constantFrom<SnapshotEnd>({}, { digest: DIGEST }, { digest: EMPTY_DIGEST, lastProcessedZxid: zxid(5n) }),
+        fc.constantFrom<SnapshotTrailer>({}, { digest: DIGEST }, { digest: EMPTY_DIGEST, lastProcessedZxid: zxid(5n) }),
         fc.integer({ min: 1, max: 500 }),
         fc.integer({ min: 1, max: 500 }),
         (sessions, acls, nodes, end, windowBytes, pieceBytes) => {

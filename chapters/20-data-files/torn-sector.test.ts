@@ -30,7 +30,7 @@ describe('a partly written sector that is followed by valid entries', () => {
       expect(endOf(tornAt(short, at)), `torn at ${at}`).toEqual({
         reason: 'torn-batch',
         endBytes: start,
-        needsCut: true,
+        needsTruncation: true,
       });
     }
   });

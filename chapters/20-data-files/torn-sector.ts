@@ -14,9 +14,9 @@ import { ENTRY_OVERHEAD_BYTES, ENTRY_PREFIX_BYTES, MAX_STORED_BYTES } from '#20-
 export const SECTOR_BYTES = 512;
 
 /** Offsets from the start of an entry. */
-const CHECKSUM_AT = 4;
-const LENGTH_AT = 8;
-const ZXID_AT = ENTRY_PREFIX_BYTES + 12;
+const CHECKSUM_OFFSET = 4;
+const LENGTH_OFFSET = 8;
+const ZXID_OFFSET = ENTRY_PREFIX_BYTES + 12;
 const ZXID_AND_TIME_BYTES = 16;
 
 /**
@@ -28,13 +28,13 @@ export function hasTornSector(source: ByteSource, startBytes: number, nextEntryB
   const prefix = Buffer.alloc(ENTRY_PREFIX_BYTES);
   source.read(prefix, startBytes);
   const fields = [
-    { at: startBytes + LENGTH_AT, bytes: 4 },
-    { at: startBytes + ZXID_AT, bytes: ZXID_AND_TIME_BYTES },
-    { at: startBytes + ENTRY_PREFIX_BYTES + prefix.readUInt32BE(LENGTH_AT), bytes: 1 },
+    { at: startBytes + LENGTH_OFFSET, bytes: 4 },
+    { at: startBytes + ZXID_OFFSET, bytes: ZXID_AND_TIME_BYTES },
+    { at: startBytes + ENTRY_PREFIX_BYTES + prefix.readUInt32BE(LENGTH_OFFSET), bytes: 1 },
   ];
   return (
     fields.some(({ at, bytes }) => at + bytes <= nextEntryBytes && isZeroToSectorEnd(source, at, bytes)) &&
-    !hasIntactBody(source, startBytes, nextEntryBytes, prefix.readUInt32BE(CHECKSUM_AT))
+    !hasIntactBody(source, startBytes, nextEntryBytes, prefix.readUInt32BE(CHECKSUM_OFFSET))
   );
 }
 

@@ -34,7 +34,7 @@ import {
   MIN_BODY_BYTES,
 } from '#20-data-files/txn-log-format.js';
 
-export type Tail =
+export type LogTail =
   /** Zeros, or nothing: the log is sound and can be appended to. */
   | { readonly kind: 'clean' }
   /** Something, but no whole entry. The bytes have to be cut off before anything is appended. */
@@ -60,7 +60,7 @@ const ZEROS = Buffer.alloc(DEFAULT_WINDOW_BYTES);
  * @param maxEntryBytes the longest body that is believed
  * @param lastZxid of the last whole entry: those that were written after it have a higher one
  */
-export function judgeTail(source: ByteSource, fromBytes: number, maxEntryBytes: number, lastZxid: Zxid): Tail {
+export function classifyTail(source: ByteSource, fromBytes: number, maxEntryBytes: number, lastZxid: Zxid): LogTail {
   const window = new ByteWindow(source);
   let clean = true;
   let checkedBytes = 0;
@@ -76,14 +76,14 @@ export function judgeTail(source: ByteSource, fromBytes: number, maxEntryBytes: 
     }
     clean = false;
     if (available < ENTRY_OVERHEAD_BYTES + MIN_BODY_BYTES) return { kind: 'torn' };
-    const found = findCandidate(window.memory, start, window.filledBytes, maxEntryBytes);
-    offset = window.baseBytes + found.at;
-    if (found.bodyBytes === 0) continue;
-    if (closesWithB(source, offset, found.bodyBytes)) {
-      checkedBytes += found.bodyBytes;
+    const candidate = findCandidate(window.memory, start, window.filledBytes, maxEntryBytes);
+    offset = window.baseBytes + candidate.at;
+    if (candidate.bodyBytes === 0) continue;
+    if (hasEndOfEntryMarker(source, offset, candidate.bodyBytes)) {
+      checkedBytes += candidate.bodyBytes;
       if (checkedBytes > MAX_CHECKED_BYTES) return { kind: 'undecided' };
-      window.ensure(offset, ENTRY_OVERHEAD_BYTES + found.bodyBytes);
-      if (checksumHolds(window, offset, found.bodyBytes) && zxidOf(window, offset) > lastZxid) {
+      window.ensure(offset, ENTRY_OVERHEAD_BYTES + candidate.bodyBytes);
+      if (hasValidChecksum(window, offset, candidate.bodyBytes) && zxidOf(window, offset) > lastZxid) {
         return { kind: 'entries-follow', entryBytes: offset };
       }
     }
@@ -99,17 +99,17 @@ const LEADING_ZEROS = 4;
  * @param startBytes where the entry begins
  * @param nextEntryBytes where the next whole entry begins: what was lost lies before it, whatever length the bad entry says
  */
-export function lacksSector(source: ByteSource, startBytes: number, nextEntryBytes: number): boolean {
+export function hasUnwrittenSector(source: ByteSource, startBytes: number, nextEntryBytes: number): boolean {
   return hasZeroSector(source, startBytes, nextEntryBytes) || hasTornSector(source, startBytes, nextEntryBytes);
 }
 
 function hasZeroSector(source: ByteSource, startBytes: number, nextEntryBytes: number): boolean {
-  const piece = Buffer.alloc(SECTOR_BYTES);
+  const sector = Buffer.alloc(SECTOR_BYTES);
   // Also the sector in which the next entry begins: that one is whole without it, if it has only its first zeros there.
   for (let at = startBytes; at < nextEntryBytes; ) {
     const sectorEnd = (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES;
-    const read = source.read(piece.subarray(0, sectorEnd - at), at);
-    if (isZero(piece, 0, read) && (at > startBytes || read > LEADING_ZEROS)) return true;
+    const read = source.read(sector.subarray(0, sectorEnd - at), at);
+    if (isZero(sector, 0, read) && (at > startBytes || read > LEADING_ZEROS)) return true;
     at = sectorEnd;
   }
   return false;
@@ -119,7 +119,7 @@ function hasZeroSector(source: ByteSource, startBytes: number, nextEntryBytes: n
  * The same of the sector with the header, of which a few bytes may be there. By the rule above that is a first batch
  * that was never synced, whatever has reached the disk behind it.
  */
-export const lacksFirstSector = (source: ByteSource): boolean => hasZeroSector(source, MAGIC_BYTES, SECTOR_BYTES);
+export const isFirstSectorUnwritten = (source: ByteSource): boolean => hasZeroSector(source, MAGIC_BYTES, SECTOR_BYTES);
 const MAGIC_BYTES = 4;
 
 interface Candidate {
@@ -146,12 +146,12 @@ function findCandidate(memory: Buffer, start: number, end: number, maxEntryBytes
 }
 
 /** Looks at this byte alone: by its false length a candidate may be larger than all that has to be in memory. */
-function closesWithB(source: ByteSource, offset: number, bodyBytes: number): boolean {
+function hasEndOfEntryMarker(source: ByteSource, offset: number, bodyBytes: number): boolean {
   const last = Buffer.alloc(1);
   return source.read(last, offset + ENTRY_PREFIX_BYTES + bodyBytes) === 1 && last[0] === END_OF_ENTRY;
 }
 
-function checksumHolds(window: ByteWindow, offset: number, bodyBytes: number): boolean {
+function hasValidChecksum(window: ByteWindow, offset: number, bodyBytes: number): boolean {
   const at = offset - window.baseBytes;
   const bodyStart = at + ENTRY_PREFIX_BYTES;
   return adler32(window.memory, bodyStart, bodyStart + bodyBytes) === window.memory.readUInt32BE(at + 4);
@@ -165,8 +165,8 @@ function isZero(memory: Buffer, start: number, end: number): boolean {
   // A quick no: most pieces that are not zero show it at once.
   for (let at = start; at < end && at < start + 16; at++) if (memory[at] !== 0) return false;
   for (let at = start; at < end; at += ZEROS.length) {
-    const pieceEnd = Math.min(end, at + ZEROS.length);
-    if (!memory.subarray(at, pieceEnd).equals(ZEROS.subarray(0, pieceEnd - at))) return false;
+    const chunkEnd = Math.min(end, at + ZEROS.length);
+    if (!memory.subarray(at, chunkEnd).equals(ZEROS.subarray(0, chunkEnd - at))) return false;
   }
   return true;
 }

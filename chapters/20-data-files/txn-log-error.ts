@@ -3,8 +3,8 @@ import { ArchiveError } from '#04-serialization/binary-archive.js';
 import { TxnError } from '#06-network-protocol/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import type { ByteWindow } from '#20-data-files/io/byte-source.js';
-import type { Tail } from '#20-data-files/torn-tail.js';
-import { ENTRY_PREFIX_BYTES, type NoEntry } from '#20-data-files/txn-log-format.js';
+import type { LogTail } from '#20-data-files/torn-tail.js';
+import { ENTRY_PREFIX_BYTES, type NoEntryReason } from '#20-data-files/txn-log-format.js';
 
 /** A log that can't be read to its end. The message says where, what and how to mend it. */
 export class TxnLogError extends Error {
@@ -26,7 +26,7 @@ export class TxnLogError extends Error {
  * only read when it is applied or shown.
  * @returns other errors as they are
  */
-export function unreadableTransaction(error: unknown, path: string, startBytes: number): unknown {
+export function toUnreadableTxnError(error: unknown, path: string, startBytes: number): unknown {
   if (!(error instanceof TxnError || error instanceof ArchiveError)) return error;
   return new TxnLogError(
     'unreadable-transaction',
@@ -41,46 +41,46 @@ export function unreadableTransaction(error: unknown, path: string, startBytes: 
  * The error for a log that goes on behind a place where no whole entry is.
  * @param window has that place in memory
  */
-export function logDamage(
+export function corruptLogError(
   path: string,
   window: ByteWindow,
   offsetBytes: number,
-  found: Exclude<NoEntry, 'end-of-file'>,
-  tail: Tail,
+  problem: Exclude<NoEntryReason, 'end-of-file'>,
+  tail: LogTail,
 ): TxnLogError {
-  const isWrong = found === 'checksum' || found === 'unreasonable-length';
+  const isInvalidEntry = problem === 'checksum' || problem === 'unreasonable-length';
   return new TxnLogError(
-    isWrong ? found : 'entries-follow',
+    isInvalidEntry ? problem : 'entries-follow',
     path,
     offsetBytes,
-    `${path}: the log entry at offset ${offsetBytes} ${whatIsWrong(found, window, offsetBytes)}${followingText(tail)}. ` +
-      howToMend(path, offsetBytes),
+    `${path}: the log entry at offset ${offsetBytes} ${describeProblem(problem, window, offsetBytes)}${describeTail(tail)}. ` +
+      repairAdvice(path, offsetBytes),
   );
 }
 
-function whatIsWrong(
-  found: Exclude<NoEntry, 'end-of-file'>,
+function describeProblem(
+  problem: Exclude<NoEntryReason, 'end-of-file'>,
   { memory, baseBytes }: ByteWindow,
   offsetBytes: number,
 ): string {
-  if (found === 'padding') return 'has a length of 0';
-  if (found === 'partial-entry') return "doesn't end with the byte 'B'";
+  if (problem === 'padding') return 'has a length of 0';
+  if (problem === 'partial-entry') return "doesn't end with the byte 'B'";
   const at = offsetBytes - baseBytes;
   const bodyBytes = memory.readInt32BE(at + 8);
-  if (found === 'unreasonable-length') return `says that it has ${bodyBytes} bytes`;
+  if (problem === 'unreasonable-length') return `says that it has ${bodyBytes} bytes`;
   const expected = memory.toString('hex', at, at + 8).replace(/^0+(?=.)/, '');
   const bodyStart = at + ENTRY_PREFIX_BYTES;
-  const sum = adler32(memory, bodyStart, bodyStart + bodyBytes).toString(16);
-  return `has the checksum 0x${expected}, but its bytes give 0x${sum}`;
+  const actual = adler32(memory, bodyStart, bodyStart + bodyBytes).toString(16);
+  return `has the checksum 0x${expected}, but its bytes give 0x${actual}`;
 }
 
-function followingText(tail: Tail): string {
+function describeTail(tail: LogTail): string {
   if (tail.kind === 'entries-follow') return `; a whole entry follows at offset ${tail.entryBytes}`;
   if (tail.kind === 'undecided') return '; too much of what follows looks like entries to tell whether one is whole';
   return '';
 }
 
-function howToMend(path: string, offsetBytes: number): string {
+function repairAdvice(path: string, offsetBytes: number): string {
   return (
     'If this server belongs to an ensemble whose other servers are well, move its version-2 folders away and start it: ' +
     'it gets everything from the leader. Otherwise restore a backup, or give up this entry and all after it with ' +

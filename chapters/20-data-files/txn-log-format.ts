@@ -32,7 +32,7 @@ export const END_OF_ENTRY = 0x42;
 export const MIN_BODY_BYTES = 32;
 
 /** What there is in place of a whole entry. */
-export type NoEntry =
+export type NoEntryReason =
   /** Nothing: the file ends. */
   | 'end-of-file'
   /** A length of 0, as everywhere in the preallocated part. */

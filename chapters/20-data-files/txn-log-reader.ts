@@ -13,14 +13,14 @@ import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
 import { readTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
-import { judgeTail, lacksSector, type Tail } from '#20-data-files/torn-tail.js';
-import { logDamage, TxnLogError, unreadableTransaction } from '#20-data-files/txn-log-error.js';
+import { classifyTail, hasUnwrittenSector, type LogTail } from '#20-data-files/torn-tail.js';
+import { corruptLogError, TxnLogError, toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import {
   END_OF_ENTRY,
   ENTRY_OVERHEAD_BYTES,
   ENTRY_PREFIX_BYTES,
   FILE_HEADER_BYTES,
-  type NoEntry,
+  type NoEntryReason,
   TXN_LOG_MAGIC,
   txnLogHeader,
 } from '#20-data-files/txn-log-format.js';
@@ -49,7 +49,7 @@ export interface TxnLogEnd {
    * False when nothing but zeros follows `endBytes`. When true, truncate the file to `endBytes` before appending to it
    * or to a later log: otherwise a leftover may one day stand right behind a new entry and be read as one.
    */
-  readonly needsCut: boolean;
+  readonly needsTruncation: boolean;
 }
 
 export interface TxnLogOptions {
@@ -74,7 +74,7 @@ export interface TxnLogOptions {
  *
  *     const log = readTxnLog(file, { isLastLog: true });
  *     for (const { transaction } of log) apply(transaction);
- *     if (log.end.needsCut) file.truncate(log.end.endBytes);
+ *     if (log.end.needsTruncation) file.truncate(log.end.endBytes);
  *
  * @throws {TxnLogError} not-a-log
  */
@@ -95,7 +95,7 @@ export function readTxnLog(source: ByteSource, options: TxnLogOptions = {}): Txn
  * @returns where the entry ends, if it is whole, to the last of its 64 bits of checksum
  * @lab 20.1
  */
-export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyBytes: number): number | NoEntry {
+export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyBytes: number): number | NoEntryReason {
   const available = window.ensure(startBytes, ENTRY_PREFIX_BYTES);
   if (available === 0) return 'end-of-file';
   if (available < ENTRY_PREFIX_BYTES) return 'partial-entry';
@@ -108,9 +108,9 @@ export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyByte
   const at = startBytes - window.baseBytes;
   const bodyEnd = at + ENTRY_PREFIX_BYTES + bodyBytes;
   if (memory[bodyEnd] !== END_OF_ENTRY) return 'partial-entry';
-  const isSound =
+  const hasValidChecksum =
     memory.readUInt32BE(at) === 0 && memory.readUInt32BE(at + 4) === adler32(memory, at + ENTRY_PREFIX_BYTES, bodyEnd);
-  return isSound ? startBytes + entryBytes : 'checksum';
+  return hasValidChecksum ? startBytes + entryBytes : 'checksum';
 }
 
 /**
@@ -118,28 +118,28 @@ export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyByte
  * there to the end of the file decides:
  *
  * - `clean`, only zeros: it is padding, whatever was found.
- * - `torn`, something, and no whole entry: a write that was cut short. Padding and partial entries are called what they were
+ * - `firstMismatch`, something, and no whole entry: a write that was cut short. Padding and partial entries are called what they were
  *   found as. What looks written and is wrong is a `torn-entry`, and damage for everybody who must not cut.
  * - `entries-follow`: a `torn-batch` for who may cut, if a sector before the next entry was never written. Otherwise what lies
  *   here was whole once, and somebody relies on it.
  * - `undecided`: damage, since nobody can tell.
- * @param mayCut whether it is the last log, and the server may cut off what a power cut has left
+ * @param mayTruncate whether it is the last log, and the server may cut off what a power cut has left
  * @param lacksSector whether a sector between here and the next whole entry was never written; it reads the file
  * @returns null for damage
  * @lab 20.2
  */
-export function endingAt(
-  found: Exclude<NoEntry, 'end-of-file'>,
-  tail: Tail,
-  mayCut: boolean,
-  lacksSector: (nextEntryBytes: number) => boolean,
+export function classifyLogEnd(
+  stopReason: Exclude<NoEntryReason, 'end-of-file'>,
+  tail: LogTail,
+  mayTruncate: boolean,
+  isSectorUnwritten: (nextEntryBytes: number) => boolean,
 ): TxnLogEnd['reason'] | null {
   if (tail.kind === 'clean') return 'padding';
   if (tail.kind === 'torn') {
-    if (found === 'padding' || found === 'partial-entry') return found;
-    return mayCut ? 'torn-entry' : null;
+    if (stopReason === 'padding' || stopReason === 'partial-entry') return stopReason;
+    return mayTruncate ? 'torn-entry' : null;
   }
-  return mayCut && tail.kind === 'entries-follow' && lacksSector(tail.entryBytes) ? 'torn-batch' : null;
+  return mayTruncate && tail.kind === 'entries-follow' && isSectorUnwritten(tail.entryBytes) ? 'torn-batch' : null;
 }
 
 // ------------------------------------------------------------------------------------------- from front to back
@@ -151,13 +151,13 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   private readonly body: BinaryInputArchive;
   private readonly maxEntryBytes: number;
   private readonly checkPadding: boolean;
-  private readonly mayCut: boolean;
+  private readonly mayTruncate: boolean;
   private readonly isLastLog: boolean;
   /** Where the next entry begins. */
   private offset = FILE_HEADER_BYTES;
   /** Of the last entry that was given out. */
   private lastZxid = NO_ZXID;
-  private ended: TxnLogEnd | null = null;
+  private logEnd: TxnLogEnd | null = null;
 
   constructor(source: ByteSource, options: TxnLogOptions) {
     this.source = source;
@@ -166,7 +166,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     this.body = new BinaryInputArchive(this.window.memory, 0, 0, this.maxEntryBytes);
     this.checkPadding = options.checkPadding ?? true;
     this.isLastLog = options.isLastLog ?? false;
-    this.mayCut = this.isLastLog && options.onTornTail === 'cut';
+    this.mayTruncate = this.isLastLog && options.onTornTail === 'cut';
     this.readHeader();
   }
 
@@ -175,8 +175,8 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
    * @throws {Error} the log was not read to its end
    */
   get end(): TxnLogEnd {
-    if (!this.ended) throw new Error(`${this.source.path} was not read to its end`);
-    return this.ended;
+    if (!this.logEnd) throw new Error(`${this.source.path} was not read to its end`);
+    return this.logEnd;
   }
 
   *[Symbol.iterator](): Generator<TxnLogEntry, void, undefined> {
@@ -187,16 +187,16 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
    * The next entry, or null at the end of the log, also when somebody asks again. Nothing behind a bad place is ever given out:
    * who asks again after an error gets it again.
    *
-   * `findEntryEnd` finds the entry at `offset`, `readTransactionAt` reads it, and `endAt` says how the log has `ended`.
+   * `findEntryEnd` finds the entry at `offset`, `readTransactionAt` reads it, and `resolveEnd` says how the log has `logEnd`.
    * @throws {TxnLogError} the log is damaged
    * @lab 20.3
    */
   next(): TxnLogEntry | null {
-    if (this.ended) return null;
+    if (this.logEnd) return null;
     const startBytes = this.offset;
     const endBytes = findEntryEnd(this.window, startBytes, this.maxEntryBytes);
     if (typeof endBytes !== 'number') {
-      this.ended = this.endAt(endBytes);
+      this.logEnd = this.resolveEnd(endBytes);
       return null;
     }
     const transaction = this.readTransactionAt(startBytes, endBytes);
@@ -206,22 +206,24 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * The end of the log, at `offset`, where no whole entry is. `judgeTail` looks at the rest of the file, and knows by
-   * `lastZxid` what is older than the last entry; then `endingAt` decides. `lacksSector` reads sectors between two places.
+   * The end of the log, at `offset`, where no whole entry is. `classifyTail` looks at the rest of the file, and knows by
+   * `lastZxid` what is older than the last entry; then `classifyLogEnd` decides. `lacksSector` reads sectors between two places.
    *
    * The rest need not be cut only where it is known to be empty. At the end of the file there is none. Without `checkPadding`
    * nobody looks at what follows a length of 0.
-   * @throws {TxnLogError} it is damage: `logDamage` makes the error
+   * @throws {TxnLogError} it is damage: `corruptLogError` makes the error
    * @lab 20.4
    */
-  private endAt(found: NoEntry): TxnLogEnd {
+  private resolveEnd(stopReason: NoEntryReason): TxnLogEnd {
     const endBytes = this.offset;
-    if (found === 'end-of-file') return { reason: found, endBytes, needsCut: false };
-    if (found === 'padding' && !this.checkPadding) return { reason: found, endBytes, needsCut: true };
-    const tail = judgeTail(this.source, endBytes, this.maxEntryBytes, this.lastZxid);
-    const reason = endingAt(found, tail, this.mayCut, (next) => lacksSector(this.source, endBytes, next));
-    if (reason === null) throw logDamage(this.source.path, this.window, endBytes, found, tail);
-    return { reason, endBytes, needsCut: tail.kind !== 'clean' };
+    if (stopReason === 'end-of-file') return { reason: stopReason, endBytes, needsTruncation: false };
+    if (stopReason === 'padding' && !this.checkPadding) return { reason: stopReason, endBytes, needsTruncation: true };
+    const tail = classifyTail(this.source, endBytes, this.maxEntryBytes, this.lastZxid);
+    const reason = classifyLogEnd(stopReason, tail, this.mayTruncate, (next) =>
+      hasUnwrittenSector(this.source, endBytes, next),
+    );
+    if (reason === null) throw corruptLogError(this.source.path, this.window, endBytes, stopReason, tail);
+    return { reason, endBytes, needsTruncation: tail.kind !== 'clean' };
   }
 
   /** @throws {TxnLogError} a newer version has written it */
@@ -231,7 +233,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     try {
       return readTransaction(this.body);
     } catch (error) {
-      throw unreadableTransaction(error, this.source.path, startBytes);
+      throw toUnreadableTxnError(error, this.source.path, startBytes);
     }
   }
 
@@ -240,11 +242,11 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     const available = Math.min(this.window.ensure(0, FILE_HEADER_BYTES), FILE_HEADER_BYTES);
     const header = this.window.memory.subarray(0, available);
     if (available === FILE_HEADER_BYTES && header.readInt32BE(0) === TXN_LOG_MAGIC) return;
-    if (this.isLastLog && (available === 0 || (this.mayCut && this.wasNeverWritten(header)))) {
-      this.ended = { reason: 'no-header', endBytes: 0, needsCut: true };
+    if (this.isLastLog && (available === 0 || (this.mayTruncate && this.isHeaderUnwritten(header)))) {
+      this.logEnd = { reason: 'no-header', endBytes: 0, needsTruncation: true };
       return;
     }
-    const what =
+    const problem =
       available < FILE_HEADER_BYTES
         ? `has only ${available} bytes`
         : `begins with 0x${hex(BigInt(header.readUInt32BE(0)))} and not with 0x${hex(BigInt(TXN_LOG_MAGIC))} (ZKLG)`;
@@ -252,7 +254,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
       'not-a-log',
       path,
       0,
-      `${path} is no transaction log: it ${what}. If no server wrote to it, move it out of the folder. If it is the ` +
+      `${path} is no transaction log: it ${problem}. If no server wrote to it, move it out of the folder. If it is the ` +
         'newest log and the machine lost power while the file was being made, nothing is lost by removing it.',
     );
   }
@@ -263,11 +265,11 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
    * @param header the first 16 bytes of the file, or as many as there are
    * @lab 20.5
    */
-  private wasNeverWritten(header: Buffer): boolean {
-    const whole = txnLogHeader();
-    const torn = header.findIndex((byte, i) => byte !== whole[i]);
-    if (torn >= 0 && header.subarray(torn).some((byte) => byte !== 0)) return false;
-    const tail = judgeTail(this.source, header.length, this.maxEntryBytes, this.lastZxid);
+  private isHeaderUnwritten(header: Buffer): boolean {
+    const expected = txnLogHeader();
+    const firstMismatch = header.findIndex((byte, i) => byte !== expected[i]);
+    if (firstMismatch >= 0 && header.subarray(firstMismatch).some((byte) => byte !== 0)) return false;
+    const tail = classifyTail(this.source, header.length, this.maxEntryBytes, this.lastZxid);
     return tail.kind === 'clean' || tail.kind === 'torn';
   }
 }

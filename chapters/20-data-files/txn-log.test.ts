@@ -8,7 +8,13 @@ import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { encodeSerializedEntry } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogOptions } from '#20-data-files/txn-log-reader.js';
-import { createNode, inPieces, type SampleLog, sampleLog, someTransactions } from '#testing/fixtures/sample-log.js';
+import {
+  createNode,
+  type SampleLog,
+  sampleLog,
+  sampleTransactions,
+  withShortReads,
+} from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 import { thrownBy } from '#testing/harness/thrown-by.js';
 
@@ -68,13 +74,13 @@ describe('reading a log', () => {
       fc.property(transactions, fc.nat(100), fc.integer({ min: 1, max: 400 }), (values, padding, pieceBytes) => {
         const written = values.map(([bytes, digest], i) => createNode(i, bytes, digest));
         const { bytes, boundaries } = sampleLog(written, padding);
-        const log = readTxnLog(inPieces(bufferSource(PATH, bytes), pieceBytes), LAST);
+        const log = readTxnLog(withShortReads(bufferSource(PATH, bytes), pieceBytes), LAST);
         const entries = [...log];
         expect(entries.map((entry) => entry.transaction)).toEqual(written);
         expect(entries.map((entry) => entry.startBytes)).toEqual(boundaries.slice(0, -1));
         expect(entries.map((entry) => entry.endBytes)).toEqual(boundaries.slice(1));
         const reason = padding === 0 ? 'end-of-file' : 'padding';
-        expect(log.end).toEqual({ reason, endBytes: boundaries.at(-1), needsCut: false });
+        expect(log.end).toEqual({ reason, endBytes: boundaries.at(-1), needsTruncation: false });
       }),
     );
   });
@@ -88,11 +94,11 @@ describe('reading a log', () => {
     const log = sampleLog(written, 700_000);
     const { transactions, end } = read(log.bytes);
     expect(sampleLog(transactions, 700_000).bytes.equals(log.bytes)).toBe(true);
-    expect(end).toMatchObject({ reason: 'padding', needsCut: false });
+    expect(end).toMatchObject({ reason: 'padding', needsTruncation: false });
   });
 
   it('gives the whole entries before any point at which the file is cut off', () => {
-    const written = someTransactions(4);
+    const written = sampleTransactions(4);
     const log = sampleLog(written);
     for (let sizeBytes = 16; sizeBytes <= log.bytes.length; sizeBytes++) {
       const whole = log.boundaries.filter((end) => end <= sizeBytes).length - 1;
@@ -102,13 +108,13 @@ describe('reading a log', () => {
       const reason = atBoundary ? 'end-of-file' : isZeros ? 'padding' : 'partial-entry';
       const { transactions, end } = read(log.bytes.subarray(0, sizeBytes));
       expect(transactions, `cut at ${sizeBytes}`).toEqual(written.slice(0, whole));
-      expect(end).toEqual({ reason, endBytes: log.boundaries[whole], needsCut: reason === 'partial-entry' });
+      expect(end).toEqual({ reason, endBytes: log.boundaries[whole], needsTruncation: reason === 'partial-entry' });
     }
     proves('TL-04');
   });
 
   it('finds every flipped bit before the last entry, and gives out no wrong transaction', () => {
-    const written = someTransactions(3);
+    const written = sampleTransactions(3);
     const log = sampleLog(written, 30);
     const lastStart = log.boundaries[2] as number;
     for (let at = 16; at < lastStart; at++) {
@@ -123,19 +129,19 @@ describe('reading a log', () => {
   });
 
   it('never gives out a last entry with a flipped bit', () => {
-    const written = someTransactions(3);
+    const written = sampleTransactions(3);
     const log = sampleLog(written, 30);
     for (let at = log.boundaries[2] as number; at < (log.boundaries[3] as number); at++) {
       for (let bit = 0; bit < 8; bit++) {
         const { transactions, end } = read(damaged(log, at, (log.bytes[at] as number) ^ (1 << bit)), CUT);
         expect(transactions).toEqual(written.slice(0, 2));
-        expect(end).toMatchObject({ endBytes: log.boundaries[2], needsCut: true });
+        expect(end).toMatchObject({ endBytes: log.boundaries[2], needsTruncation: true });
       }
     }
   });
 
   it('says where a checksum fails, what it should be, and how to mend it', () => {
-    const log = sampleLog(someTransactions(2));
+    const log = sampleLog(sampleTransactions(2));
     const at = (log.boundaries[1] as number) + 40;
     const error = errorOf(() => read(damaged(log, at, 0xee), LAST));
     const start = log.boundaries[1] as number;
@@ -168,7 +174,7 @@ describe('reading a log', () => {
 });
 
 describe('a torn tail', () => {
-  const written = someTransactions(3);
+  const written = sampleTransactions(3);
   const log = sampleLog(written, 5000);
   const [, second, third, end] = log.boundaries as [number, number, number, number];
   const bodyOfThird = third + 30;
@@ -179,13 +185,13 @@ describe('a torn tail', () => {
     expect(errorOf(() => read(bytes, { onTornTail: 'cut' })).reason).toBe('checksum');
     expect(read(bytes, CUT)).toEqual({
       transactions: written.slice(0, 2),
-      end: { reason: 'torn-entry', endBytes: third, needsCut: true },
+      end: { reason: 'torn-entry', endBytes: third, needsTruncation: true },
     });
   });
 
   it('may hold a length that makes no sense', () => {
     const bytes = damaged(log, third + 8, 0x7f);
-    expect(read(bytes, CUT).end).toEqual({ reason: 'torn-entry', endBytes: third, needsCut: true });
+    expect(read(bytes, CUT).end).toEqual({ reason: 'torn-entry', endBytes: third, needsTruncation: true });
   });
 
   it('is damage when a whole entry follows it, whatever the server may cut', () => {
@@ -200,7 +206,11 @@ describe('a torn tail', () => {
     for (const options of [{}, LAST, CUT]) {
       expect(errorOf(() => read(bytes, options))).toMatchObject({ reason: 'entries-follow', offsetBytes: second });
     }
-    expect(read(bytes, { checkPadding: false }).end).toEqual({ reason: 'padding', endBytes: second, needsCut: true });
+    expect(read(bytes, { checkPadding: false }).end).toEqual({
+      reason: 'padding',
+      endBytes: second,
+      needsTruncation: true,
+    });
   });
 
   it("is damage when a whole entry follows a missing 'B'", () => {
@@ -210,7 +220,7 @@ describe('a torn tail', () => {
 
   it('may begin with zeros: then only the leftovers have to be cut', () => {
     const bytes = damaged(log, third, ...new Array<number>(40).fill(0));
-    expect(read(bytes).end).toEqual({ reason: 'padding', endBytes: third, needsCut: true });
+    expect(read(bytes).end).toEqual({ reason: 'padding', endBytes: third, needsTruncation: true });
   });
 
   it('is looked for to the end of a long padding, over the borders of the window', () => {
@@ -250,14 +260,14 @@ describe('a torn tail', () => {
       Buffer.from([0, 0, 0, 0, 9, 9, 9, 9, 0, 0, 0, 50]),
       junk,
     ]);
-    expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: third, needsCut: true });
+    expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: third, needsTruncation: true });
   });
 
   it("may hold a piece of a log that was a node's data", () => {
     const [first, last] = [log.boundaries[0], log.bytes.length] as const;
     const entry = sampleLog([createNode(4, Buffer.concat([log.bytes.subarray(first, last), Buffer.alloc(900)]))]);
     const bytes = Buffer.concat([log.bytes.subarray(0, end), entry.bytes.subarray(16, -600)]);
-    expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: end, needsCut: true });
+    expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: end, needsTruncation: true });
   });
 
   it('is taken for damage when too much of it looks like entries', () => {
@@ -276,7 +286,7 @@ describe('a torn tail', () => {
     const at = entries.boundaries[1] as number;
     const sector = Math.ceil(at / 512) * 512;
     const lost = damaged(entries, sector, ...new Array<number>(512).fill(0));
-    expect(read(lost, CUT).end).toEqual({ reason: 'torn-batch', endBytes: at, needsCut: true });
+    expect(read(lost, CUT).end).toEqual({ reason: 'torn-batch', endBytes: at, needsTruncation: true });
     expect(errorOf(() => read(lost, LAST)).reason).toBe('checksum');
     const almost = Buffer.from(lost);
     almost[sector + 511] = 1;
@@ -295,7 +305,7 @@ describe('a torn tail', () => {
       const at = entries.boundaries[1] as number;
       expect((at + leftBytes) % 512).toBe(0);
       const lost = damaged(entries, at, ...new Array<number>(leftBytes).fill(0));
-      expect(read(lost, CUT).end).toEqual({ reason: 'torn-batch', endBytes: at, needsCut: true });
+      expect(read(lost, CUT).end).toEqual({ reason: 'torn-batch', endBytes: at, needsTruncation: true });
     }
   });
 
@@ -305,7 +315,11 @@ describe('a torn tail', () => {
     const entries = withSecond(1020 - (withSecond(0).boundaries[2] as number));
     expect(entries.boundaries[2]).toBe(1020);
     const lost = damaged(entries, 512, ...new Array<number>(512).fill(0));
-    expect(read(lost, CUT).end).toEqual({ reason: 'torn-batch', endBytes: entries.boundaries[1], needsCut: true });
+    expect(read(lost, CUT).end).toEqual({
+      reason: 'torn-batch',
+      endBytes: entries.boundaries[1],
+      needsTruncation: true,
+    });
   });
 
   it('with a false length is damage, however many zeros follow the last entry', () => {
@@ -337,7 +351,7 @@ describe('a torn tail', () => {
         expect(transactions).toHaveLength(expected);
         expect(found.endBytes).toBe(batch.boundaries[expected]);
         const rest = bytes.subarray(found.endBytes);
-        expect(found.needsCut).toBe(rest.some((byte) => byte !== 0));
+        expect(found.needsTruncation).toBe(rest.some((byte) => byte !== 0));
       }),
     );
   });
@@ -345,7 +359,7 @@ describe('a torn tail', () => {
 
 describe('a log without a header', () => {
   it('is passed over when it is the last and empty', () => {
-    expect(read(Buffer.alloc(0), LAST).end).toEqual({ reason: 'no-header', endBytes: 0, needsCut: true });
+    expect(read(Buffer.alloc(0), LAST).end).toEqual({ reason: 'no-header', endBytes: 0, needsTruncation: true });
     expect(errorOf(() => read(Buffer.alloc(0))).reason).toBe('not-a-log');
   });
 
@@ -361,13 +375,13 @@ describe('a log without a header', () => {
   it('is an error when something else is in it, or entries follow', () => {
     expect(errorOf(() => read(Buffer.from('this is some other file'), CUT)).message).toContain('0x74686973');
     expect(errorOf(() => read(Buffer.from('ZKL\0\0\0\0\0\0\0\0\0\0\0\0!'), CUT)).reason).toBe('not-a-log');
-    const log = sampleLog(someTransactions(2), 50);
+    const log = sampleLog(sampleTransactions(2), 50);
     expect(errorOf(() => read(damaged(log, 0, ...new Array<number>(16).fill(0)), CUT)).reason).toBe('not-a-log');
   });
 });
 
 it('knows how a log ended only after reading it', () => {
-  const log = readTxnLog(bufferSource(PATH, sampleLog(someTransactions(1)).bytes));
+  const log = readTxnLog(bufferSource(PATH, sampleLog(sampleTransactions(1)).bytes));
   expect(() => log.end).toThrow('was not read to its end');
   log.next();
   expect(log.next()).toBeNull();

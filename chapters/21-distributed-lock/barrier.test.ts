@@ -3,9 +3,9 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Barrier } from '#21-distributed-lock/barrier.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 test('holds up who comes, until it is removed, for a moment or without a connection', async () => {
@@ -60,11 +60,11 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curator, peers.kazoo], 'a barrier shared with', () => {
   describeServers('others on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test.each([
-      ['Curator', (port: number) => converseWithCurator(port, curatorProgram)],
-      ['kazoo', (port: number) => converseWithKazoo(port, kazooProgram)],
+      ['Curator', (port: number) => spawnCurator(port, curatorProgram)],
+      ['kazoo', (port: number) => spawnKazoo(port, kazooProgram)],
     ] as const)('%s', async (_, start) => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const barrier = new Barrier(client, '/barrier');
@@ -73,10 +73,10 @@ describeWithPeers([peers.curator, peers.kazoo], 'a barrier shared with', () => {
       expect(await other.waitFor(/waits\n/)).not.toContain('goes on');
       await barrier.remove();
       await other.waitFor(/goes on\n/);
-      other.type('set it');
+      other.sendLine('set it');
       await other.waitFor(/set\n/);
       await expect(barrier.wait({ timeoutMs: 50 })).rejects.toThrow('RequestTimeout');
-      other.type('remove it');
+      other.sendLine('remove it');
       await barrier.wait();
     });
   });

@@ -6,8 +6,8 @@
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { deleteSurely, persist } from '#13-curator/retry-loop.js';
-import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { guaranteedDelete, withRetry } from '#13-curator/retry-loop.js';
+import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
  * Holds programs up until somebody lets them go on.
@@ -31,12 +31,12 @@ export class Barrier {
 
   /** From now on, who comes has to wait. It stays when this program ends. Harmless when it is set already. */
   async set(): Promise<void> {
-    await persist(this.client, () => this.client.ensurePath(this.path));
+    await withRetry(this.client, () => this.client.ensurePath(this.path));
   }
 
   /** Lets all go on. Harmless when there is none. */
   async remove(): Promise<void> {
-    await deleteSurely(this.client, this.path);
+    await guaranteedDelete(this.client, this.path);
   }
 
   /**
@@ -47,13 +47,13 @@ export class Barrier {
   async wait(limits: CallOptions = {}): Promise<void> {
     checkOptions('the options of wait', limits, CALL_OPTIONS);
     const { client, path } = this;
-    await withinLimits(client, { operation: 'wait', path }, limits, async (signal) => {
-      const isThere = () => persist(client, () => client.exists(path, { signal }), signal);
+    await runWithLimits(client, { operation: 'wait', path }, limits, async (signal) => {
+      const barrierExists = () => withRetry(client, () => client.exists(path, { signal }), signal);
       for await (const { type } of client.changes(path, { signal })) {
-        if (type === 'NodeDeleted' || !(await isThere())) return;
+        if (type === 'NodeDeleted' || !(await barrierExists())) return;
       }
       // The client was closed, and says so.
-      await isThere();
+      await barrierExists();
     });
   }
 }

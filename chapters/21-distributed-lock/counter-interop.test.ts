@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Counter, type CounterFormat } from '#21-distributed-lock/counter.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 const TIMES = 50;
@@ -45,7 +45,7 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curator, peers.kazoo], 'a counter for programs of all kinds', () => {
   describeServers('on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test.each<[CounterFormat, { readonly curator: readonly string[]; readonly kazoo: readonly string[] }]>([
       ['int64', { curator: [curatorProgram('DistributedAtomicLong')], kazoo: [] }],
@@ -60,8 +60,8 @@ describeWithPeers([peers.curator, peers.kazoo], 'a counter for programs of all k
       // The others take what is empty for 0, all but SharedCount.
       await counter.set(0);
       const others = [
-        ...curator.map((program) => converseWithCurator(running.port, program)),
-        ...kazoo.map((options) => converseWithKazoo(running.port, kazooProgram(options))),
+        ...curator.map((program) => spawnCurator(running.port, program)),
+        ...kazoo.map((options) => spawnKazoo(running.port, kazooProgram(options))),
       ];
       try {
         for (let time = 0; time < TIMES; time++) await counter.add(1);
@@ -69,7 +69,7 @@ describeWithPeers([peers.curator, peers.kazoo], 'a counter for programs of all k
         const count = TIMES * (others.length + 1);
         expect(await counter.value()).toBe(count);
         for (const other of others) {
-          other.type('what do you read?');
+          other.sendLine('what do you read?');
           expect(await other.waitFor(/reads .*\n/)).toContain(`reads ${count}\n`);
         }
         if (format === 'int32') proves('RE-12', 'RE-13');

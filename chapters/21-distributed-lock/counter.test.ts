@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { disturbAtEachStep } from '#testing/workloads/fault-at-each-step.js';
+import { injectFaultAtEachStep } from '#testing/workloads/fault-at-each-step.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });
@@ -33,7 +33,7 @@ test('counts what several programs add at the same time, and leaves nothing behi
 test.each(['the connection breaks', 'the server is killed'])(
   'adds once, wherever %s, and whoever adds meanwhile',
   async (what) => {
-    const steps = await disturbAtEachStep(
+    const steps = await injectFaultAtEachStep(
       async () => {
         const run = await start();
         await run.zoo.settle(new Counter(run.bob, '/count').add(1));

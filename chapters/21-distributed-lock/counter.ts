@@ -12,10 +12,10 @@ import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-li
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist } from '#13-curator/retry-loop.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 import { writeOnce } from '#21-distributed-lock/support/write-once.js';
-import { type OptionKind, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
+import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
 export interface CounterOptions {
   /**
@@ -30,14 +30,14 @@ export interface CounterOptions {
 
 export type CounterFormat = 'int64' | 'int32' | 'text';
 
-interface Format {
+interface CounterCodec {
   readonly max: number;
   write(value: number): Buffer;
   /** @returns what is no whole number when there is none */
   read(data: Buffer): number;
 }
 
-const FORMATS: { readonly [Name in CounterFormat]: Format } = {
+const CODECS: { readonly [Name in CounterFormat]: CounterCodec } = {
   int64: {
     max: Number.MAX_SAFE_INTEGER,
     write: (value) => {
@@ -63,16 +63,16 @@ const FORMATS: { readonly [Name in CounterFormat]: Format } = {
   },
 };
 
-const aFormat: OptionKind = {
-  allowed: 'int64, int32 or text',
-  matches: (value) => typeof value === 'string' && Object.hasOwn(FORMATS, value),
+const FORMAT_OPTION: OptionValidator = {
+  expected: 'int64, int32 or text',
+  matches: (value) => typeof value === 'string' && Object.hasOwn(CODECS, value),
 };
-const COUNTER_OPTIONS: OptionTable<CounterOptions> = { format: aFormat };
+const COUNTER_OPTIONS: OptionSchema<CounterOptions> = { format: FORMAT_OPTION };
 
 /** Somebody else was quicker. */
-const CONFLICTS = [ErrorCode.BadVersion, ErrorCode.NodeExists, ErrorCode.NoNode];
+const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists, ErrorCode.NoNode];
 
-interface Found {
+interface CounterState {
   readonly value: number;
   /** Null when there is no node yet. */
   readonly stat: Stat | null;
@@ -89,10 +89,10 @@ interface Found {
 export class Counter {
   private readonly client: ZooKeeper;
   private readonly path: string;
-  private readonly format: Format;
+  private readonly format: CounterCodec;
   private readonly formatName: CounterFormat;
   /** Ends when all changes so far are made, or given up. */
-  private changes: Promise<void> = Promise.resolve();
+  private updateChain: Promise<void> = Promise.resolve();
 
   /**
    * @param path its node; it is created when it is needed, and has a child for a moment with each change
@@ -103,7 +103,7 @@ export class Counter {
     this.client = client;
     this.path = checkedPath(path);
     this.formatName = options.format ?? 'int64';
-    this.format = FORMATS[this.formatName];
+    this.format = CODECS[this.formatName];
   }
 
   /**
@@ -113,7 +113,7 @@ export class Counter {
    */
   async value(limits: CallOptions = {}): Promise<number> {
     checkOptions('the options of value', limits, CALL_OPTIONS);
-    return withinLimits(this.client, { operation: 'value', path: this.path }, limits, async (signal) => {
+    return runWithLimits(this.client, { operation: 'value', path: this.path }, limits, async (signal) => {
       return (await this.read(signal)).value;
     });
   }
@@ -125,9 +125,9 @@ export class Counter {
    * @throws {AbortError}
    * @throws {InvalidArgumentError} (as a rejection) when the result would be too large
    */
-  async add(difference: number, limits: CallOptions = {}): Promise<number> {
-    this.check('difference', difference);
-    return (await this.change('add', limits, (value) => value + difference)) as number;
+  async add(delta: number, limits: CallOptions = {}): Promise<number> {
+    this.checkValue('difference', delta);
+    return (await this.update('add', limits, (value) => value + delta)) as number;
   }
 
   /**
@@ -136,8 +136,8 @@ export class Counter {
    * @throws {AbortError}
    */
   async set(value: number, limits: CallOptions = {}): Promise<void> {
-    this.check('value', value);
-    await this.change('set', limits, () => value);
+    this.checkValue('value', value);
+    await this.update('set', limits, () => value);
   }
 
   /**
@@ -147,77 +147,77 @@ export class Counter {
    * @throws {AbortError}
    */
   async compareAndSet(expected: number, value: number, limits: CallOptions = {}): Promise<boolean> {
-    this.check('expected', expected);
-    this.check('value', value);
-    const set = await this.change('compareAndSet', limits, (found) => (found === expected ? value : null));
+    this.checkValue('expected', expected);
+    this.checkValue('value', value);
+    const set = await this.update('compareAndSet', limits, (current) => (current === expected ? value : null));
     return set !== null;
   }
 
-  private check(name: string, value: unknown): void {
-    checkArgument(name, value, wholeNumber(-this.format.max, this.format.max));
+  private checkValue(name: string, value: unknown): void {
+    checkArgument(name, value, integerInRange(-this.format.max, this.format.max));
   }
 
-  /** @param next gives what is to be written; null when nothing is */
-  private async change(
+  /** @param computeNext gives what is to be written; null when nothing is */
+  private async update(
     operation: string,
     limits: CallOptions,
-    next: (value: number) => number | null,
+    computeNext: (value: number) => number | null,
   ): Promise<number | null> {
     checkOptions(`the options of ${operation}`, limits, CALL_OPTIONS);
     const { client, path } = this;
-    return withinLimits(client, { operation, path }, limits, async (signal, attempt) => {
-      const end = await this.turn(signal);
+    return runWithLimits(client, { operation, path }, limits, async (signal, attempt) => {
+      const unlock = await this.acquireLocalLock(signal);
       try {
         for (;;) {
-          const found = await this.read(signal);
-          const value = next(found.value);
+          const current = await this.read(signal);
+          const value = computeNext(current.value);
           if (value === null) return null;
-          const steps = [await this.step(found, value, signal)];
+          const steps = [await this.buildWriteStep(current, value, signal)];
           try {
             await writeOnce(client, path, steps, attempt, signal);
             return value;
           } catch (error) {
-            if (!CONFLICTS.some((code) => isCode(error, code))) throw error;
+            if (!CONFLICT_CODES.some((code) => hasErrorCode(error, code))) throw error;
           }
         }
       } finally {
-        end();
+        unlock();
       }
     });
   }
 
   /** Changes that one program makes at the same time would only get in each other's way. @returns what ends the turn */
-  private async turn(signal: AbortSignal): Promise<() => void> {
-    const before = this.changes;
-    let end = (): void => {};
-    const own = new Promise<void>((resolve) => {
-      end = resolve;
+  private async acquireLocalLock(signal: AbortSignal): Promise<() => void> {
+    const previous = this.updateChain;
+    let unlock = (): void => {};
+    const unlocked = new Promise<void>((resolve) => {
+      unlock = resolve;
     });
-    this.changes = before.then(() => own);
+    this.updateChain = previous.then(() => unlocked);
     try {
-      await unlessAborted(before, signal);
+      await abortable(previous, signal);
     } catch (error) {
-      end();
+      unlock();
       throw error;
     }
-    return end;
+    return unlock;
   }
 
-  private async read(signal: AbortSignal): Promise<Found> {
+  private async read(signal: AbortSignal): Promise<CounterState> {
     const { client, path, format } = this;
     try {
-      const { data, stat } = await persist(client, () => client.getData(path, { signal }), signal);
+      const { data, stat } = await withRetry(client, () => client.getData(path, { signal }), signal);
       const value = data?.length ? format.read(data) : 0;
       if (Number.isSafeInteger(value)) return { value, stat };
       const expected = `${this.formatName} up to ${format.max}`;
       throw new InvalidArgumentError(`what ${path} holds is no ${expected}: has it another format?`);
     } catch (error) {
-      if (isCode(error, ErrorCode.NoNode)) return { value: 0, stat: null };
+      if (hasErrorCode(error, ErrorCode.NoNode)) return { value: 0, stat: null };
       throw error;
     }
   }
 
-  private async step({ stat }: Found, value: number, signal: AbortSignal): Promise<Step> {
+  private async buildWriteStep({ stat }: CounterState, value: number, signal: AbortSignal): Promise<Step> {
     const { client, path, format } = this;
     if (Math.abs(value) > format.max) {
       throw new InvalidArgumentError(`${path} can't be ${value}: that is too large for ${this.formatName}`);
@@ -225,7 +225,7 @@ export class Counter {
     const data = format.write(value);
     if (stat) return { op: 'setData', path, data, version: stat.version };
     const parent = path.slice(0, path.lastIndexOf('/')) || '/';
-    await persist(client, () => client.ensurePath(parent, { signal }), signal);
+    await withRetry(client, () => client.ensurePath(parent, { signal }), signal);
     return { op: 'create', path, data };
   }
 }

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 const curatorProgram = `
@@ -29,7 +29,7 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curator, peers.kazoo], 'a double barrier for programs of all kinds', () => {
   describeServers('on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test('lets them in when all have come, and out when all want to go', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
@@ -39,18 +39,18 @@ describeWithPeers([peers.curator, peers.kazoo], 'a double barrier for programs o
           if ((await client.getChildren('/migration').catch(() => null))?.children.length === count) return;
         }
       };
-      await using curator = converseWithCurator(running.port, curatorProgram);
+      await using curator = spawnCurator(running.port, curatorProgram);
       await haveCome(1);
       await expect(barrier.enter({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
       await haveCome(1);
-      await using kazoo = converseWithKazoo(running.port, kazooProgram);
+      await using kazoo = spawnKazoo(running.port, kazooProgram);
       await haveCome(2);
       const together = await barrier.enter();
       await curator.waitFor(/inside\n/);
       await kazoo.waitFor(/inside\n/);
-      curator.type('leave');
+      curator.sendLine('leave');
       await expect(together.leave({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
-      kazoo.type('leave');
+      kazoo.sendLine('leave');
       await Promise.all([together.leave(), curator.waitFor(/outside\n/), kazoo.waitFor(/outside\n/)]);
       expect((await client.exists('/migration'))?.numChildren ?? 0).toBe(0);
       proves('RE-11');

@@ -14,13 +14,13 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist, unlessGone } from '#13-curator/retry-loop.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
 import { Barrier } from '#21-distributed-lock/barrier.js';
-import { createNode, type Line, PlaceInLine, pathIn } from '#21-distributed-lock/lock-internals.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
-import { aText, wholeNumber } from '#runtime/option-validation.js';
+import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
+import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { aString, integerInRange } from '#runtime/option-validation.js';
 
-const READY = 'ready';
+const READY_NODE = 'ready';
 
 /**
  * Lets several programs begin something together, and end it together.
@@ -37,7 +37,7 @@ const READY = 'ready';
 export class DoubleBarrier {
   private readonly client: ZooKeeper;
   private readonly count: number;
-  private readonly line: Line;
+  private readonly lockSpec: LockSpec;
 
   /**
    * @param path the directory of those who have come; it is created when it is needed
@@ -46,12 +46,12 @@ export class DoubleBarrier {
    * @throws {InvalidArgumentError}
    */
   constructor(client: ZooKeeper, path: string, count: number, name = '') {
-    checkArgument('count', count, wholeNumber(1, Number.MAX_SAFE_INTEGER));
-    checkArgument('name', name, aText);
+    checkArgument('count', count, integerInRange(1, Number.MAX_SAFE_INTEGER));
+    checkArgument('name', name, aString);
     this.client = client;
     this.count = count;
     // Its places are those of a line in which nobody waits for another one.
-    this.line = { directory: checkedPath(path), name: 'member-', data: name, blocker: () => null };
+    this.lockSpec = { directory: checkedPath(path), name: 'member-', data: name, blocker: () => null };
   }
 
   /**
@@ -62,37 +62,37 @@ export class DoubleBarrier {
    */
   async enter(limits: CallOptions = {}): Promise<Participation> {
     checkOptions('the options of enter', limits, CALL_OPTIONS);
-    const { client, line } = this;
-    return withinLimits(client, { operation: 'enter', path: line.directory }, limits, async (signal) => {
+    const { client, lockSpec } = this;
+    return runWithLimits(client, { operation: 'enter', path: lockSpec.directory }, limits, async (signal) => {
       for (;;) {
-        const place = new PlaceInLine(client, line, await createNode(client, line, signal));
+        const lockNode = new LockNode(client, lockSpec, await createContenderNode(client, lockSpec, signal));
         try {
-          await this.untilReady(place, signal);
-          if (await place.reachFront(signal)) return new Participation(client, line.directory, place);
+          await this.waitUntilReady(lockNode, signal);
+          if (await lockNode.waitUntilAcquired(signal)) return new Participation(client, lockSpec.directory, lockNode);
           // Somebody has deleted the node: it comes once more.
-          await place.leave();
+          await lockNode.release();
         } catch (error) {
-          place.leaveSoon();
+          lockNode.releaseInBackground();
           throw error;
         }
       }
     });
   }
 
-  private async untilReady({ token }: PlaceInLine, signal: AbortSignal): Promise<void> {
-    const { client, line, count } = this;
-    const path = pathIn(line.directory, READY);
+  private async waitUntilReady({ token }: LockNode, signal: AbortSignal): Promise<void> {
+    const { client, lockSpec, count } = this;
+    const path = makePath(lockSpec.directory, READY_NODE);
     for await (const { type } of client.changes(path, { signal })) {
       if (type === 'NodeCreated') return;
-      const [ready, { children }] = await persist(
+      const [ready, { children }] = await withRetry(
         client,
-        () => Promise.all([client.exists(path, { signal }), client.getChildren(line.directory, { signal })]),
+        () => Promise.all([client.exists(path, { signal }), client.getChildren(lockSpec.directory, { signal })]),
         signal,
       );
       // One that is older was left by others, who have ended without leaving.
       if (ready && ready.mzxid > token) return;
-      if (children.filter((name) => name !== READY).length < count) continue;
-      await persist(client, () => this.announce(path, signal), signal);
+      if (children.filter((name) => name !== READY_NODE).length < count) continue;
+      await withRetry(client, () => this.signalReady(path, signal), signal);
       return;
     }
     // The client was closed, and says so.
@@ -100,13 +100,13 @@ export class DoubleBarrier {
   }
 
   /** Whether it is there already or not, all who wait hear of it. */
-  private async announce(path: string, signal: AbortSignal): Promise<void> {
+  private async signalReady(path: string, signal: AbortSignal): Promise<void> {
     const { client } = this;
     try {
       await client.create(path, '', { signal });
     } catch (error) {
-      if (!isCode(error, ErrorCode.NodeExists)) throw error;
-      await client.setData(path, '', ANY_VERSION, { signal }).catch(unlessGone);
+      if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
+      await client.setData(path, '', ANY_VERSION, { signal }).catch(ignoreNoNode);
     }
   }
 }
@@ -115,20 +115,20 @@ export class DoubleBarrier {
 export class Participation {
   private readonly client: ZooKeeper;
   private readonly directory: string;
-  private readonly place: PlaceInLine;
+  private readonly lockNode: LockNode;
   /** Who has to leave, too; known from the first look on. Others who come later belong to the next round. */
-  private others: readonly string[] | null = null;
-  private left: Promise<void> | null = null;
+  private otherMembers: readonly string[] | null = null;
+  private removal: Promise<void> | null = null;
 
-  constructor(client: ZooKeeper, directory: string, place: PlaceInLine) {
+  constructor(client: ZooKeeper, directory: string, lockNode: LockNode) {
     this.client = client;
     this.directory = directory;
-    this.place = place;
+    this.lockNode = lockNode;
   }
 
   /** Is aborted as soon as the others may go on without this one, since its connection is lost; and when it leaves. */
   get signal(): AbortSignal {
-    return this.place.signal;
+    return this.lockNode.signal;
   }
 
   /**
@@ -138,41 +138,43 @@ export class Participation {
    */
   async leave(limits: CallOptions = {}): Promise<void> {
     checkOptions('the options of leave', limits, CALL_OPTIONS);
-    const { client, directory, place } = this;
-    const own = place.path.slice(directory.length).replace('/', '');
-    const waitFor = (name: string, signal: AbortSignal) =>
-      new Barrier(client, pathIn(directory, name)).wait({ signal });
-    await withinLimits(client, { operation: 'leave', path: directory }, limits, async (signal) => {
+    const { client, directory, lockNode } = this;
+    const ownName = lockNode.path.slice(directory.length).replace('/', '');
+    const waitForDeletion = (name: string, signal: AbortSignal) =>
+      new Barrier(client, makePath(directory, name)).wait({ signal });
+    await runWithLimits(client, { operation: 'leave', path: directory }, limits, async (signal) => {
       for (;;) {
-        const others = await this.look(own, signal);
-        const [first, last] = [others[0], others.at(-1)];
+        const otherMembers = await this.listRemainingMembers(ownName, signal);
+        const [first, last] = [otherMembers[0], otherMembers.at(-1)];
         if (first === undefined || last === undefined) break;
-        if (own < first) {
-          await waitFor(last, signal);
+        if (ownName < first) {
+          await waitForDeletion(last, signal);
         } else {
-          await unlessAborted(this.removeOwn(), signal);
-          await waitFor(first, signal);
+          await abortable(this.removeOwnNode(), signal);
+          await waitForDeletion(first, signal);
         }
       }
-      await unlessAborted(this.removeOwn(), signal);
-      await persist(client, () => client.delete(pathIn(directory, READY), ANY_VERSION, { signal }), signal).catch(
-        unlessGone,
-      );
+      await abortable(this.removeOwnNode(), signal);
+      await withRetry(
+        client,
+        () => client.delete(makePath(directory, READY_NODE), ANY_VERSION, { signal }),
+        signal,
+      ).catch(ignoreNoNode);
     });
   }
 
-  private removeOwn(): Promise<void> {
-    this.left ??= this.place.leave();
-    return this.left;
+  private removeOwnNode(): Promise<void> {
+    this.removal ??= this.lockNode.release();
+    return this.removal;
   }
 
   /** @returns who of the others is still there, in their order */
-  private async look(own: string, signal: AbortSignal): Promise<string[]> {
+  private async listRemainingMembers(ownName: string, signal: AbortSignal): Promise<string[]> {
     const { client, directory } = this;
-    const look = () => persist(client, () => client.getChildren(directory, { signal }), signal);
+    const listChildren = () => withRetry(client, () => client.getChildren(directory, { signal }), signal);
     // The directory goes by itself when nobody is in it any more.
-    const children = (await look().catch(unlessGone))?.children ?? [];
-    this.others ??= children.filter((name) => name !== READY && name !== own);
-    return this.others.filter((name) => children.includes(name)).sort();
+    const children = (await listChildren().catch(ignoreNoNode))?.children ?? [];
+    this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
+    return this.otherMembers.filter((name) => children.includes(name)).sort();
   }
 }

@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { whoWakesUp } from '#21-distributed-lock/scenarios/herd-effect.js';
-import { lockSplits } from '#21-distributed-lock/scenarios/paused-lock-holder.js';
+import { herdEffect } from '#21-distributed-lock/scenarios/herd-effect.js';
+import { pausedLockHolder } from '#21-distributed-lock/scenarios/paused-lock-holder.js';
 import { Fence } from '#21-distributed-lock/simulation/fence.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { isPing, type PacketEntry } from '#simulator/cluster/server/transcript.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import type { EnsembleStage } from '#simulator/player/ensemble-scenario.js';
-import { chapterText, grouped, wholeMs } from '#testing/harness/chapter-text.node.js';
+import type { EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import { chapterText, formatRoundedMs, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
@@ -42,14 +42,14 @@ class Workers {
 async function wakeUp(watched: string, waiting: string): Promise<string[]> {
   const workers = await Workers.of(Number(waiting) + 1);
   const { zoo } = workers;
-  const stage: Omit<EnsembleStage, 'zoo' | 'agreed'> = {
+  const stage: Omit<EnsembleScenarioContext, 'zoo' | 'untilAgreed'> = {
     choice: (name) => (name === 'they watch' ? watched : waiting),
     client: (name) => workers.client(name),
     packets: () => workers.packets(),
     wait: (durationMs) => new Promise((resolve) => void zoo.simulation.schedule(durationMs, resolve)),
-    say: () => {},
+    narrate: () => {},
   };
-  const outcome = await zoo.settle(whoWakesUp.play(stage as EnsembleStage));
+  const outcome = await zoo.settle(herdEffect.run(stage as EnsembleScenarioContext));
   return outcome.match(/\d+/g) ?? [];
 }
 
@@ -60,14 +60,17 @@ test('how many are woken', async () => {
   const measured: string[][] = [];
   for (const [waiting = ''] of rows) {
     const figures = [...(await wakeUp('the lock', waiting)), ...(await wakeUp('the one before them', waiting))];
-    measured.push([waiting, ...figures.map((figure) => (figure.length > 4 ? grouped(Number(figure)) : figure))]);
+    measured.push([
+      waiting,
+      ...figures.map((figure) => (figure.length > 4 ? formatThousands(Number(figure)) : figure)),
+    ]);
   }
   expect(rows).toEqual(measured);
   expect(TEXT.answerTo('A hundred workers wait for this lock')).toBe('About 13 000');
 });
 
 const splitLock = (w1: string, bank = 'takes every order'): Promise<EnsembleRun> =>
-  EnsembleRun.of(lockSplits, { seed: 7, choices: { w1, 'the bank': bank } });
+  EnsembleRun.of(pausedLockHolder, { seed: 7, choices: { w1, 'the bank': bank } });
 
 test('how the lock splits', async () => {
   const { entries, outcome } = await splitLock('does not look');
@@ -76,9 +79,11 @@ test('how the lock splits', async () => {
     if (!('machine' in entry)) return [];
     const { atMs, machine, text } = entry;
     if (text.includes('closeSession'))
-      return [[wholeMs(atMs), machine, 'ends the session of `w1`, and so deletes its node']];
-    if (entry.kind === 'freeze') return [[wholeMs(atMs), machine, 'stands still']];
-    return entry.kind === 'program' && !text.startsWith('SessionExpired') ? [[wholeMs(atMs), machine, text]] : [];
+      return [[formatRoundedMs(atMs), machine, 'ends the session of `w1`, and so deletes its node']];
+    if (entry.kind === 'freeze') return [[formatRoundedMs(atMs), machine, 'stands still']];
+    return entry.kind === 'program' && !text.startsWith('SessionExpired')
+      ? [[formatRoundedMs(atMs), machine, text]]
+      : [];
   });
   const plain = rows.map((row) => row.map((cell) => cell.replace(/^`(\w+)`$/, '$1')));
   const told = happened.map(([atMs, who, text = '']) => [atMs, who, text.replace(/ for (w\d), token.*/, ' for `$1`')]);
@@ -90,13 +95,13 @@ test('what saves the night', async () => {
   expect((await splitLock('looks before it pays')).outcome).toBe('batch 8 is paid once');
   expect((await splitLock('looks, and is stopped just then')).outcome).toBe('batch 8 is paid 2 times');
   expect(TEXT.answerTo('w1 looks at lock.signal right before it pays')).toBe('Yes: it can stand still just then');
-  const { w1: ways = [] } = lockSplits.choices ?? {};
+  const { w1: ways = [] } = pausedLockHolder.choices ?? {};
   for (const w1 of ways) expect((await splitLock(w1, 'refuses an old token')).outcome).toBe('batch 8 is paid once');
 });
 
 test('what a fence does not stop', () => {
   const fence = new Fence();
-  expect([fence.admits(8n), fence.admits(9n), fence.admits(8n)]).toEqual([true, true, false]);
+  expect([fence.accept(8n), fence.accept(9n), fence.accept(8n)]).toEqual([true, true, false]);
   expect(TEXT.answerTo('This time w1 wakes up earlier')).toBe('The bank pays for both');
 });
 

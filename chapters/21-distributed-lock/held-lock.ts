@@ -3,16 +3,21 @@
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { type Line, type PlaceInLine, takeTurn } from '#21-distributed-lock/lock-internals.js';
-import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { acquireLock, type LockNode, type LockSpec } from '#21-distributed-lock/lock-internals.js';
+import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
  * Waits in line until it is the turn of this one.
  * @param operation what the errors call it
  */
-export async function hold(client: ZooKeeper, line: Line, operation: string, limits: CallOptions): Promise<HeldLock> {
-  const about = { operation, path: line.directory };
-  return new HeldLock(await withinLimits(client, about, limits, (signal) => takeTurn(client, line, signal)));
+export async function acquireHeldLock(
+  client: ZooKeeper,
+  lockSpec: LockSpec,
+  operation: string,
+  limits: CallOptions,
+): Promise<HeldLock> {
+  const call = { operation, path: lockSpec.directory };
+  return new HeldLock(await runWithLimits(client, call, limits, (signal) => acquireLock(client, lockSpec, signal)));
 }
 
 /**
@@ -20,7 +25,7 @@ export async function hold(client: ZooKeeper, line: Line, operation: string, lim
  * @returns null when it has nothing, or has released it
  * @throws {InvalidArgumentError} when it is another lock than that of `path`
  */
-export function heldOf(path: string, within: HeldLock | undefined): HeldLock | null {
+export function resolveOuterLock(path: string, within: HeldLock | undefined): HeldLock | null {
   if (within === undefined) return null;
   if (!within?.path?.startsWith(`${path}/`)) throw new InvalidArgumentError(`within is no lock of ${path}`);
   return within.isReleased ? null : within;
@@ -34,20 +39,20 @@ export function heldOf(path: string, within: HeldLock | undefined): HeldLock | n
  * than the highest it has seen.
  */
 export class HeldLock implements AsyncDisposable {
-  private readonly place: PlaceInLine;
-  private readonly holds: { count: number };
+  private readonly lockNode: LockNode;
+  private readonly holdCount: { count: number };
   private wasReleased = false;
 
   /** @param outer one that has the same place */
-  constructor(place: PlaceInLine, outer?: HeldLock) {
-    this.place = place;
-    this.holds = outer?.holds ?? { count: 0 };
-    this.holds.count++;
+  constructor(lockNode: LockNode, outer?: HeldLock) {
+    this.lockNode = lockNode;
+    this.holdCount = outer?.holdCount ?? { count: 0 };
+    this.holdCount.count++;
   }
 
   /** The fencing token: whoever gets the lock later has a higher one. It is the zxid at which the node was created. */
   get token(): bigint {
-    return this.place.token;
+    return this.lockNode.token;
   }
 
   /**
@@ -55,12 +60,12 @@ export class HeldLock implements AsyncDisposable {
    * `lock.signal.aborted` is told how it is now, also right after a long pause of the program.
    */
   get signal(): AbortSignal {
-    return this.place.signal;
+    return this.lockNode.signal;
   }
 
   /** The node that stands for it. */
   get path(): string {
-    return this.place.path;
+    return this.lockNode.path;
   }
 
   get isReleased(): boolean {
@@ -73,14 +78,14 @@ export class HeldLock implements AsyncDisposable {
    */
   again(): HeldLock {
     this.signal.throwIfAborted();
-    return new HeldLock(this.place, this);
+    return new HeldLock(this.lockNode, this);
   }
 
   /** Lets the next one have it. @returns when its node is gone. Harmless when it was released before */
   async release(): Promise<void> {
     if (this.wasReleased) return;
     this.wasReleased = true;
-    if (--this.holds.count === 0) await this.place.leave();
+    if (--this.holdCount.count === 0) await this.lockNode.release();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

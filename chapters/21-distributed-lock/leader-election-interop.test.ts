@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { LeaderElection } from '#21-distributed-lock/leader-election.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 /** Takes part, tells who leads, and goes when it is told to. */
@@ -39,7 +39,7 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curator, peers.kazoo], "an election with Curator's LeaderLatch and kazoo's Election", () => {
   describeServers('on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test('has one leader, of any kind', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
@@ -50,23 +50,23 @@ describeWithPeers([peers.curator, peers.kazoo], "an election with Curator's Lead
         }
       };
       const first = await election.lead();
-      await using curator = converseWithCurator(running.port, latchProgram);
+      await using curator = spawnCurator(running.port, latchProgram);
       await untilThere(2);
-      await using kazoo = converseWithKazoo(running.port, electionProgram);
+      await using kazoo = spawnKazoo(running.port, electionProgram);
       await untilThere(3);
       const again = election.lead();
       await untilThere(4);
       expect(await election.candidates()).toEqual(['ours', 'curator', 'kazoo', 'ours']);
-      curator.type('who leads?');
+      curator.sendLine('who leads?');
       await curator.waitFor(/the leader is ours\n/);
       await first.release();
       await curator.waitFor(/leads\n/);
       expect(await election.candidates()).toEqual(['curator', 'kazoo', 'ours']);
-      curator.type('go');
+      curator.sendLine('go');
       await curator.waitFor(/gone\n/);
       expect(await kazoo.waitFor(/leads\n/)).toBe('leads\n');
       expect(await election.candidates()).toEqual(['kazoo', 'ours']);
-      kazoo.type('go');
+      kazoo.sendLine('go');
       await kazoo.waitFor(/gone\n/);
       await (await again).release();
       proves('RE-08');

@@ -9,12 +9,18 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/retry-loop.js';
-import { type HeldLock, hold } from '#21-distributed-lock/held-lock.js';
-import { inOrder, type Line, lastBefore, numberOf, pathIn } from '#21-distributed-lock/lock-internals.js';
-import { aText } from '#runtime/option-validation.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
+import { acquireHeldLock, type HeldLock } from '#21-distributed-lock/held-lock.js';
+import {
+  findPredecessor,
+  type LockSpec,
+  makePath,
+  sequenceNumberOf,
+  sortBySequence,
+} from '#21-distributed-lock/lock-internals.js';
+import { aString } from '#runtime/option-validation.js';
 
-const NAME = 'latch-';
+const LOCK_NAME = 'latch-';
 
 /**
  * An election in which several programs take part, so that one of them leads.
@@ -29,7 +35,7 @@ const NAME = 'latch-';
  */
 export class LeaderElection {
   private readonly client: ZooKeeper;
-  private readonly line: Line;
+  private readonly lockSpec: LockSpec;
 
   /**
    * @param path the directory of the candidates; it is created when it is needed
@@ -37,13 +43,13 @@ export class LeaderElection {
    * @throws {InvalidArgumentError}
    */
   constructor(client: ZooKeeper, path: string, name = '') {
-    checkArgument('name', name, aText);
+    checkArgument('name', name, aString);
     this.client = client;
-    this.line = {
+    this.lockSpec = {
       directory: checkedPath(path),
-      name: NAME,
+      name: LOCK_NAME,
       data: name,
-      blocker: (names, own) => lastBefore(numberOf(own, NAME), names, [NAME]),
+      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, LOCK_NAME), names, [LOCK_NAME]),
     };
   }
 
@@ -55,15 +61,15 @@ export class LeaderElection {
    */
   async lead(limits: CallOptions = {}): Promise<HeldLock> {
     checkOptions('the options of lead', limits, CALL_OPTIONS);
-    return hold(this.client, this.line, 'lead', limits);
+    return acquireHeldLock(this.client, this.lockSpec, 'lead', limits);
   }
 
   /** The names of all candidates. The first one leads, or is about to; each of the others follows the one before it. */
   async candidates(limits?: CallOptions): Promise<string[]> {
-    const { client, line } = this;
-    const { children } = await client.getChildren(line.directory, limits).catch(noNode({ children: [] }));
-    const reads = inOrder(children, [NAME]).map((child) =>
-      client.getData(pathIn(line.directory, child), limits).catch(noNode(null)),
+    const { client, lockSpec } = this;
+    const { children } = await client.getChildren(lockSpec.directory, limits).catch(defaultIfNoNode({ children: [] }));
+    const reads = sortBySequence(children, [LOCK_NAME]).map((child) =>
+      client.getData(makePath(lockSpec.directory, child), limits).catch(defaultIfNoNode(null)),
     );
     // Who has gone meanwhile is left out.
     return (await Promise.all(reads)).flatMap((read) => (read ? [String(read.data ?? '')] : []));
@@ -71,9 +77,9 @@ export class LeaderElection {
 }
 
 /** What stands for a node that is not there. */
-const noNode =
-  <T>(instead: T) =>
+const defaultIfNoNode =
+  <T>(fallback: T) =>
   (error: unknown): T => {
-    if (isCode(error, ErrorCode.NoNode)) return instead;
+    if (hasErrorCode(error, ErrorCode.NoNode)) return fallback;
     throw error;
   };

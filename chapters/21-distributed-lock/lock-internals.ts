@@ -19,9 +19,9 @@ import type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type CreatedNode, protectedCreate } from '#13-curator/protected-create.js';
-import { deleteSurely, isCode, persist } from '#13-curator/retry-loop.js';
+import { guaranteedDelete, hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 
-export interface Line {
+export interface LockSpec {
   /** Is created when it is not there. */
   readonly directory: string;
   /** How the nodes are called, behind the id and before the number: `lock-`. */
@@ -29,24 +29,24 @@ export interface Line {
   /** What stands in the node, for people who look. */
   readonly data: Data;
   /** Whether any other's end may give it the turn, too. Only for lines in which few wait. Default: only that of the blocker. */
-  readonly isMovedByAll?: boolean;
+  readonly watchesAllChildren?: boolean;
   /**
    * Who has to go first.
    * @param names of all nodes in the directory, in no order
-   * @returns the one to wait for; null when it is the turn of `own`
+   * @returns the one to wait for; null when it is the turn of `ownName`
    */
-  blocker(names: readonly string[], own: string): string | null;
+  blocker(names: readonly string[], ownName: string): string | null;
 }
 
 /**
  * @param name of a node: `_c_<UUID>-lock-0000000007`
- * @param kind what stands before the number: `lock-`
+ * @param lockName what stands before the number: `lock-`
  * @returns null when the node is of another kind
  */
-export function numberOf(name: string, kind: string): number | null {
+export function sequenceNumberOf(name: string, lockName: string): number | null {
   // A server gives it ten digits, and a minus before them when it has grown beyond 31 bits.
-  const digits = name.startsWith(kind, name.length - kind.length - 10) ? 10 : 11;
-  if (digits === 11 && !name.startsWith(`${kind}-`, name.length - kind.length - 11)) return null;
+  const digits = name.startsWith(lockName, name.length - lockName.length - 10) ? 10 : 11;
+  if (digits === 11 && !name.startsWith(`${lockName}-`, name.length - lockName.length - 11)) return null;
   const number = Number(name.slice(-digits));
   return Number.isInteger(number) ? number >>> 0 : null;
 }
@@ -54,55 +54,59 @@ export function numberOf(name: string, kind: string): number | null {
 /**
  * Who stands in line, the first one first. Each name begins with an id, which says nothing about the order.
  * @param names all that is in a directory, in no order
- * @param kinds of those that count; others are left out
+ * @param lockNames of those that count; others are left out
  * @lab 21.1
  */
-export function inOrder(names: readonly string[], kinds: readonly string[]): string[] {
-  return numbered(names, kinds).map(({ name }) => name);
+export function sortBySequence(names: readonly string[], lockNames: readonly string[]): string[] {
+  return parseContenders(names, lockNames).map(({ name }) => name);
 }
 
 /**
  * Whom to wait for, and no one else: who comes last among those that came before `number`.
  * @param number of the one that waits; null when it has none
- * @param kinds of those that it has to let go first; it may be of another kind itself
+ * @param lockNames of those that it has to let go first; it may be of another kind itself
  * @returns null when there is none
  * @lab 21.1
  */
-export function lastBefore(number: number | null, names: readonly string[], kinds: readonly string[]): string | null {
-  return numbered(names, kinds).findLast((one) => one.number < (number ?? 0))?.name ?? null;
+export function findPredecessor(
+  number: number | null,
+  names: readonly string[],
+  lockNames: readonly string[],
+): string | null {
+  return parseContenders(names, lockNames).findLast((contender) => contender.number < (number ?? 0))?.name ?? null;
 }
 
 /** @lab 21.1 helper */
-function numbered(names: readonly string[], kinds: readonly string[]): { name: string; number: number }[] {
-  const found: { name: string; number: number }[] = [];
+function parseContenders(names: readonly string[], lockNames: readonly string[]): { name: string; number: number }[] {
+  const contenders: { name: string; number: number }[] = [];
   for (const name of names) {
-    for (const kind of kinds) {
-      const number = numberOf(name, kind);
-      if (number !== null) found.push({ name, number });
+    for (const lockName of lockNames) {
+      const number = sequenceNumberOf(name, lockName);
+      if (number !== null) contenders.push({ name, number });
     }
   }
-  return found.sort((a, b) => a.number - b.number);
+  return contenders.sort((a, b) => a.number - b.number);
 }
 
 /** One's own place: it waits there for its turn, has it, and leaves. */
-export class PlaceInLine {
+export class LockNode {
   readonly path: string;
   private readonly client: ZooKeeper;
-  private readonly line: Line;
+  private readonly lockSpec: LockSpec;
   private readonly stat: Stat;
   private readonly controller = new AbortController();
-  private readonly stopListening: () => void;
+  private readonly unsubscribe: () => void;
   /** It has the turn, as far as it knows. */
-  private isFirst = false;
+  private isHeld = false;
   /** Is called when whoever waits should look again. */
   private wake = (): void => {};
 
-  constructor(client: ZooKeeper, line: Line, { path, stat }: CreatedNode) {
+  constructor(client: ZooKeeper, lockSpec: LockSpec, { path, stat }: CreatedNode) {
     this.client = client;
-    this.line = line;
+    this.lockSpec = lockSpec;
     this.path = path;
     this.stat = stat;
-    this.stopListening = client.onStatus((status) => this.statusChanged(status));
+    this.unsubscribe = client.onStatus((status) => this.onStatusChange(status));
   }
 
   /**
@@ -113,46 +117,46 @@ export class PlaceInLine {
    * @throws the reason of the signal, as soon as that is aborted; {OperationError} SessionExpired
    * @lab 21.2
    */
-  async reachFront(signal: AbortSignal): Promise<boolean> {
-    const { client, line } = this;
-    const own = nameOf(this.path);
-    const stopWaiting = (): void => this.wake();
-    signal.addEventListener('abort', stopWaiting);
+  async waitUntilAcquired(signal: AbortSignal): Promise<boolean> {
+    const { client, lockSpec } = this;
+    const ownName = nodeNameOf(this.path);
+    const onAbort = (): void => this.wake();
+    signal.addEventListener('abort', onAbort);
     try {
       for (;;) {
         signal.throwIfAborted();
         // What happens from here on is not missed.
-        const woken = new Promise<void>((resolve) => {
+        const wakeup = new Promise<void>((resolve) => {
           this.wake = resolve;
         });
-        const names = await persist(client, () => this.look(signal), signal);
-        if (!names.includes(own)) return false;
-        const blocker = line.blocker(names, own);
-        if (blocker !== null) await this.waitFor(blocker, woken, signal);
+        const names = await withRetry(client, () => this.listContenders(signal), signal);
+        if (!names.includes(ownName)) return false;
+        const blocker = lockSpec.blocker(names, ownName);
+        if (blocker !== null) await this.waitForPredecessor(blocker, wakeup, signal);
         else if (client.status !== 'connected') await client.until('connected', { signal });
         else {
-          this.isFirst = true;
+          this.isHeld = true;
           return true;
         }
       }
     } finally {
-      signal.removeEventListener('abort', stopWaiting);
+      signal.removeEventListener('abort', onAbort);
     }
   }
 
   /** @lab 21.2 helper */
-  private async waitFor(name: string, woken: Promise<void>, signal: AbortSignal): Promise<void> {
-    const { client, line } = this;
-    const path = pathIn(line.directory, name);
+  private async waitForPredecessor(name: string, wakeup: Promise<void>, signal: AbortSignal): Promise<void> {
+    const { client, lockSpec } = this;
+    const path = makePath(lockSpec.directory, name);
     // Of this wait only: a watch is told of its own end, too.
     const { wake } = this;
     const watch = (): void => wake();
     try {
       // Not `exists`: of a node that is gone already, it would leave a watch for ever.
-      await persist(client, () => client.getData(path, { watch, signal }), signal);
-      await woken;
+      await withRetry(client, () => client.getData(path, { watch, signal }), signal);
+      await wakeup;
     } catch (error) {
-      if (!isCode(error, ErrorCode.NoNode)) throw error;
+      if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
     } finally {
       // There is none when it has fired.
       client.removeWatches(path, { watch, local: true }).catch(() => {});
@@ -160,33 +164,36 @@ export class PlaceInLine {
   }
 
   /** Who is there? Also sets the watch on the own node, with no time lost. */
-  private async look(signal: AbortSignal): Promise<string[]> {
+  private async listContenders(signal: AbortSignal): Promise<string[]> {
     const [, { children }] = await Promise.all([
-      this.client.exists(this.path, { watch: this.nodeChanged, signal }),
-      this.client.getChildren(this.line.directory, { watch: this.line.isMovedByAll ? this.lineMoved : false, signal }),
+      this.client.exists(this.path, { watch: this.onOwnNodeEvent, signal }),
+      this.client.getChildren(this.lockSpec.directory, {
+        watch: this.lockSpec.watchesAllChildren ? this.onChildrenChanged : false,
+        signal,
+      }),
     ]);
     return children;
   }
 
-  private readonly lineMoved = (): void => this.wake();
+  private readonly onChildrenChanged = (): void => this.wake();
 
-  private readonly nodeChanged = ({ type }: WatchedEvent): void => {
-    if (type === 'NodeDeleted') this.giveWay(ErrorCode.NoNode, 'somebody has deleted the node');
-    if (type === 'NodeDataChanged') this.watchAgain();
+  private readonly onOwnNodeEvent = ({ type }: WatchedEvent): void => {
+    if (type === 'NodeDeleted') this.invalidate(ErrorCode.NoNode, 'somebody has deleted the node');
+    if (type === 'NodeDataChanged') this.rewatchOwnNode();
   };
 
   /** Who writes into the node, as Curator's Revoker does, uses the watch up. */
-  private watchAgain(): void {
-    const { client, path, nodeChanged: watch } = this;
-    persist(client, () => client.getData(path, { watch })).catch(() =>
-      this.giveWay(ErrorCode.NoNode, 'the node is not to be found any more'),
+  private rewatchOwnNode(): void {
+    const { client, path, onOwnNodeEvent: watch } = this;
+    withRetry(client, () => client.getData(path, { watch })).catch(() =>
+      this.invalidate(ErrorCode.NoNode, 'the node is not to be found any more'),
     );
   }
 
   /** Somebody else may have the turn now, or soon. */
-  private giveWay(code: ErrorCode, why: string): void {
+  private invalidate(code: ErrorCode, reason: string): void {
     // Who still waits has nothing to lose, and looks again.
-    if (this.isFirst) this.controller.abort(new KeeperException(code, this.path, why));
+    if (this.isHeld) this.controller.abort(new KeeperException(code, this.path, reason));
     this.wake();
   }
 
@@ -205,17 +212,17 @@ export class PlaceInLine {
    * @lab 21.3
    */
   get signal(): AbortSignal {
-    this.statusChanged(this.client.status);
+    this.onStatusChange(this.client.status);
     return this.controller.signal;
   }
 
   /**
-   * The client has another status, or may have: `giveWay`, if the turn may not last.
+   * The client has another status, or may have: `invalidate`, if the turn may not last.
    * @lab 21.3
    */
-  private statusChanged(status: SessionStatus): void {
-    if (status === 'suspended') this.giveWay(ErrorCode.ConnectionLoss, 'the session may end');
-    if (status === 'lost') this.giveWay(ErrorCode.SessionExpired, 'the session is lost');
+  private onStatusChange(status: SessionStatus): void {
+    if (status === 'suspended') this.invalidate(ErrorCode.ConnectionLoss, 'the session may end');
+    if (status === 'lost') this.invalidate(ErrorCode.SessionExpired, 'the session is lost');
   }
 
   /**
@@ -223,37 +230,37 @@ export class PlaceInLine {
    * @returns when the node is gone, by itself or with the session
    * @lab 21.4
    */
-  async leave(): Promise<void> {
-    this.stopListening();
-    this.giveWay(ErrorCode.NoNode, 'the place is left');
+  async release(): Promise<void> {
+    this.unsubscribe();
+    this.invalidate(ErrorCode.NoNode, 'the place is left');
     try {
-      await deleteSurely(this.client, this.path);
+      await guaranteedDelete(this.client, this.path);
     } catch (error) {
       if (this.client.status !== 'lost') throw error;
     }
   }
 
   /** The same, for whoever has no time to wait for it. */
-  leaveSoon(): void {
+  releaseInBackground(): void {
     const { log } = this.client.world;
-    this.leave().catch((error: unknown) => log.warn(`${this.path} could not be deleted`, error));
+    this.release().catch((error: unknown) => log.warn(`${this.path} could not be deleted`, error));
   }
 }
 
 /**
  * Stands in line until it is its turn. When somebody deletes the node before, it begins anew, at the end.
  * @returns the place, which is to be left
- * @throws what `reachFront` throws; then nothing remains in line
+ * @throws what `waitUntilAcquired` throws; then nothing remains in line
  * @lab 21.4
  */
-export async function takeTurn(client: ZooKeeper, line: Line, signal: AbortSignal): Promise<PlaceInLine> {
+export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal: AbortSignal): Promise<LockNode> {
   for (;;) {
-    const place = new PlaceInLine(client, line, await createNode(client, line, signal));
+    const lockNode = new LockNode(client, lockSpec, await createContenderNode(client, lockSpec, signal));
     try {
-      if (await place.reachFront(signal)) return place;
-      await place.leave();
+      if (await lockNode.waitUntilAcquired(signal)) return lockNode;
+      await lockNode.release();
     } catch (error) {
-      place.leaveSoon();
+      lockNode.releaseInBackground();
       throw error;
     }
   }
@@ -264,19 +271,23 @@ export async function takeTurn(client: ZooKeeper, line: Line, signal: AbortSigna
  * container: it goes by itself when nobody has been in it for a while.
  * @lab 21.4
  */
-export async function createNode(client: ZooKeeper, line: Line, signal: AbortSignal): Promise<CreatedNode> {
-  const { directory, name, data } = line;
+export async function createContenderNode(
+  client: ZooKeeper,
+  lockSpec: LockSpec,
+  signal: AbortSignal,
+): Promise<CreatedNode> {
+  const { directory, name, data } = lockSpec;
   for (;;) {
     try {
       const mode = CreateMode.ephemeralSequential;
-      return await protectedCreate(client, pathIn(directory, name), data, { mode, signal });
+      return await protectedCreate(client, makePath(directory, name), data, { mode, signal });
     } catch (error) {
-      if (!isCode(error, ErrorCode.NoNode)) throw error;
+      if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
     }
-    await persist(client, () => client.ensurePath(directory, { mode: CreateMode.container, signal }), signal);
+    await withRetry(client, () => client.ensurePath(directory, { mode: CreateMode.container, signal }), signal);
   }
 }
 
-export const pathIn = (directory: string, name: string): string => `${directory === '/' ? '' : directory}/${name}`;
+export const makePath = (directory: string, name: string): string => `${directory === '/' ? '' : directory}/${name}`;
 
-const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+const nodeNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);

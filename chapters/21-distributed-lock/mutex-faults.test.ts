@@ -1,30 +1,30 @@
 /** Programs that take a lock in turns while servers and connections fail. */
 import { expect, test } from 'vitest';
-import { LockUsers } from '#21-distributed-lock/simulation/lock-workload.js';
-import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { LockWorkload } from '#21-distributed-lock/simulation/lock-workload.js';
+import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const CLIENTS = ['alice', 'bob', 'carol'];
 const SESSION_TIMEOUT_MS = 4000;
 const SEEDS = Array.from({ length: 4 }, (_, index) => index + 1);
 
-async function play(seed: number, withFreezes: boolean): Promise<LockUsers> {
+async function play(seed: number, withFreezes: boolean): Promise<LockWorkload> {
   const zoo = new SimulatedEnsemble({ seed, server: { tickTimeMs: 500 } });
   const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
-  const users = new LockUsers({ path: '/locks/account', connect });
+  const users = new LockWorkload({ path: '/locks/account', connect });
   const { simulation } = zoo;
-  const plan = makeEnsemblePlan(seed, { participants: 3, observers: 0 });
-  const faults = new EnsembleFaults(zoo, plan.disks, CLIENTS, () => false);
+  const plan = createEnsemblePlan(seed, { participants: 3, observers: 0 });
+  const faults = new EnsembleFaultInjector(zoo, plan.disks, CLIENTS, () => false);
   await zoo.settle(zoo.startAll());
-  for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.strike(fault));
-  for (let atMs = 1000; withFreezes && atMs < plan.lastsMs; atMs += 3000) {
+  for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
+  for (let atMs = 1000; withFreezes && atMs < plan.durationMs; atMs += 3000) {
     const name = CLIENTS[simulation.random.integer(CLIENTS.length)] as string;
     simulation.schedule(atMs, () => simulation.machine(name).freeze(2 * SESSION_TIMEOUT_MS));
   }
-  const work = Promise.all(CLIENTS.map((name) => users.work(name)));
-  await simulation.runFor(plan.lastsMs);
-  faults.mendAll();
+  const work = Promise.all(CLIENTS.map((name) => users.runClient(name)));
+  await simulation.runFor(plan.durationMs);
+  faults.healAll();
   // All is well again: everybody gets the lock once more.
   await simulation.runFor(plan.disks === 'slow' ? 60_000 : 20_000);
   users.stop();
@@ -34,9 +34,9 @@ async function play(seed: number, withFreezes: boolean): Promise<LockUsers> {
 
 test('one has the lock at a time, whatever becomes of servers and connections', async () => {
   for (const seed of SEEDS) {
-    const { turns, overlaps, refused } = await play(seed, false);
-    expect({ seed, overlaps, refused }).toEqual({ seed, overlaps: 0, refused: 0 });
-    expect(turns.length).toBeGreaterThan(20);
+    const { writerSequence, overlaps, rejectedWrites } = await play(seed, false);
+    expect({ seed, overlaps, refused: rejectedWrites }).toEqual({ seed, overlaps: 0, refused: 0 });
+    expect(writerSequence.length).toBeGreaterThan(20);
   }
 });
 
@@ -44,11 +44,11 @@ test('no two act with valid tokens, even when one was stopped for longer than it
   let refused = 0;
   for (const seed of SEEDS) {
     const users = await play(seed, true);
-    refused += users.refused;
-    expect(users.mistaken).toBe(0);
+    refused += users.rejectedWrites;
+    expect(users.staleHolderCount).toBe(0);
     // Whoever was followed by somebody else has changed nothing any more.
-    expect(users.turns).toHaveLength(new Set(users.taken).size);
-    expect(users.turns.length).toBeGreaterThan(20);
+    expect(users.writerSequence).toHaveLength(new Set(users.acceptedWrites).size);
+    expect(users.writerSequence.length).toBeGreaterThan(20);
   }
   expect(refused).toBeGreaterThan(0);
 });

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import type { Conversation } from '#testing/processes/interactive-process.node.js';
+import type { InteractiveProcess } from '#testing/processes/interactive-process.node.js';
 
 const ROUNDS = 20;
 
@@ -69,13 +69,13 @@ async function untilInLine(client: ZooKeeper, count: number): Promise<void> {
 
 describeWithPeers([peers.kazoo, peers.curator], 'one lock for programs of all kinds', () => {
   describeServers('with', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
-    const share = async (start: readonly (() => Conversation)[]): Promise<void> => {
+    const share = async (start: readonly (() => InteractiveProcess)[]): Promise<void> => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const mutex = new Mutex(client, '/lock');
       const ours = await mutex.acquire();
-      const others: Conversation[] = [];
+      const others: InteractiveProcess[] = [];
       try {
         for (const one of start) {
           others.push(one());
@@ -87,7 +87,7 @@ describeWithPeers([peers.kazoo, peers.curator], 'one lock for programs of all ki
         // In the order in which they came, each when the one before it lets it go.
         for (const other of others) {
           expect(await other.waitFor(/has it\n/)).toBe('has it\n');
-          other.type('let it go');
+          other.sendLine('let it go');
         }
         await (await again).release();
         await Promise.all([takeTurns(client, mutex), ...others.map((other) => other.waitFor(/done\n/))]);
@@ -97,13 +97,13 @@ describeWithPeers([peers.kazoo, peers.curator], 'one lock for programs of all ki
     };
 
     test("kazoo's Lock, that is told of ours", async () => {
-      await share([() => converseWithKazoo(running.port, kazooProgram(KAZOO_LOCK))]);
+      await share([() => spawnKazoo(running.port, kazooProgram(KAZOO_LOCK))]);
     });
 
     test("Curator's InterProcessMutex, and kazoo's Lock with its names", async () => {
       await share([
-        () => converseWithCurator(running.port, curatorProgram),
-        () => converseWithKazoo(running.port, kazooProgram(KAZOO_LOCK_FOR_CURATOR)),
+        () => spawnCurator(running.port, curatorProgram),
+        () => spawnKazoo(running.port, kazooProgram(KAZOO_LOCK_FOR_CURATOR)),
       ]);
     });
   });

@@ -8,20 +8,20 @@
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { type HeldLock, heldOf, hold } from '#21-distributed-lock/held-lock.js';
-import { type Line, lastBefore, numberOf } from '#21-distributed-lock/lock-internals.js';
-import { anything, aText, type OptionTable } from '#runtime/option-validation.js';
+import { acquireHeldLock, type HeldLock, resolveOuterLock } from '#21-distributed-lock/held-lock.js';
+import { findPredecessor, type LockSpec, sequenceNumberOf } from '#21-distributed-lock/lock-internals.js';
+import { anything, aString, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface AcquireOptions extends CallOptions {
   /** A lock that the caller may have already. Unless it was released, it is taken once more, without waiting. */
   readonly within?: HeldLock | undefined;
 }
 
-export const ACQUIRE_OPTIONS: OptionTable<AcquireOptions> = { within: anything, ...CALL_OPTIONS };
+export const ACQUIRE_OPTIONS: OptionSchema<AcquireOptions> = { within: anything, ...CALL_OPTIONS };
 
-const NAME = 'lock-';
+const LOCK_NAME = 'lock-';
 /** Ours and Curator's, and kazoo's. */
-const KINDS = [NAME, '__lock__'];
+const CONTENDER_LOCK_NAMES = [LOCK_NAME, '__lock__'];
 
 /**
  * A lock that one has at a time.
@@ -35,7 +35,7 @@ const KINDS = [NAME, '__lock__'];
 export class Mutex {
   readonly path: string;
   private readonly client: ZooKeeper;
-  private readonly line: Line;
+  private readonly lockSpec: LockSpec;
 
   /**
    * @param path the directory of those who wait; it is created when it is needed
@@ -43,14 +43,14 @@ export class Mutex {
    * @throws {InvalidArgumentError}
    */
   constructor(client: ZooKeeper, path: string, holder = '') {
-    checkArgument('holder', holder, aText);
+    checkArgument('holder', holder, aString);
     this.client = client;
     this.path = checkedPath(path);
-    this.line = {
+    this.lockSpec = {
       directory: path,
-      name: NAME,
+      name: LOCK_NAME,
       data: holder,
-      blocker: (names, own) => lastBefore(numberOf(own, NAME), names, KINDS),
+      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, LOCK_NAME), names, CONTENDER_LOCK_NAMES),
     };
   }
 
@@ -70,7 +70,7 @@ export class Mutex {
   async acquire(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of acquire', options, ACQUIRE_OPTIONS);
     const { within, ...limits } = options;
-    const outer = heldOf(this.path, within);
-    return outer ? outer.again() : hold(this.client, this.line, 'acquire', limits);
+    const outer = resolveOuterLock(this.path, within);
+    return outer ? outer.again() : acquireHeldLock(this.client, this.lockSpec, 'acquire', limits);
   }
 }

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Queue } from '#21-distributed-lock/queue.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 const ITEMS = 30;
@@ -51,11 +51,11 @@ async function untilEmpty(queue: Queue, take: () => Promise<void>): Promise<void
 
 describeWithPeers([peers.curator, peers.kazoo], 'a queue shared with', () => {
   describeServers('others on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test.each([
-      ['curator', (port: number) => converseWithCurator(port, curatorProgram)],
-      ['kazoo', (port: number) => converseWithKazoo(port, kazooProgram)],
+      ['curator', (port: number) => spawnCurator(port, curatorProgram)],
+      ['kazoo', (port: number) => spawnKazoo(port, kazooProgram)],
     ] as const)('%s: each item is taken by one, and what one keeps nobody else gets', async (format, start) => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const queue = new Queue(client, '/jobs', { format });
@@ -73,7 +73,7 @@ describeWithPeers([peers.curator, peers.kazoo], 'a queue shared with', () => {
       if (!said.includes('ready')) said += await other.waitFor(/ready\n/);
       for (let index = 0; index < ITEMS; index++) await queue.put(`ours ${index}`);
       while (ours.length < ITEMS / 2) await takeOne();
-      other.type('go on');
+      other.sendLine('go on');
       await untilEmpty(queue, takeOne);
       await queue.put('last');
       said += await other.waitFor(/took last;\n/);

@@ -4,7 +4,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { Queue, type QueueItem } from '#21-distributed-lock/queue.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { disturbAtEachStep } from '#testing/workloads/fault-at-each-step.js';
+import { injectFaultAtEachStep } from '#testing/workloads/fault-at-each-step.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });
@@ -130,7 +130,7 @@ describe('wherever the connection breaks,', () => {
 
   test('an item is put once', async () => {
     const put = ({ alice }: Run) => new Queue(alice, '/jobs').put('x');
-    const steps = await disturbAtEachStep(start, put, breakConnection, async ({ zoo, below }) => {
+    const steps = await injectFaultAtEachStep(start, put, breakConnection, async ({ zoo, below }) => {
       await zoo.simulation.runFor(5000);
       expect([below('/jobs/entries'), below('/jobs')]).toEqual([1, 3]);
     });
@@ -145,7 +145,7 @@ describe('wherever the connection breaks,', () => {
 
   test('an item is taken, and done', async () => {
     const work = async ({ alice }: Run) => (await new Queue(alice, '/jobs').take()).done();
-    const steps = await disturbAtEachStep(startWithItem, work, breakConnection, async ({ zoo, below }) => {
+    const steps = await injectFaultAtEachStep(startWithItem, work, breakConnection, async ({ zoo, below }) => {
       await zoo.simulation.runFor(5000);
       expect([below('/jobs/entries'), below('/jobs/taken')]).toEqual([0, 0]);
     });
@@ -163,7 +163,7 @@ describe('wherever the connection breaks,', () => {
       breakConnection(run);
       controllers.get(run)?.abort();
     };
-    await disturbAtEachStep(startWithItem, take, giveUp, async ({ zoo, bob }, result) => {
+    await injectFaultAtEachStep(startWithItem, take, giveUp, async ({ zoo, bob }, result) => {
       expect(result).toMatchObject({ name: 'AbortError' });
       expect(textOf(await zoo.settle(new Queue(bob, '/jobs').take({ timeoutMs: 5000 })))).toBe('x');
     });

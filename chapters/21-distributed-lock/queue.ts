@@ -15,18 +15,23 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
-import { checkedPath, checkOptions, type Data, newDataBytes } from '#10-client-cnxn/requests/request-arguments.js';
+import {
+  checkedPath,
+  checkOptions,
+  type Data,
+  toRequiredDataBuffer,
+} from '#10-client-cnxn/requests/request-arguments.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type CreatedNode, randomUuid } from '#13-curator/protected-create.js';
 import { retry } from '#13-curator/retry.js';
-import { deleteSurely, isCode, persist, unlessGone } from '#13-curator/retry-loop.js';
+import { guaranteedDelete, hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
 import { HeldLock } from '#21-distributed-lock/held-lock.js';
-import { numberOf, PlaceInLine, pathIn } from '#21-distributed-lock/lock-internals.js';
-import { readCuratorItems, writeCuratorItem } from '#21-distributed-lock/support/item-serializer.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
-import { MAX_PAUSE_MS, writeOnce } from '#21-distributed-lock/support/write-once.js';
-import { type OptionTable, wholeNumber } from '#runtime/option-validation.js';
+import { LockNode, makePath, sequenceNumberOf } from '#21-distributed-lock/lock-internals.js';
+import { deserializeCuratorItems, serializeCuratorItem } from '#21-distributed-lock/support/item-serializer.js';
+import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { MAX_BACKOFF_MS, writeOnce } from '#21-distributed-lock/support/write-once.js';
+import { integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface QueueOptions {
   /**
@@ -46,18 +51,18 @@ export interface PutOptions extends CallOptions {
   readonly priority?: number;
 }
 
-const QUEUE_OPTIONS: OptionTable<QueueOptions> = {
-  format: { allowed: 'kazoo or curator', matches: (value) => value === 'kazoo' || value === 'curator' },
-  maxItems: wholeNumber(1, 2 ** 31 - 1),
+const QUEUE_OPTIONS: OptionSchema<QueueOptions> = {
+  format: { expected: 'kazoo or curator', matches: (value) => value === 'kazoo' || value === 'curator' },
+  maxItems: integerInRange(1, 2 ** 31 - 1),
 };
-const PUT_OPTIONS: OptionTable<PutOptions> = { priority: wholeNumber(0, 999), ...CALL_OPTIONS };
+const PUT_OPTIONS: OptionSchema<PutOptions> = { priority: integerInRange(0, 999), ...CALL_OPTIONS };
 
 const DEFAULT_PRIORITY = 100;
-const CURATOR_NAME = 'queue-';
-const kazooName = (priority: number): string => `entry-${String(priority).padStart(3, '0')}-`;
+const CURATOR_PREFIX = 'queue-';
+const kazooPrefix = (priority: number): string => `entry-${String(priority).padStart(3, '0')}-`;
 
 /** A new list of names costs as much as it is long. So of a long one more is used: this part. */
-const USED_PART = 1 / 100;
+const LISTING_REUSE_FRACTION = 1 / 100;
 
 /**
  * A queue from which each item is taken by one program, in the order in which they were put; where several take at the same time,
@@ -78,12 +83,12 @@ export class Queue {
   private readonly path: string;
   private readonly entries: string;
   private readonly taken: string;
-  private readonly isForCurator: boolean;
+  private readonly usesCuratorFormat: boolean;
   private readonly maxItems: number;
   /** Names of items that were free a moment ago; the first one is next. */
-  private free: string[] = [];
+  private available: string[] = [];
   /** So many were taken then: about as many others want the next ones. */
-  private busy = 0;
+  private claimedCount = 0;
 
   /**
    * @param path the directory of it all; it is created when it is needed
@@ -93,9 +98,9 @@ export class Queue {
     checkOptions('the options of Queue', options, QUEUE_OPTIONS);
     this.client = client;
     this.path = checkedPath(path);
-    this.entries = pathIn(path, 'entries');
-    this.taken = pathIn(path, 'taken');
-    this.isForCurator = options.format === 'curator';
+    this.entries = makePath(path, 'entries');
+    this.taken = makePath(path, 'taken');
+    this.usesCuratorFormat = options.format === 'curator';
     this.maxItems = options.maxItems ?? 10_000;
   }
 
@@ -108,15 +113,15 @@ export class Queue {
     checkOptions('the options of put', options, PUT_OPTIONS);
     const { client, path } = this;
     const { priority, ...limits } = options;
-    const step = this.stepFor(data, priority);
-    await withinLimits(client, { operation: 'put', path }, limits, async (signal, attempt) => {
-      await this.untilRoom(signal);
+    const step = this.buildCreateStep(data, priority);
+    await runWithLimits(client, { operation: 'put', path }, limits, async (signal, attempt) => {
+      await this.waitForCapacity(signal);
       for (;;) {
         try {
           await writeOnce(client, path, [step], attempt, signal);
           return;
         } catch (error) {
-          if (!isCode(error, ErrorCode.NoNode)) throw error;
+          if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
         }
         await this.ensurePaths(signal);
       }
@@ -131,12 +136,12 @@ export class Queue {
   async take(limits: CallOptions = {}): Promise<QueueItem> {
     checkOptions('the options of take', limits, CALL_OPTIONS);
     const { client, path } = this;
-    return withinLimits(client, { operation: 'take', path }, limits, async (signal) => {
+    return runWithLimits(client, { operation: 'take', path }, limits, async (signal) => {
       for (;;) {
-        const first = await this.takeFree(signal);
+        const first = await this.claimNext(signal);
         if (first) return first;
         for await (const event of client.changes(path, { recursive: true, signal })) {
-          const item = this.mayFree(event) ? await this.takeFree(signal) : null;
+          const item = this.mayMakeItemAvailable(event) ? await this.claimNext(signal) : null;
           if (item) return item;
         }
         // The client was closed, and says so when it is asked again.
@@ -149,84 +154,89 @@ export class Queue {
     return (await this.client.exists(this.entries, limits))?.numChildren ?? 0;
   }
 
-  private stepFor(data: Data, priority: number | undefined): Step {
+  private buildCreateStep(data: Data, priority: number | undefined): Step {
     const mode = CreateMode.persistentSequential;
-    const bytes = newDataBytes(data);
-    if (!this.isForCurator) {
-      return { op: 'create', path: pathIn(this.entries, kazooName(priority ?? DEFAULT_PRIORITY)), data: bytes, mode };
+    const bytes = toRequiredDataBuffer(data);
+    if (!this.usesCuratorFormat) {
+      return {
+        op: 'create',
+        path: makePath(this.entries, kazooPrefix(priority ?? DEFAULT_PRIORITY)),
+        data: bytes,
+        mode,
+      };
     }
     if (priority !== undefined) throw new InvalidArgumentError("Curator's DistributedQueue has no priorities");
-    const item = writeCuratorItem(bytes ?? Buffer.alloc(0));
-    return { op: 'create', path: pathIn(this.entries, CURATOR_NAME), data: item, mode };
+    const item = serializeCuratorItem(bytes ?? Buffer.alloc(0));
+    return { op: 'create', path: makePath(this.entries, CURATOR_PREFIX), data: item, mode };
   }
 
-  private async untilRoom(signal: AbortSignal): Promise<void> {
-    const hasRoom = async () => (await persist(this.client, () => this.size({ signal }), signal)) < this.maxItems;
-    if (await hasRoom()) return;
-    for await (const _ of this.client.changes(this.entries, { signal })) if (await hasRoom()) return;
+  private async waitForCapacity(signal: AbortSignal): Promise<void> {
+    const hasCapacity = async () => (await withRetry(this.client, () => this.size({ signal }), signal)) < this.maxItems;
+    if (await hasCapacity()) return;
+    for await (const _ of this.client.changes(this.entries, { signal })) if (await hasCapacity()) return;
   }
 
   private async ensurePaths(signal: AbortSignal): Promise<void> {
     const { client, entries, taken } = this;
     const ensure = () => Promise.all([entries, taken].map((path) => client.ensurePath(path, { signal })));
-    await persist(client, ensure, signal);
+    await withRetry(client, ensure, signal);
   }
 
   /** Whether somebody has put something, or left it, or something may have been missed. */
-  private mayFree({ type, path }: WatchedEvent): boolean {
+  private mayMakeItemAvailable({ type, path }: WatchedEvent): boolean {
     if (type === 'NodeCreated') return path?.startsWith(`${this.entries}/`) ?? false;
     if (type === 'NodeDeleted') return path?.startsWith(`${this.taken}/`) ?? false;
     return type === 'None';
   }
 
-  private async takeFree(signal: AbortSignal): Promise<QueueItem | null> {
+  private async claimNext(signal: AbortSignal): Promise<QueueItem | null> {
     const { random } = this.client.world;
-    for (let isLate = false; ; isLate = true) {
-      if (this.free.length === 0) this.free = await this.listFree(signal);
+    for (let lostRace = false; ; lostRace = true) {
+      if (this.available.length === 0) this.available = await this.listAvailable(signal);
       // Who was too late for the first one takes any of the next, or all would go on to want the same.
-      const choice = isLate ? Math.min(this.free.length, this.busy + 1) : 1;
-      const [name] = this.free.splice(random.integer(Math.max(choice, 1)), 1);
+      const windowSize = lostRace ? Math.min(this.available.length, this.claimedCount + 1) : 1;
+      const [name] = this.available.splice(random.integer(Math.max(windowSize, 1)), 1);
       if (name === undefined) return null;
-      if (!(await this.isFree(name, signal))) continue;
+      if (!(await this.isAvailable(name, signal))) continue;
       const lock = await this.lock(name, signal);
-      const item = lock && (await this.open(name, lock, signal));
+      const item = lock && (await this.readClaimedItem(name, lock, signal));
       if (item) return item;
     }
   }
 
-  private async listFree(signal: AbortSignal): Promise<string[]> {
+  private async listAvailable(signal: AbortSignal): Promise<string[]> {
     const { client } = this;
     const list = async (directory: string): Promise<string[]> => {
       try {
         return (await client.getChildren(directory, { signal })).children;
       } catch (error) {
-        if (isCode(error, ErrorCode.NoNode)) return [];
+        if (hasErrorCode(error, ErrorCode.NoNode)) return [];
         throw error;
       }
     };
-    const [taken, entries] = await persist(client, () => Promise.all([this.taken, this.entries].map(list)), signal);
-    const isTaken = new Set(taken);
-    const free = inOrder((entries ?? []).filter((name) => !isTaken.has(name)));
-    this.busy = isTaken.size;
-    return free.slice(0, Math.max(Math.ceil(free.length * USED_PART), this.busy + 1));
+    const [taken, entries] = await withRetry(client, () => Promise.all([this.taken, this.entries].map(list)), signal);
+    const claimedNames = new Set(taken);
+    const available = sortByPriority((entries ?? []).filter((name) => !claimedNames.has(name)));
+    this.claimedCount = claimedNames.size;
+    return available.slice(0, Math.max(Math.ceil(available.length * LISTING_REUSE_FRACTION), this.claimedCount + 1));
   }
 
   /** Others have taken from the list meanwhile. To look costs little; to lock in vain costs every server a write. */
-  private async isFree(name: string, signal: AbortSignal): Promise<boolean> {
+  private async isAvailable(name: string, signal: AbortSignal): Promise<boolean> {
     const { client } = this;
-    const look = (directory: string) => client.exists(pathIn(directory, name), { signal });
-    const [entry, lock] = await persist(client, () => Promise.all([this.entries, this.taken].map(look)), signal);
+    const statIn = (directory: string) => client.exists(makePath(directory, name), { signal });
+    const [entry, lock] = await withRetry(client, () => Promise.all([this.entries, this.taken].map(statIn)), signal);
     return Boolean(entry) && !lock;
   }
 
   /** @returns null when somebody else was quicker */
   private async lock(name: string, signal: AbortSignal): Promise<CreatedNode | null> {
     // It is not given up half-way: a lock of which its own program knows nothing would keep the item from everybody.
-    const locking = this.createLock(pathIn(this.taken, name));
+    const locking = this.createLock(makePath(this.taken, name));
     try {
-      return await unlessAborted(locking, signal);
+      return await abortable(locking, signal);
     } catch (error) {
-      locking.then((late) => late && deleteSurely(this.client, late.path)).catch(() => {});
+      locking.then((orphan) => orphan && guaranteedDelete(this.client, orphan.path)).catch(() => {});
       throw error;
     }
   }
@@ -236,38 +246,38 @@ export class Queue {
     const id = randomUuid(client.world.random);
     const create = () => client.createWithStat(path, id, { mode: CreateMode.ephemeral });
     const find = async () => {
-      const there = await client.getData(path).catch(unlessGone);
-      return String(there?.data) === id && there ? { result: { path, stat: there.stat } } : null;
+      const existing = await client.getData(path).catch(ignoreNoNode);
+      return String(existing?.data) === id && existing ? { result: { path, stat: existing.stat } } : null;
     };
     for (;;) {
       try {
-        return await retry(client, create, { find, maxPauseMs: MAX_PAUSE_MS });
+        return await retry(client, create, { find, maxPauseMs: MAX_BACKOFF_MS });
       } catch (error) {
-        if (isCode(error, ErrorCode.NodeExists)) return null;
-        if (!isCode(error, ErrorCode.NoNode)) throw error;
+        if (hasErrorCode(error, ErrorCode.NodeExists)) return null;
+        if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
       }
       // Curator's directories go by themselves when nothing is in them.
-      await persist(client, () => client.ensurePath(this.taken));
+      await withRetry(client, () => client.ensurePath(this.taken));
     }
   }
 
   /** @returns null when somebody had finished it before it was locked */
-  private async open(name: string, lock: CreatedNode, signal: AbortSignal): Promise<QueueItem | null> {
+  private async readClaimedItem(name: string, lock: CreatedNode, signal: AbortSignal): Promise<QueueItem | null> {
     const { client } = this;
-    const path = pathIn(this.entries, name);
+    const path = makePath(this.entries, name);
     // Only one can have the lock, so nobody has to wait.
-    const line = { directory: this.taken, name, data: null, blocker: () => null };
-    const place = new PlaceInLine(client, line, lock);
+    const lockSpec = { directory: this.taken, name, data: null, blocker: () => null };
+    const lockNode = new LockNode(client, lockSpec, lock);
     try {
-      const read = persist(client, () => client.getData(path, { signal }), signal);
-      const [isLocked, { data }] = await Promise.all([place.reachFront(signal), read]);
-      if (isLocked) return new QueueItem(client, place, path, partsOf(name, data));
+      const read = withRetry(client, () => client.getData(path, { signal }), signal);
+      const [isLocked, { data }] = await Promise.all([lockNode.waitUntilAcquired(signal), read]);
+      if (isLocked) return new QueueItem(client, lockNode, path, deserializeParts(name, data));
     } catch (error) {
-      place.leaveSoon();
-      if (!isCode(error, ErrorCode.NoNode)) throw error;
+      lockNode.releaseInBackground();
+      if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
       return null;
     }
-    place.leaveSoon();
+    lockNode.releaseInBackground();
     return null;
   }
 }
@@ -281,8 +291,8 @@ export class QueueItem extends HeldLock {
   private readonly client: ZooKeeper;
   private readonly entry: string;
 
-  constructor(client: ZooKeeper, place: PlaceInLine, entry: string, parts: readonly (Buffer | null)[]) {
-    super(place);
+  constructor(client: ZooKeeper, lockNode: LockNode, entry: string, parts: readonly (Buffer | null)[]) {
+    super(lockNode);
     this.client = client;
     this.entry = entry;
     this.parts = parts;
@@ -298,21 +308,21 @@ export class QueueItem extends HeldLock {
     if (this.isReleased) throw new InvalidArgumentError(`${this.entry} was given back: it is no longer yours`);
     const { client, entry } = this;
     const find = async () => ((await client.exists(entry)) ? null : { result: undefined });
-    await retry(client, () => client.delete(entry), { find, maxPauseMs: MAX_PAUSE_MS });
+    await retry(client, () => client.delete(entry), { find, maxPauseMs: MAX_BACKOFF_MS });
     // Nobody waits for it: without the item, the lock keeps nothing from anybody.
     this.release().catch(() => {});
   }
 }
 
-function partsOf(name: string, data: Buffer | null): readonly (Buffer | null)[] {
-  return (name.startsWith(CURATOR_NAME) && data && readCuratorItems(data)) || [data];
+function deserializeParts(name: string, data: Buffer | null): readonly (Buffer | null)[] {
+  return (name.startsWith(CURATOR_PREFIX) && data && deserializeCuratorItems(data)) || [data];
 }
 
 /** @returns those that are items, the next one first */
-function inOrder(names: readonly string[]): string[] {
+function sortByPriority(names: readonly string[]): string[] {
   const items = names.flatMap((name) => {
     const priority = /^entry-(\d{3})-/.exec(name)?.[1];
-    const number = numberOf(name, priority ? kazooName(Number(priority)) : CURATOR_NAME);
+    const number = sequenceNumberOf(name, priority ? kazooPrefix(Number(priority)) : CURATOR_PREFIX);
     return number === null ? [] : [{ name, number, priority: Number(priority ?? DEFAULT_PRIORITY) }];
   });
   return items.sort((a, b) => a.priority - b.priority || a.number - b.number).map(({ name }) => name);

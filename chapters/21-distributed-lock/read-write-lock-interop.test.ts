@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import type { Conversation } from '#testing/processes/interactive-process.node.js';
+import type { InteractiveProcess } from '#testing/processes/interactive-process.node.js';
 
 /** Each reads, and then writes; it goes on when it is told to. */
 const curatorProgram = `
@@ -40,11 +40,11 @@ async function untilInLine(client: ZooKeeper, count: number): Promise<void> {
 
 describeWithPeers([peers.kazoo, peers.curator], 'one read-write lock for programs of all kinds', () => {
   describeServers('with', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
-    test.each<[string, (port: number) => Conversation]>([
-      ["Curator's InterProcessReadWriteLock", (port) => converseWithCurator(port, curatorProgram)],
-      ["kazoo's ReadLock and WriteLock, that are told of ours", (port) => converseWithKazoo(port, kazooProgram)],
+    test.each<[string, (port: number) => InteractiveProcess]>([
+      ["Curator's InterProcessReadWriteLock", (port) => spawnCurator(port, curatorProgram)],
+      ["kazoo's ReadLock and WriteLock, that are told of ours", (port) => spawnKazoo(port, kazooProgram)],
     ])('%s', async (_, start) => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const lock = new ReadWriteLock(client, '/lock');
@@ -55,18 +55,18 @@ describeWithPeers([peers.kazoo, peers.curator], 'one read-write lock for program
       await reading.release();
       const writing = lock.write();
       await untilInLine(client, 2);
-      other.type('release it');
+      other.sendLine('release it');
       await other.waitFor(/released\n/);
       const written = await writing;
       // It wants to write, and waits for ours.
-      other.type('go on');
+      other.sendLine('go on');
       await untilInLine(client, 2);
       const readingAgain = lock.read();
       await untilInLine(client, 3);
       await written.release();
       expect(await other.waitFor(/has it\n/)).toBe('has it\n');
       expect((await client.getChildren('/lock')).children).toHaveLength(2);
-      other.type('release it');
+      other.sendLine('release it');
       await (await readingAgain).release();
     });
   });

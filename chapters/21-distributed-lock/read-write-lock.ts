@@ -13,17 +13,23 @@ import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
-import { HeldLock, heldOf, hold } from '#21-distributed-lock/held-lock.js';
-import { type Line, lastBefore, numberOf, PlaceInLine, pathIn } from '#21-distributed-lock/lock-internals.js';
+import { acquireHeldLock, HeldLock, resolveOuterLock } from '#21-distributed-lock/held-lock.js';
+import {
+  findPredecessor,
+  LockNode,
+  type LockSpec,
+  makePath,
+  sequenceNumberOf,
+} from '#21-distributed-lock/lock-internals.js';
 import { ACQUIRE_OPTIONS, type AcquireOptions } from '#21-distributed-lock/mutex.js';
-import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
-import { aText } from '#runtime/option-validation.js';
+import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { aString } from '#runtime/option-validation.js';
 
-const READ = '__READ__';
-const WRITE = '__WRIT__';
+const READ_LOCK_NAME = '__READ__';
+const WRITE_LOCK_NAME = '__WRIT__';
 /** Curator's and ours, and kazoo's. */
-const WRITERS = [WRITE, '__lock__'];
-const ALL = [...WRITERS, READ, '__rlock__'];
+const WRITER_LOCK_NAMES = [WRITE_LOCK_NAME, '__lock__'];
+const ALL_LOCK_NAMES = [...WRITER_LOCK_NAMES, READ_LOCK_NAME, '__rlock__'];
 
 /**
  * A lock that many have at a time to read, or one to write.
@@ -49,7 +55,7 @@ export class ReadWriteLock {
    * @throws {InvalidArgumentError}
    */
   constructor(client: ZooKeeper, path: string, holder = '') {
-    checkArgument('holder', holder, aText);
+    checkArgument('holder', holder, aString);
     this.client = client;
     this.path = checkedPath(path);
     this.holder = holder;
@@ -72,9 +78,10 @@ export class ReadWriteLock {
   async read(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of read', options, ACQUIRE_OPTIONS);
     const { within, ...limits } = options;
-    const outer = heldOf(this.path, within);
-    if (outer === null) return hold(this.client, this.line(READ, WRITERS), 'read', limits);
-    return isToWrite(outer) ? this.readWithin(outer, limits) : outer.again();
+    const outer = resolveOuterLock(this.path, within);
+    if (outer === null)
+      return acquireHeldLock(this.client, this.lockSpec(READ_LOCK_NAME, WRITER_LOCK_NAMES), 'read', limits);
+    return isWriteLock(outer) ? this.acquireReadUnderWriteLock(outer, limits) : outer.again();
   }
 
   /**
@@ -87,32 +94,37 @@ export class ReadWriteLock {
   async write(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of write', options, ACQUIRE_OPTIONS);
     const { within, ...limits } = options;
-    const outer = heldOf(this.path, within);
-    if (outer === null) return hold(this.client, this.line(WRITE, ALL), 'write', limits);
-    if (!isToWrite(outer)) throw new InvalidArgumentError('within is a lock to read: release it before you write');
+    const outer = resolveOuterLock(this.path, within);
+    if (outer === null)
+      return acquireHeldLock(this.client, this.lockSpec(WRITE_LOCK_NAME, ALL_LOCK_NAMES), 'write', limits);
+    if (!isWriteLock(outer)) throw new InvalidArgumentError('within is a lock to read: release it before you write');
     return outer.again();
   }
 
   /** The new place has the number of the writer's, and so comes before all that wait, also when the writer has gone. */
-  private async readWithin(writing: HeldLock, limits: CallOptions): Promise<HeldLock> {
+  private async acquireReadUnderWriteLock(writeLock: HeldLock, limits: CallOptions): Promise<HeldLock> {
     const { client, path, holder } = this;
-    const line = this.line(READ, WRITERS);
-    const name = READ + writing.path.slice(writing.path.lastIndexOf(WRITE) + WRITE.length);
+    const lockSpec = this.lockSpec(READ_LOCK_NAME, WRITER_LOCK_NAMES);
+    const name =
+      READ_LOCK_NAME + writeLock.path.slice(writeLock.path.lastIndexOf(WRITE_LOCK_NAME) + WRITE_LOCK_NAME.length);
     // As long as the new place is not there, the writer's has to stay.
-    const held = writing.again();
+    const held = writeLock.again();
     try {
-      return await withinLimits(client, { operation: 'read', path }, limits, async (signal) => {
-        const node = await protectedCreate(client, pathIn(path, name), holder, { mode: CreateMode.ephemeral, signal });
+      return await runWithLimits(client, { operation: 'read', path }, limits, async (signal) => {
+        const node = await protectedCreate(client, makePath(path, name), holder, {
+          mode: CreateMode.ephemeral,
+          signal,
+        });
         // It has the writer's token, too: its own would be higher than those of all that wait.
-        const place = new PlaceInLine(client, line, { ...node, stat: { ...node.stat, czxid: zxid(held.token) } });
+        const lockNode = new LockNode(client, lockSpec, { ...node, stat: { ...node.stat, czxid: zxid(held.token) } });
         try {
-          if (!(await place.reachFront(signal))) {
+          if (!(await lockNode.waitUntilAcquired(signal))) {
             throw new KeeperException(ErrorCode.NoNode, node.path, 'somebody has deleted the node');
           }
           held.signal.throwIfAborted();
-          return new HeldLock(place);
+          return new HeldLock(lockNode);
         } catch (error) {
-          place.leaveSoon();
+          lockNode.releaseInBackground();
           throw error;
         }
       });
@@ -122,14 +134,14 @@ export class ReadWriteLock {
   }
 
   /** @param blockers the kinds of those that have to go first */
-  private line(name: string, blockers: readonly string[]): Line {
+  private lockSpec(name: string, blockers: readonly string[]): LockSpec {
     return {
       directory: this.path,
       name,
       data: this.holder,
-      blocker: (names, own) => lastBefore(numberOf(own, name), names, blockers),
+      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, name), names, blockers),
     };
   }
 }
 
-const isToWrite = ({ path }: HeldLock): boolean => numberOf(path, WRITE) !== null;
+const isWriteLock = ({ path }: HeldLock): boolean => sequenceNumberOf(path, WRITE_LOCK_NAME) !== null;

@@ -4,7 +4,7 @@ import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
 import { Queue } from '#21-distributed-lock/queue.js';
-import { throughFaults } from '#testing/workloads/run-under-faults.js';
+import { runUnderFaults } from '#testing/workloads/run-under-faults.js';
 
 const names = ['alice', 'bob', 'carol'];
 const SEEDS = [1, 2, 3];
@@ -32,7 +32,7 @@ test('no item of a queue is lost, and none is finished twice', async () => {
       finished[await outcomeOf(item.done())].push(name);
     };
     let count = 0;
-    const zoo = await throughFaults(seed, {
+    const zoo = await runUnderFaults(seed, {
       names,
       sessionTimeoutMs: 4000,
       work: async (client, name) => {
@@ -60,7 +60,7 @@ test('a counter counts each addition once that it has confirmed', async () => {
   for (const seed of SEEDS) {
     const confirmed: number[] = [];
     let unconfirmed = 0;
-    const zoo = await throughFaults(seed, {
+    const zoo = await runUnderFaults(seed, {
       names,
       sessionTimeoutMs: 4000,
       work: async (client) => {
@@ -89,7 +89,7 @@ test('a double barrier lets nobody through before all have come, nor out before 
     const left = new Map(names.map((name) => [name, 0]));
     const least = (rounds: Map<string, number>) => Math.min(...rounds.values());
     const early: string[] = [];
-    await throughFaults(seed, {
+    await runUnderFaults(seed, {
       names,
       // Nobody's session is lost: for those who have come anew, the dead would count as present until then.
       sessionTimeoutMs: 60_000,

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Semaphore } from '#21-distributed-lock/semaphore.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
 /** Takes one lease, and then another; gives both back when it is told to. */
@@ -41,24 +41,21 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curator, peers.kazoo], 'a semaphore for programs of all kinds', () => {
   describeServers('on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test('each has a lease, and there are no more', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const semaphore = new Semaphore(client, '/plotters', 3);
-      await using curator = converseWithCurator(
-        running.port,
-        curatorProgram.replace('"/printers", 2', '"/plotters", 3'),
-      );
+      await using curator = spawnCurator(running.port, curatorProgram.replace('"/printers", 2', '"/plotters", 3'));
       await curator.waitFor(/has one\n/);
-      await using kazoo = converseWithKazoo(running.port, kazooProgram);
+      await using kazoo = spawnKazoo(running.port, kazooProgram);
       await kazoo.waitFor(/has one\n/);
       const ours = await semaphore.acquire();
       await expect(semaphore.acquire({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
-      kazoo.type('give it back');
+      kazoo.sendLine('give it back');
       await kazoo.waitFor(/gave it back\n/);
       const another = await semaphore.acquire();
-      curator.type('take another');
+      curator.sendLine('take another');
       await Promise.all([ours.release(), curator.waitFor(/has two\n/)]);
       await another.release();
     });
@@ -67,15 +64,15 @@ describeWithPeers([peers.curator, peers.kazoo], 'a semaphore for programs of all
 
 describeWithPeers([peers.curator], "a semaphore shared with Curator's InterProcessSemaphoreV2", () => {
   describeServers('on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test('each waits for a lease of the other', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const semaphore = new Semaphore(client, '/printers', 2);
       const ours = await semaphore.acquire();
-      await using curator = converseWithCurator(running.port, curatorProgram);
+      await using curator = spawnCurator(running.port, curatorProgram);
       await curator.waitFor(/has one\n/);
-      curator.type('take another');
+      curator.sendLine('take another');
       for await (const _ of client.changes('/printers/leases', { recursive: true })) {
         if ((await client.getChildren('/printers/leases')).children.length === 3) break;
       }
@@ -83,7 +80,7 @@ describeWithPeers([peers.curator], "a semaphore shared with Curator's InterProce
       await curator.waitFor(/has two\n/);
       await expect(semaphore.acquire({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
       const next = semaphore.acquire();
-      curator.type('give one back');
+      curator.sendLine('give one back');
       await (await next).release();
     });
   });

@@ -13,12 +13,19 @@ import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-li
 import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { HeldLock } from '#21-distributed-lock/held-lock.js';
-import { inOrder, type Line, lastBefore, numberOf, pathIn, takeTurn } from '#21-distributed-lock/lock-internals.js';
-import { withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
-import { aText, wholeNumber } from '#runtime/option-validation.js';
+import {
+  acquireLock,
+  findPredecessor,
+  type LockSpec,
+  makePath,
+  sequenceNumberOf,
+  sortBySequence,
+} from '#21-distributed-lock/lock-internals.js';
+import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { aString, integerInRange } from '#runtime/option-validation.js';
 
-const TURN = 'lock-';
-const LEASE = 'lease-';
+const LOCK_NAME = 'lock-';
+const LEASE_NAME = 'lease-';
 
 /**
  * A lock that a certain number may have at a time.
@@ -32,8 +39,8 @@ const LEASE = 'lease-';
 export class Semaphore {
   private readonly client: ZooKeeper;
   private readonly path: string;
-  private readonly turns: Line;
-  private readonly leases: Line;
+  private readonly mutexSpec: LockSpec;
+  private readonly leases: LockSpec;
 
   /**
    * @param path the directory of it all; it is created when it is needed
@@ -42,24 +49,24 @@ export class Semaphore {
    * @throws {InvalidArgumentError}
    */
   constructor(client: ZooKeeper, path: string, count: number, holder = '') {
-    checkArgument('count', count, wholeNumber(1, Number.MAX_SAFE_INTEGER));
-    checkArgument('holder', holder, aText);
+    checkArgument('count', count, integerInRange(1, Number.MAX_SAFE_INTEGER));
+    checkArgument('holder', holder, aString);
     this.client = client;
     this.path = checkedPath(path);
-    this.turns = {
-      directory: pathIn(path, 'locks'),
-      name: TURN,
+    this.mutexSpec = {
+      directory: makePath(path, 'locks'),
+      name: LOCK_NAME,
       data: holder,
-      blocker: (names, own) => lastBefore(numberOf(own, TURN), names, [TURN]),
+      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, LOCK_NAME), names, [LOCK_NAME]),
     };
     this.leases = {
-      directory: pathIn(path, 'leases'),
-      name: LEASE,
+      directory: makePath(path, 'leases'),
+      name: LEASE_NAME,
       data: holder,
-      isMovedByAll: true,
-      blocker: (names, own) => {
-        const leases = inOrder(names, [LEASE]);
-        return leases[leases.indexOf(own) - count] ?? null;
+      watchesAllChildren: true,
+      blocker: (names, ownName) => {
+        const leases = sortBySequence(names, [LEASE_NAME]);
+        return leases[leases.indexOf(ownName) - count] ?? null;
       },
     };
   }
@@ -71,12 +78,12 @@ export class Semaphore {
    */
   async acquire(limits: CallOptions = {}): Promise<HeldLock> {
     checkOptions('the options of acquire', limits, CALL_OPTIONS);
-    return withinLimits(this.client, { operation: 'acquire', path: this.path }, limits, async (signal) => {
-      const turn = await takeTurn(this.client, this.turns, signal);
+    return runWithLimits(this.client, { operation: 'acquire', path: this.path }, limits, async (signal) => {
+      const mutexNode = await acquireLock(this.client, this.mutexSpec, signal);
       try {
-        return new HeldLock(await takeTurn(this.client, this.leases, signal));
+        return new HeldLock(await acquireLock(this.client, this.leases, signal));
       } finally {
-        turn.leaveSoon();
+        mutexNode.releaseInBackground();
       }
     });
   }

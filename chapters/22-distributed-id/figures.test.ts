@@ -1,37 +1,37 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ReservedNumbers } from '#22-distributed-id/id-block-allocator.js';
+import { IdBlockAllocator } from '#22-distributed-id/id-block-allocator.js';
 import { clockSetBack } from '#22-distributed-id/scenarios/clock-set-back.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
-import { numberOfNewNode } from '#22-distributed-id/simulation/sequential-node-id.js';
-import { snowflakeParts, WORKERS } from '#22-distributed-id/snowflake.js';
+import { nextSequentialNodeId } from '#22-distributed-id/simulation/sequential-node-id.js';
+import { MAX_WORKERS, snowflakeParts } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { chapterText, wholeMs } from '#testing/harness/chapter-text.node.js';
+import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
 test('what a thousand ids cost', async () => {
   const ways: Readonly<Record<string, (client: ZooKeeper) => () => Promise<unknown>>> = {
-    'a node for each': (client) => () => numberOfNewNode(client, '/payout'),
+    'a node for each': (client) => () => nextSequentialNodeId(client, '/payout'),
     'blocks of 100': (client) => nextOf(new Sequence(client, '/payout/orders')),
     'out of the time': (client) => nextOf(new SnowflakeIds(client, '/payout/ids')),
   };
   const rows: string[][] = [];
   for (const [name, way] of Object.entries(ways)) {
-    const serving = await ServingEnsemble.start();
+    const serving = await RecordedEnsemble.start();
     const next = way(await serving.client('w1', 1));
     const startMs = serving.zoo.simulation.nowMs;
     const zxid = (): bigint => serving.zoo.leader?.peer?.database.tree.lastProcessedZxid ?? 0n;
     const before = zxid();
-    const timeMs = await serving.timeOf(async () => {
+    const timeMs = await serving.measureMs(async () => {
       for (let id = 0; id < 1000; id++) await next();
     });
     const requests = serving.rowsSince(startMs).filter(([, from]) => from === 'w1').length;
-    rows.push([name, `${requests}`, `${zxid() - before}`, `${wholeMs(timeMs)} ms`]);
+    rows.push([name, `${requests}`, `${zxid() - before}`, `${formatRoundedMs(timeMs)} ms`]);
   }
   expect(TEXT.table('| a thousand ids | requests | transactions | time |')).toEqual(rows);
 });
@@ -48,11 +48,11 @@ test('payments after a clock was set back', async () => {
 });
 
 test('a worker that sleeps, and another one with its number', async () => {
-  const { zoo } = await ServingEnsemble.start();
+  const { zoo } = await RecordedEnsemble.start();
   const { simulation } = zoo;
   const admin = await zoo.settle(zoo.connect('admin'));
   await zoo.settle(admin.ensurePath('/payout/ids/workers'));
-  const others = Array.from({ length: WORKERS }, (_, number) => number).filter((number) => number !== 17);
+  const others = Array.from({ length: MAX_WORKERS }, (_, number) => number).filter((number) => number !== 17);
   const steps = others.map((number) => ({ op: 'create' as const, path: `/payout/ids/workers/${number}` }));
   await zoo.settle(admin.multi(steps));
 
@@ -106,10 +106,10 @@ test('how long a worker goes on without a server', async () => {
 test('how many numbers are lost', async () => {
   const zoo = new SimulatedServer({ seed: 7 });
   await zoo.settle(zoo.start());
-  const numbers = new ReservedNumbers(await zoo.settle(zoo.connect('w1')), '/payout/orders', 100);
+  const numbers = new IdBlockAllocator(await zoo.settle(zoo.connect('w1')), '/payout/orders', 100);
   await zoo.settle(numbers.reserve(1));
   let used = 0;
-  for (; !numbers.isLow(1); used++) numbers.take(1);
+  for (; !numbers.isLow(1); used++) numbers.allocate(1);
   const most = 100 - used + 100;
   const inAYear = Math.ceil(most / 50) * 50 * 20 * 365;
   expect(TEXT.answerTo('starts and stops twenty times a day')).toBe(`${inAYear}`.replace(/\B(?=(\d{3})+$)/g, ' '));

@@ -15,22 +15,22 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist } from '#13-curator/retry-loop.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /** Numbers that are reserved: those behind `last`, up to `end`. */
-interface Block {
+interface IdBlock {
   /** Was given out last; before that, the one in front of the block. */
   last: number;
   readonly end: number;
 }
 
-export class ReservedNumbers {
+export class IdBlockAllocator {
   private readonly client: ZooKeeper;
   private readonly path: string;
   private readonly blockSize: number;
   /** In the order in which they were reserved. */
-  private readonly blocks: Block[] = [];
+  private readonly blocks: IdBlock[] = [];
 
   constructor(client: ZooKeeper, path: string, blockSize: number) {
     this.client = client;
@@ -39,47 +39,47 @@ export class ReservedNumbers {
   }
 
   /**
-   * Reserves `blockSize` numbers more: those that follow the number in the node, or `lowest` and those after it, whichever is
+   * Reserves `blockSize` numbers more: those that follow the number in the node, or `min` and those after it, whichever is
    * higher. The node holds the last of them then. Others may do the same at any moment. What may have been reserved when a
    * connection broke is left alone. The node is created when it is not there.
-   * @returns false when the first one would be above `highest`: nothing is reserved then
+   * @returns false when the first one would be above `max`: nothing is reserved then
    * @throws {OperationError} SessionExpired, NoAuth and the like
    * @throws {InvalidArgumentError} the node holds something else
    * @lab 22.1
    */
-  async reserve(lowest: number, highest = Number.POSITIVE_INFINITY): Promise<boolean> {
+  async reserve(min: number, max = Number.POSITIVE_INFINITY): Promise<boolean> {
     const { client, path, blockSize } = this;
     const attempt = async (): Promise<boolean> => {
       const { data, stat } = await client.getData(path);
-      const last = Math.max(numberIn(data, path), lowest - 1);
-      if (last >= highest) return false;
+      const last = Math.max(decodeHighWaterMark(data, path), min - 1);
+      if (last >= max) return false;
       const end = last + blockSize;
-      await client.setData(path, bytesOf(end, path), stat.version);
+      await client.setData(path, encodeHighWaterMark(end, path), stat.version);
       this.blocks.push({ last, end });
       return true;
     };
     for (;;) {
       try {
-        return await persist(client, attempt);
+        return await withRetry(client, attempt);
       } catch (error) {
         // Somebody was quicker, or is the first.
-        if (isCode(error, ErrorCode.NoNode)) await persist(client, () => client.ensurePath(path));
-        else if (!isCode(error, ErrorCode.BadVersion)) throw error;
+        if (hasErrorCode(error, ErrorCode.NoNode)) await withRetry(client, () => client.ensurePath(path));
+        else if (!hasErrorCode(error, ErrorCode.BadVersion)) throw error;
       }
     }
   }
 
   /**
-   * Gives out a number that is reserved: the lowest one that is higher than all that were given out, and not below `lowest`. A
-   * clock gives `lowest`, so it may be far above the last one, or below it.
-   * @returns null when there is none, or it would be above `highest`: nothing is given out then
+   * Gives out a number that is reserved: the lowest one that is higher than all that were given out, and not below `min`. A
+   * clock gives `min`, so it may be far above the last one, or below it.
+   * @returns null when there is none, or it would be above `max`: nothing is given out then
    * @lab 22.2
    */
-  take(lowest: number, highest = Number.POSITIVE_INFINITY): number | null {
+  allocate(min: number, max = Number.POSITIVE_INFINITY): number | null {
     for (const [index, block] of this.blocks.entries()) {
-      const number = Math.max(block.last + 1, lowest);
+      const number = Math.max(block.last + 1, min);
       if (number > block.end) continue;
-      if (number > highest) return null;
+      if (number > max) return null;
       this.blocks.splice(0, index);
       block.last = number;
       return number;
@@ -88,34 +88,34 @@ export class ReservedNumbers {
   }
 
   /**
-   * Whether it is time to reserve more, so that nobody has to wait: less than half a block is left from `lowest` on.
+   * Whether it is time to reserve more, so that nobody has to wait: less than half a block is left from `min` on.
    * @lab 22.3
    */
-  isLow(lowest: number): boolean {
+  isLow(min: number): boolean {
     const block = this.blocks.at(-1);
-    return !block || block.end - Math.max(block.last, lowest - 1) < this.blockSize / 2;
+    return !block || block.end - Math.max(block.last, min - 1) < this.blockSize / 2;
   }
 }
 
-/** What a `Supply` gives out, and where it gets more. */
-export interface Source<T> {
+/** What a `Prefetcher` gives out, and where it gets more. */
+export interface PrefetchSource<T> {
   /** @returns null when there is nothing left */
-  take(): T | null;
+  tryNext(): T | null;
   /** Whether `refill` should begin, although something is left. */
   isLow(): boolean;
   refill(): Promise<unknown>;
 }
 
 /** Gives out what is there at once, and gets more before it is needed. Who comes too early for that waits. */
-export class Supply<T> {
+export class Prefetcher<T> {
   private readonly client: ZooKeeper;
   private readonly path: string;
-  private readonly source: Source<T>;
+  private readonly source: PrefetchSource<T>;
   /** Is under way; null when none is. */
-  private refilling: Promise<unknown> | null = null;
+  private pendingRefill: Promise<unknown> | null = null;
 
   /** @param path for the errors */
-  constructor(client: ZooKeeper, path: string, source: Source<T>) {
+  constructor(client: ZooKeeper, path: string, source: PrefetchSource<T>) {
     this.client = client;
     this.path = path;
     this.source = source;
@@ -124,13 +124,13 @@ export class Supply<T> {
   /** @throws what `refill` is rejected with; {OperationError} RequestTimeout; {AbortError} */
   async next(limits: CallOptions): Promise<T> {
     checkOptions('the options of next', limits, CALL_OPTIONS);
-    const about = { operation: 'next', path: this.path };
-    return this.takeOne() ?? withinLimits(this.client, about, limits, (signal) => this.waitForOne(signal));
+    const call = { operation: 'next', path: this.path };
+    return this.tryNext() ?? runWithLimits(this.client, call, limits, (signal) => this.waitForNext(signal));
   }
 
   /** @returns when no refill is under way */
-  async settled(): Promise<void> {
-    await this.refilling?.catch(() => {});
+  async waitForRefill(): Promise<void> {
+    await this.pendingRefill?.catch(() => {});
   }
 
   /**
@@ -138,10 +138,10 @@ export class Supply<T> {
    * yet: who has to wait begins another one.
    * @lab 22.4
    */
-  private takeOne(): T | null {
-    const one = this.source.take();
+  private tryNext(): T | null {
+    const value = this.source.tryNext();
     if (this.source.isLow()) this.refill().catch(() => {});
-    return one;
+    return value;
   }
 
   /**
@@ -150,12 +150,12 @@ export class Supply<T> {
    * @throws the signal's reason, or what the refill is rejected with
    * @lab 22.4
    */
-  private async waitForOne(signal: AbortSignal): Promise<T> {
+  private async waitForNext(signal: AbortSignal): Promise<T> {
     for (;;) {
       signal.throwIfAborted();
-      const one = this.takeOne();
-      if (one !== null) return one;
-      await unlessAborted(this.refill(), signal);
+      const value = this.tryNext();
+      if (value !== null) return value;
+      await abortable(this.refill(), signal);
     }
   }
 
@@ -165,10 +165,10 @@ export class Supply<T> {
    * @lab 22.4
    */
   private refill(): Promise<unknown> {
-    this.refilling ??= this.source.refill().finally(() => {
-      this.refilling = null;
+    this.pendingRefill ??= this.source.refill().finally(() => {
+      this.pendingRefill = null;
     });
-    return this.refilling;
+    return this.pendingRefill;
   }
 }
 
@@ -176,14 +176,14 @@ export class Supply<T> {
  * What a node holds: 8 bytes, as Curator has it, or none for 0.
  * @throws {InvalidArgumentError} it is something else
  */
-function numberIn(data: Buffer | null, path: string): number {
+function decodeHighWaterMark(data: Buffer | null, path: string): number {
   if (data === null || data.length === 0) return 0;
   const number = data.length === 8 ? Number(data.readBigInt64BE()) : Number.NaN;
   if (Number.isSafeInteger(number) && number >= 0) return number;
   throw new InvalidArgumentError(`${path} holds ${data.length} bytes that are no count of numbers: take another path`);
 }
 
-function bytesOf(number: number, path: string): Buffer {
+function encodeHighWaterMark(number: number, path: string): Buffer {
   if (!Number.isSafeInteger(number)) throw new InvalidArgumentError(`${path} has no numbers left below 2^53`);
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(BigInt(number));

@@ -3,12 +3,12 @@
  * more numbers than workers, so each number goes from hand to hand.
  */
 import { expect, test } from 'vitest';
-import { unlessLost } from '#21-distributed-lock/simulation/lock-workload.js';
+import { ignoreSessionLoss } from '#21-distributed-lock/simulation/lock-workload.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
-import { snowflakeParts, WORKERS } from '#22-distributed-id/snowflake.js';
+import { MAX_WORKERS, snowflakeParts } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const MACHINES = ['w1', 'w2', 'w3'];
@@ -36,15 +36,15 @@ class Run {
   static async of(seed: number, makeIds: (client: Client) => Ids): Promise<Run> {
     const run = new Run(seed);
     const { simulation } = run.zoo;
-    const plan = makeEnsemblePlan(seed, { participants: 3, observers: 0 });
-    const faults = new EnsembleFaults(run.zoo, plan.disks, MACHINES, () => false);
+    const plan = createEnsemblePlan(seed, { participants: 3, observers: 0 });
+    const faults = new EnsembleFaultInjector(run.zoo, plan.disks, MACHINES, () => false);
     await run.zoo.settle(run.zoo.startAll());
     await run.takeMostNumbers();
-    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.strike(fault));
-    for (let atMs = 0; atMs < plan.lastsMs; atMs += 500) simulation.schedule(atMs, () => run.strikeWorker(makeIds));
+    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
+    for (let atMs = 0; atMs < plan.durationMs; atMs += 500) simulation.schedule(atMs, () => run.strikeWorker(makeIds));
     for (const name of MACHINES) run.start(name, makeIds);
-    await simulation.runFor(plan.lastsMs);
-    faults.mendAll();
+    await simulation.runFor(plan.durationMs);
+    faults.healAll();
     await simulation.runFor(10_000);
     run.isStopped = true;
     return run;
@@ -66,7 +66,7 @@ class Run {
     const client = await this.zoo.settle(this.zoo.connect('w0'));
     await this.zoo.settle(client.ensurePath('/ids/workers'));
     const taken = Array.from(
-      { length: WORKERS - FREE_NUMBERS },
+      { length: MAX_WORKERS - FREE_NUMBERS },
       (_, number) => `/ids/workers/${FREE_NUMBERS + number}`,
     );
     await this.zoo.settle(client.multi(taken.map((path) => ({ op: 'create' as const, path }))));
@@ -93,10 +93,10 @@ class Run {
 
   private async work(name: string, program: string, makeIds: (client: Client) => Ids): Promise<void> {
     while (!this.isStopped) {
-      const client = await this.zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }).catch(unlessLost);
+      const client = await this.zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }).catch(ignoreSessionLoss);
       if (!client) continue;
       const ids = makeIds(client);
-      for (let id = await ids.next({ timeoutMs: 5000 }).catch(unlessLost); id !== null; ) {
+      for (let id = await ids.next({ timeoutMs: 5000 }).catch(ignoreSessionLoss); id !== null; ) {
         const maker = this.makers.get(id);
         if (maker !== undefined) this.doubles.push(`${id} is of ${maker} and of ${program}`);
         this.makers.set(id, program);
@@ -104,7 +104,7 @@ class Run {
         await new Promise<void>((resolve) => {
           client.world.clock.schedule(pauseMs, resolve);
         });
-        id = await ids.next({ timeoutMs: 5000 }).catch(unlessLost);
+        id = await ids.next({ timeoutMs: 5000 }).catch(ignoreSessionLoss);
       }
       await client.close();
     }

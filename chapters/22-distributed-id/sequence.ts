@@ -8,8 +8,8 @@
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ReservedNumbers, Supply } from '#22-distributed-id/id-block-allocator.js';
-import { type OptionTable, wholeNumber } from '#runtime/option-validation.js';
+import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
+import { integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface SequenceOptions {
   /**
@@ -18,7 +18,7 @@ export interface SequenceOptions {
   readonly blockSize?: number;
 }
 
-const SEQUENCE_OPTIONS: OptionTable<SequenceOptions> = { blockSize: wholeNumber(1, 2 ** 31 - 1) };
+const SEQUENCE_OPTIONS: OptionSchema<SequenceOptions> = { blockSize: integerInRange(1, 2 ** 31 - 1) };
 
 /**
  * Numbers from 1 on, of which no two programs get the same. Each program has a block of its own, so they don't come in the
@@ -30,7 +30,7 @@ const SEQUENCE_OPTIONS: OptionTable<SequenceOptions> = { blockSize: wholeNumber(
  * ```
  */
 export class Sequence {
-  private readonly supply: Supply<number>;
+  private readonly prefetcher: Prefetcher<number>;
 
   /**
    * @param path the node that holds the highest number which is reserved; it is created when it is needed
@@ -39,11 +39,11 @@ export class Sequence {
   constructor(client: ZooKeeper, path: string, options: SequenceOptions = {}) {
     checkOptions('the options of a sequence', options, SEQUENCE_OPTIONS);
     const { blockSize = 100 } = options;
-    const numbers = new ReservedNumbers(client, checkedPath(path), blockSize);
-    this.supply = new Supply(client, path, {
-      take: () => numbers.take(1),
-      isLow: () => numbers.isLow(1),
-      refill: () => numbers.reserve(1),
+    const allocator = new IdBlockAllocator(client, checkedPath(path), blockSize);
+    this.prefetcher = new Prefetcher(client, path, {
+      tryNext: () => allocator.allocate(1),
+      isLow: () => allocator.isLow(1),
+      refill: () => allocator.reserve(1),
     });
   }
 
@@ -53,6 +53,6 @@ export class Sequence {
    * @throws {AbortError}
    */
   next(limits: CallOptions = {}): Promise<number> {
-    return this.supply.next(limits);
+    return this.prefetcher.next(limits);
   }
 }

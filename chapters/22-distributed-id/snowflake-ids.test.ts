@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { IDS_PER_MS, snowflakeOf, snowflakeParts, snowflakeText, tickAt } from '#22-distributed-id/snowflake.js';
+import { composeSnowflake, IDS_PER_MS, snowflakeParts, snowflakeText, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
@@ -26,10 +26,10 @@ async function start() {
 describe('an id', () => {
   test('has the time, the worker and a counter in it, and sorts as a number and as a text', () => {
     const atMs = Date.UTC(2026, 11, 24, 9, 30);
-    const id = snowflakeOf(tickAt(atMs) + 5, 17);
+    const id = composeSnowflake(tickAt(atMs) + 5, 17);
     expect([id, snowflakeText(id)]).toEqual([261787484160069637n, '03a20e5470011005']);
     expect(snowflakeParts(id)).toEqual({ madeAt: new Date(atMs), worker: 17, count: 5 });
-    const inOrder = [0n, 9n, 10n, 255n, id, snowflakeOf(tickAt(atMs + 1), 0), 2n ** 63n - 1n];
+    const inOrder = [0n, 9n, 10n, 255n, id, composeSnowflake(tickAt(atMs + 1), 0), 2n ** 63n - 1n];
     expect(inOrder.map(snowflakeText).sort()).toEqual(inOrder.map(snowflakeText));
     expect(BigInt(`0x${snowflakeText(id)}`)).toBe(id);
     expect(() => snowflakeParts(17 as never)).toThrow('id must be a bigint from 0 to 2^63 - 1');
@@ -38,7 +38,7 @@ describe('an id', () => {
 
   test('fits into 63 bits to the end, and not beyond', () => {
     const lastMs = Date.UTC(2025, 0, 1) + 2 ** 41 - 1;
-    expect(snowflakeOf(tickAt(lastMs) + IDS_PER_MS - 1, 1023)).toBe(2n ** 63n - 1n);
+    expect(composeSnowflake(tickAt(lastMs) + IDS_PER_MS - 1, 1023)).toBe(2n ** 63n - 1n);
     expect(() => tickAt(lastMs + 1)).toThrow('ids end with 2094-09-07');
     expect(tickAt(0)).toBe(0);
   });

@@ -13,12 +13,12 @@
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { deleteSurely } from '#13-curator/retry-loop.js';
-import { pathIn } from '#21-distributed-lock/lock-internals.js';
-import { ReservedNumbers, Supply } from '#22-distributed-id/id-block-allocator.js';
-import { IDS_PER_MS, snowflakeOf, tickAt, WORKERS } from '#22-distributed-id/snowflake.js';
-import { takeWorkerNumber, type WorkerNumber } from '#22-distributed-id/worker-id.js';
-import { aText } from '#runtime/option-validation.js';
+import { guaranteedDelete } from '#13-curator/retry-loop.js';
+import { makePath } from '#21-distributed-lock/lock-internals.js';
+import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
+import { composeSnowflake, IDS_PER_MS, MAX_WORKERS, tickAt } from '#22-distributed-id/snowflake.js';
+import { acquireWorkerId, type WorkerIdLease } from '#22-distributed-id/worker-id.js';
+import { aString } from '#runtime/option-validation.js';
 
 /** So much time is reserved at once. Without a server, a worker can make ids for at least half of it. */
 const BLOCK_MS = 30_000;
@@ -26,8 +26,8 @@ const BLOCK_MS = 30_000;
 const MAX_AHEAD_MS = 2 * BLOCK_MS;
 
 /** A number, and the time that is reserved for it. */
-interface Worker extends WorkerNumber {
-  readonly ticks: ReservedNumbers;
+interface Worker extends WorkerIdLease {
+  readonly ticks: IdBlockAllocator;
 }
 
 /**
@@ -44,10 +44,10 @@ export class SnowflakeIds implements AsyncDisposable {
   private readonly client: ZooKeeper;
   private readonly path: string;
   private readonly holder: string;
-  private readonly supply: Supply<bigint>;
+  private readonly prefetcher: Prefetcher<bigint>;
   private worker: Worker | null = null;
   /** Numbers whose time was too far ahead. */
-  private readonly unwanted = new Set<number>();
+  private readonly avoidedWorkerIds = new Set<number>();
 
   /**
    * @param path the directory of it all; it is created when it is needed. Whoever deletes it lets ids come again
@@ -55,13 +55,13 @@ export class SnowflakeIds implements AsyncDisposable {
    * @throws {InvalidArgumentError}
    */
   constructor(client: ZooKeeper, path: string, holder = '') {
-    checkArgument('holder', holder, aText);
+    checkArgument('holder', holder, aString);
     this.client = client;
     this.path = checkedPath(path);
     this.holder = holder;
-    this.supply = new Supply(client, path, {
-      take: () => this.take(),
-      isLow: () => this.worker?.ticks.isLow(this.range(this.worker)[0]) === true,
+    this.prefetcher = new Prefetcher(client, path, {
+      tryNext: () => this.tryNext(),
+      isLow: () => this.worker?.ticks.isLow(this.tickRange(this.worker)[0]) === true,
       refill: () => this.refill(),
     });
   }
@@ -73,58 +73,61 @@ export class SnowflakeIds implements AsyncDisposable {
    * @throws {AbortError}
    */
   next(limits: CallOptions = {}): Promise<bigint> {
-    return this.supply.next(limits);
+    return this.prefetcher.next(limits);
   }
 
   /** Lets another worker have the number. The next id takes a new one. */
   async release(): Promise<void> {
-    await this.supply.settled();
-    await this.leave();
+    await this.prefetcher.waitForRefill();
+    await this.releaseWorkerId();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();
   }
 
-  private take(): bigint | null {
+  private tryNext(): bigint | null {
     const { worker } = this;
-    const tick = worker?.ticks.take(...this.range(worker)) ?? null;
-    return worker && tick !== null ? snowflakeOf(tick, worker.number) : null;
+    const tick = worker?.ticks.allocate(...this.tickRange(worker)) ?? null;
+    return worker && tick !== null ? composeSnowflake(tick, worker.number) : null;
   }
 
   private async refill(): Promise<void> {
     for (;;) {
-      const worker = this.worker ?? (await this.takeNumber());
+      const worker = this.worker ?? (await this.acquireWorker());
       this.worker = worker;
-      if (await worker.ticks.reserve(...this.range(worker))) return;
+      if (await worker.ticks.reserve(...this.tickRange(worker))) return;
       this.client.world.log.warn(`${worker.path} has made ids in times to come: this one takes another number`);
-      this.unwanted.add(worker.number);
-      await this.leave();
+      this.avoidedWorkerIds.add(worker.number);
+      await this.releaseWorkerId();
     }
   }
 
-  private async leave(): Promise<void> {
+  private async releaseWorkerId(): Promise<void> {
     const { client, worker } = this;
     this.worker = null;
     try {
-      if (worker) await deleteSurely(client, worker.path);
+      if (worker) await guaranteedDelete(client, worker.path);
     } catch (error) {
       if (client.status !== 'lost') throw error;
     }
   }
 
-  private async takeNumber(): Promise<Worker> {
-    const { client, path, holder, unwanted } = this;
-    const number = await takeWorkerNumber(client, pathIn(path, 'workers'), WORKERS, holder, unwanted);
-    const times = pathIn(pathIn(path, 'times'), String(number.number));
-    return { ...number, ticks: new ReservedNumbers(client, times, BLOCK_MS * IDS_PER_MS) };
+  private async acquireWorker(): Promise<Worker> {
+    const { client, path, holder, avoidedWorkerIds } = this;
+    const number = await acquireWorkerId(client, makePath(path, 'workers'), MAX_WORKERS, holder, avoidedWorkerIds);
+    const highWaterMarkPath = makePath(makePath(path, 'times'), String(number.number));
+    return { ...number, ticks: new IdBlockAllocator(client, highWaterMarkPath, BLOCK_MS * IDS_PER_MS) };
   }
 
   /** The lowest and the highest tick that an id may have now. */
-  private range({ number }: Worker): [number, number] {
+  private tickRange({ number }: Worker): [number, number] {
     const { clock } = this.client.world;
-    const lowest = tickAt(clock.wallMs());
+    const minTick = tickAt(clock.wallMs());
     // Better an id with a wrong time than none.
-    return [lowest, this.unwanted.has(number) ? Number.POSITIVE_INFINITY : lowest + MAX_AHEAD_MS * IDS_PER_MS];
+    return [
+      minTick,
+      this.avoidedWorkerIds.has(number) ? Number.POSITIVE_INFINITY : minTick + MAX_AHEAD_MS * IDS_PER_MS,
+    ];
   }
 }

@@ -11,7 +11,7 @@ import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 const EPOCH_MS = 1_735_689_600_000;
 const END_MS = EPOCH_MS + 2 ** 41;
 /** So many can have a number of their own. */
-export const WORKERS = 2 ** 10;
+export const MAX_WORKERS = 2 ** 10;
 /** So many ids a worker can make in a millisecond. */
 export const IDS_PER_MS = 2 ** 12;
 
@@ -36,8 +36,8 @@ export function tickAt(wallMs: number): number {
   );
 }
 
-export function snowflakeOf(tick: number, worker: number): bigint {
-  const timeAndWorker = Math.floor(tick / IDS_PER_MS) * WORKERS + worker;
+export function composeSnowflake(tick: number, worker: number): bigint {
+  const timeAndWorker = Math.floor(tick / IDS_PER_MS) * MAX_WORKERS + worker;
   return BigInt(timeAndWorker) * BigInt(IDS_PER_MS) + BigInt(tick % IDS_PER_MS);
 }
 
@@ -50,11 +50,11 @@ export function snowflakeOf(tick: number, worker: number): bigint {
  * @throws {InvalidArgumentError}
  */
 export function snowflakeParts(id: bigint): SnowflakeParts {
-  checkArgument('id', id, SNOWFLAKE);
+  checkArgument('id', id, SNOWFLAKE_ARGUMENT);
   const timeAndWorker = Number(id / BigInt(IDS_PER_MS));
   return {
-    madeAt: new Date(EPOCH_MS + Math.floor(timeAndWorker / WORKERS)),
-    worker: timeAndWorker % WORKERS,
+    madeAt: new Date(EPOCH_MS + Math.floor(timeAndWorker / MAX_WORKERS)),
+    worker: timeAndWorker % MAX_WORKERS,
     count: Number(id % BigInt(IDS_PER_MS)),
   };
 }
@@ -64,11 +64,11 @@ export function snowflakeParts(id: bigint): SnowflakeParts {
  * @throws {InvalidArgumentError}
  */
 export function snowflakeText(id: bigint): string {
-  checkArgument('id', id, SNOWFLAKE);
+  checkArgument('id', id, SNOWFLAKE_ARGUMENT);
   return id.toString(16).padStart(16, '0');
 }
 
-const SNOWFLAKE = {
-  allowed: 'a bigint from 0 to 2^63 - 1',
+const SNOWFLAKE_ARGUMENT = {
+  expected: 'a bigint from 0 to 2^63 - 1',
   matches: (value: unknown) => typeof value === 'bigint' && value >= 0n && value < 2n ** 63n,
 };

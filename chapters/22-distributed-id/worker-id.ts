@@ -10,59 +10,59 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { retry } from '#13-curator/retry.js';
-import { isCode, persist } from '#13-curator/retry-loop.js';
-import { pathIn } from '#21-distributed-lock/lock-internals.js';
+import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { makePath } from '#21-distributed-lock/lock-internals.js';
 
-export interface WorkerNumber {
+export interface WorkerIdLease {
   readonly number: number;
   /** The node that stands for it. */
   readonly path: string;
 }
 
 /** Then it is tried again when all are taken. */
-const PAUSE_MS = 1000;
+const RETRY_DELAY_MS = 1000;
 
 /**
  * Takes a free number; when there is none, it waits.
  * @param directory of the nodes; it is created when it is needed
  * @param count the numbers are from 0 up to, not including, this one
  * @param holder what stands in the node, for people who look
- * @param unwanted is only taken when no other is free
+ * @param avoided is only taken when no other is free
  * @throws {OperationError} SessionExpired, NoAuth and the like
  */
-export async function takeWorkerNumber(
+export async function acquireWorkerId(
   client: ZooKeeper,
   directory: string,
   count: number,
   holder: string,
-  unwanted: ReadonlySet<number>,
-): Promise<WorkerNumber> {
+  avoided: ReadonlySet<number>,
+): Promise<WorkerIdLease> {
   const { clock, log, random } = client.world;
-  await persist(client, () => client.ensurePath(directory));
+  await withRetry(client, () => client.ensurePath(directory));
   for (;;) {
-    const { children } = await persist(client, () => client.getChildren(directory));
+    const { children } = await withRetry(client, () => client.getChildren(directory));
     const taken = new Set(children.map(Number));
     const free = Array.from({ length: count }, (_, number) => number).filter((number) => !taken.has(number));
-    const wanted = free.filter((number) => !unwanted.has(number));
+    const preferred = free.filter((number) => !avoided.has(number));
     // At random, lest all who start together want the same.
-    const number = pick(wanted.length > 0 ? wanted : free, random);
+    const number = pickRandom(preferred.length > 0 ? preferred : free, random);
     if (number !== null) {
-      const path = pathIn(directory, String(number));
-      if (await createOwn(client, path, holder)) return { number, path };
+      const path = makePath(directory, String(number));
+      if (await tryCreateEphemeral(client, path, holder)) return { number, path };
     } else {
       log.warn(`all ${count} numbers in ${directory} are taken: it waits for one`);
       await new Promise<void>((resolve) => {
-        clock.schedule(PAUSE_MS, resolve);
+        clock.schedule(RETRY_DELAY_MS, resolve);
       });
     }
   }
 }
 
-const pick = (numbers: readonly number[], random: Random): number | null =>
+const pickRandom = (numbers: readonly number[], random: Random): number | null =>
   numbers.length > 0 ? (numbers[random.integer(numbers.length)] as number) : null;
 
 /** @returns false when somebody else has it */
-async function createOwn(client: ZooKeeper, path: string, holder: string): Promise<boolean> {
+async function tryCreateEphemeral(client: ZooKeeper, path: string, holder: string): Promise<boolean> {
   const find = async () => {
     const stat = await client.exists(path);
     return stat?.ephemeralOwner === client.sessionId ? { result: path } : null;
@@ -71,7 +71,7 @@ async function createOwn(client: ZooKeeper, path: string, holder: string): Promi
     await retry(client, () => client.create(path, holder, { mode: CreateMode.ephemeral }), { find });
     return true;
   } catch (error) {
-    if (isCode(error, ErrorCode.NodeExists)) return false;
+    if (hasErrorCode(error, ErrorCode.NodeExists)) return false;
     throw error;
   }
 }

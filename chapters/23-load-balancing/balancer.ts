@@ -7,10 +7,10 @@
 import type { World } from '#00-introduction/world.js';
 import { milliseconds } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
-import { Members } from '#23-load-balancing/instance-pool.js';
+import { InstancePool } from '#23-load-balancing/instance-pool.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 import { type Strategy, type StrategyName, strategies } from '#23-load-balancing/strategies.js';
-import { aFunction, aText, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
+import { aFunction, aString, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface BalancerOptions {
   /** Who is asked next: one of ours by its name, or your own. Default: `twoChoices`. */
@@ -28,37 +28,40 @@ export interface BalancedCallOptions {
   readonly tries?: number;
 }
 
-const BALANCER_OPTIONS: OptionTable<BalancerOptions> = {
+const BALANCER_OPTIONS: OptionSchema<BalancerOptions> = {
   strategy: {
-    allowed: `a function, or one of ${Object.keys(strategies).join(', ')}`,
+    expected: `a function, or one of ${Object.keys(strategies).join(', ')}`,
     matches: (value) => aFunction.matches(value) || Object.hasOwn(strategies, value as string),
   },
   restMs: milliseconds(0),
   isFailure: aFunction,
 };
-const CALL_OPTIONS: OptionTable<BalancedCallOptions> = { key: aText, tries: wholeNumber(1, Number.MAX_SAFE_INTEGER) };
+const CALL_OPTIONS: OptionSchema<BalancedCallOptions> = {
+  key: aString,
+  tries: integerInRange(1, Number.MAX_SAFE_INTEGER),
+};
 
 export class Balancer {
-  private readonly members: Members;
+  private readonly pool: InstancePool;
   private readonly isFailure: (error: unknown) => boolean;
 
   /** @throws {InvalidArgumentError} */
   constructor({ clock, random }: Pick<World, 'clock' | 'random'>, options: BalancerOptions = {}) {
     checkOptions('the options of a balancer', options, BALANCER_OPTIONS);
-    const { strategy = 'twoChoices', restMs = 5000, isFailure = isNoAbort } = options;
+    const { strategy = 'twoChoices', restMs = 5000, isFailure = isNotAbortError } = options;
     const choose = typeof strategy === 'string' ? strategies[strategy](random) : strategy;
-    this.members = new Members({ clock, choose, restMs, isFailure });
+    this.pool = new InstancePool({ clock, choose, restMs, isFailure });
     this.isFailure = isFailure;
   }
 
   /** Those who may be asked. */
   get instances(): ServiceInstance[] {
-    return this.members.all.map(({ instance }) => instance);
+    return this.pool.all.map(({ instance }) => instance);
   }
 
   /** Takes a new list, if it is not empty. What `find` gives does that by itself. */
   update(instances: readonly ServiceInstance[]): void {
-    this.members.update(instances);
+    this.pool.update(instances);
   }
 
   /**
@@ -79,15 +82,15 @@ export class Balancer {
     checkArgument('what makes the call', run, aFunction);
     checkOptions('the options of call', options, CALL_OPTIONS);
     const { key, tries = 1 } = options;
-    for (let tried = 1; ; tried++) {
-      const member = this.members.next(key);
+    for (let attempt = 1; ; attempt++) {
+      const member = this.pool.next(key);
       try {
-        return await this.members.ask(member, run);
+        return await this.pool.call(member, run);
       } catch (error) {
-        if (tried === tries || !this.isFailure(error) || this.members.all.length === 0) throw error;
+        if (attempt === tries || !this.isFailure(error) || this.pool.all.length === 0) throw error;
       }
     }
   }
 }
 
-const isNoAbort = (error: unknown): boolean => !(error instanceof Error && error.name === 'AbortError');
+const isNotAbortError = (error: unknown): boolean => !(error instanceof Error && error.name === 'AbortError');

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service-discovery.js';
-import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { ConnectError, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const WORKERS = ['w1', 'w2', 'w3', 'w4'];
@@ -33,12 +33,12 @@ class Run {
     for (const name of WORKERS) void run.offer(name);
     const payout = await run.zoo.settle(run.find());
     simulation.onEvent(() => run.look(payout));
-    const plan = makeEnsemblePlan(seed, { participants: 3, observers: 0 });
-    const faults = new EnsembleFaults(run.zoo, plan.disks, [...WORKERS, CALLER], () => false);
-    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.strike(fault));
-    for (let atMs = 500; atMs < plan.lastsMs; atMs += 2000) simulation.schedule(atMs, () => run.strikeWorker());
-    await simulation.runFor(plan.lastsMs);
-    faults.mendAll();
+    const plan = createEnsemblePlan(seed, { participants: 3, observers: 0 });
+    const faults = new EnsembleFaultInjector(run.zoo, plan.disks, [...WORKERS, CALLER], () => false);
+    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
+    for (let atMs = 500; atMs < plan.durationMs; atMs += 2000) simulation.schedule(atMs, () => run.strikeWorker());
+    await simulation.runFor(plan.durationMs);
+    faults.healAll();
     await simulation.runFor(QUIET_MS);
     run.found = namesIn(payout).join(' ');
     return run;

@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 /** Registers, and tells whom it sees each time that it is asked. */
 const curatorProgram = `
@@ -38,7 +38,7 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with Curator and kazoo', () => {
   describeServers('on', (server) => {
-    const running = startedOnce(server);
+    const running = useSharedServer(server);
 
     test('each sees all of them', async () => {
       await using discovery = await openDiscovery(() => connect(`127.0.0.1:${running.port}`), '/services');
@@ -49,7 +49,7 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
         payload: { version: 2 },
       });
       const payout = await discovery.find('payout');
-      await using curator = converseWithCurator(running.port, curatorProgram);
+      await using curator = spawnCurator(running.port, curatorProgram);
       await untilThere(payout, 'j', '10.0.0.7:8080');
       expect(payout.instances.find(({ id }) => id === 'j')).toMatchObject({
         address: '10.0.0.9',
@@ -57,7 +57,7 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
         payload: 'from Java',
         enabled: true,
       });
-      await using kazoo = converseWithKazoo(running.port, kazooProgram);
+      await using kazoo = spawnKazoo(running.port, kazooProgram);
       expect(await kazoo.waitFor(/all\n/)).toContain(
         "10.0.0.7:8080 10.0.0.7 8080 {'version': 2}\nj 10.0.0.9 8080 from Java\n",
       );
@@ -68,7 +68,7 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
         payload: { lang: 'Python' },
       });
       await registration.update({ enabled: false });
-      curator.type('who is there?');
+      curator.sendLine('who is there?');
       expect(await curator.waitFor(/all\n/)).toContain('10.0.0.7:8080 10.0.0.7 8080 {version=2} false\n');
       proves('RE-25');
     });
@@ -77,5 +77,5 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
 
 async function untilThere(balancer: Balancer, ...ids: readonly string[]): Promise<void> {
   const found = () => balancer.instances.map(({ id }) => id);
-  await expect.poll(found, { timeout: GUARD_MS }).toEqual([...ids].sort());
+  await expect.poll(found, { timeout: HANG_TIMEOUT_MS }).toEqual([...ids].sort());
 }

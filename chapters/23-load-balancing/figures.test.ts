@@ -2,18 +2,18 @@
 import { expect, test } from 'vitest';
 import type { Balancer, BalancerOptions } from '#23-load-balancing/balancer.js';
 import { HashRing } from '#23-load-balancing/hash-ring.js';
-import { askWorkers, type Trouble } from '#23-load-balancing/simulation/payout-service.js';
-import type { Answers, Worker } from '#23-load-balancing/simulation/request-workload.js';
+import { runPayoutService, type WorkerFault } from '#23-load-balancing/simulation/payout-service.js';
+import type { RequestStats, Worker } from '#23-load-balancing/simulation/request-workload.js';
 import { type Strategy, type StrategyName, strategies } from '#23-load-balancing/strategies.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const LASTS_MS = 20_000;
 const SESSION_TIMEOUT_MS = 6000;
 
 interface Load {
-  readonly trouble?: Trouble;
+  readonly trouble?: WorkerFault;
   readonly options?: BalancerOptions;
   readonly shops?: number;
   readonly lastsMs?: number;
@@ -26,16 +26,16 @@ async function begin(): Promise<SimulatedServer> {
   return zoo;
 }
 
-function ask(zoo: SimulatedServer, load: Load): Promise<Answers> {
-  const { trouble = 'is well', options = {}, shops = 2, lastsMs = LASTS_MS, begun } = load;
+function ask(zoo: SimulatedServer, load: Load): Promise<RequestStats> {
+  const { trouble: fault = 'is well', options = {}, shops = 2, lastsMs = LASTS_MS, begun } = load;
   const { simulation } = zoo;
   const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
   const names = Array.from({ length: shops }, (_, index) => `shop${index + 1}`);
-  return zoo.settle(askWorkers({ simulation, connect, shops: names, options, trouble }, lastsMs, begun));
+  return zoo.settle(runPayoutService({ simulation, connect, shops: names, options, fault }, lastsMs, begun));
 }
 
-const inShort = ({ failed, slowestOf100Ms }: Answers): string =>
-  `${slowestOf100Ms.toFixed(0)} ms${failed > 0 ? `, ${failed} without an answer` : ''}`;
+const inShort = ({ failed, p99LatencyMs }: RequestStats): string =>
+  `${p99LatencyMs.toFixed(0)} ms${failed > 0 ? `, ${failed} without an answer` : ''}`;
 
 test('the same questions, by strategy', async () => {
   const rows: string[][] = [];
@@ -45,7 +45,7 @@ test('the same questions, by strategy', async () => {
     for (const trouble of ['is well', 'is five times as slow', 'crashes'] as const) {
       const answers = await ask(await begin(), { trouble, options: { strategy } });
       row.push(inShort(answers));
-      asked = answers.asked;
+      asked = answers.total;
     }
     rows.push(row);
   }
@@ -97,11 +97,11 @@ test('while ZooKeeper is away', async () => {
     zoo.crash();
     simulation.schedule(15_000, () => void zoo.restart());
   };
-  const { asked, failed } = await ask(zoo, { lastsMs: 40_000, begun });
+  const { total, failed } = await ask(zoo, { lastsMs: 40_000, begun });
   expect([...lists]).toEqual([3]);
   expect(failed).toBe(0);
   expect(TEXT.answerTo('ZooKeeper is down for 15 seconds')).toBe('All three, all the time');
-  expect(TEXT.prose).toContain(`${asked} questions in 40 seconds, and each got its answer`);
+  expect(TEXT.prose).toContain(`${total} questions in 40 seconds, and each got its answer`);
   // They did lose their sessions.
   const ids = zoo.transcript.entries.filter(({ text }) => text.startsWith('connected timeout'));
   expect(ids).toHaveLength(10);
@@ -127,7 +127,7 @@ test('by what workers have published', async () => {
     };
     const begun: Load['begun'] = (workers) => {
       const publish = (): void => {
-        published = new Map(Array.from(workers, ([address, { waiting }]) => [address, waiting]));
+        published = new Map(Array.from(workers, ([address, { queueLength }]) => [address, queueLength]));
         zoo.simulation.schedule(everyMs, publish);
       };
       publish();
@@ -162,7 +162,10 @@ test('points on the ring', () => {
     });
     return parts.reduce((sum, part) => sum + part, 0) / parts.length;
   };
-  const rows = [1, 10, 160, 1600].map((points) => [grouped(points), `${busiest(points).toFixed(1)} times its part`]);
+  const rows = [1, 10, 160, 1600].map((points) => [
+    formatThousands(points),
+    `${busiest(points).toFixed(1)} times its part`,
+  ]);
   expect(TEXT.table('| points for each | the busiest of ten has |')).toEqual(rows);
 
   const [ids = []] = groups;

@@ -15,14 +15,14 @@ const MAX_MEMBERS = 2 ** 20;
 
 export class HashRing {
   private readonly ids: readonly string[];
-  private readonly known: ReadonlySet<string>;
+  private readonly idSet: ReadonlySet<string>;
   /** Place and member in one number, in the order of the places: numbers are sorted much faster than objects. */
   private readonly points: Float64Array;
 
   /** @param ids of the members */
   constructor(ids: readonly string[], pointsPerMember = POINTS_PER_MEMBER) {
     this.ids = ids;
-    this.known = new Set(ids);
+    this.idSet = new Set(ids);
     this.points = new Float64Array(ids.length * pointsPerMember);
     let next = 0;
     for (const [member, id] of ids.entries()) {
@@ -38,32 +38,32 @@ export class HashRing {
   }
 
   has(id: string): boolean {
-    return this.known.has(id);
+    return this.idSet.has(id);
   }
 
   /**
-   * @param isThere whether a member can be asked; one that can't is passed over, as if it had no points
+   * @param isAvailable whether a member can be asked; one that can't is passed over, as if it had no points
    * @returns the id of the key's member; undefined when nobody can be asked
    */
-  find(key: string, isThere: (id: string) => boolean = () => true): string | undefined {
+  find(key: string, isAvailable: (id: string) => boolean = () => true): string | undefined {
     const { points, ids } = this;
-    const first = this.firstBehind(hash(key) * MAX_MEMBERS);
-    for (let passed = 0; passed < points.length; passed++) {
+    const first = this.lowerBound(hash(key) * MAX_MEMBERS);
+    for (let skipped = 0; skipped < points.length; skipped++) {
       // Behind the last one comes the first.
-      const id = ids[(points[(first + passed) % points.length] as number) % MAX_MEMBERS] as string;
-      if (isThere(id)) return id;
+      const id = ids[(points[(first + skipped) % points.length] as number) % MAX_MEMBERS] as string;
+      if (isAvailable(id)) return id;
     }
     return undefined;
   }
 
-  private firstBehind(place: number): number {
-    let [from, to] = [0, this.points.length];
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      if ((this.points[middle] as number) < place) from = middle + 1;
-      else to = middle;
+  private lowerBound(position: number): number {
+    let [low, high] = [0, this.points.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.points[middle] as number) < position) low = middle + 1;
+      else high = middle;
     }
-    return from;
+    return low;
   }
 }
 

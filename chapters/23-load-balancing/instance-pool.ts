@@ -17,15 +17,15 @@ export class NoInstanceError extends Error {
   override readonly name = 'NoInstanceError';
 }
 
-export interface Member extends Candidate {
+export interface PoolMember extends Candidate {
   instance: ServiceInstance;
   /** So many calls have not ended yet. */
   underWay: number;
   /** A call has failed, and the member is left out until then; 0 when all is well. */
-  restsUntilMs: number;
+  downUntilMs: number;
 }
 
-export interface MembersOptions {
+export interface InstancePoolOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly choose: Strategy;
   /** So long a member is left out after a call to it has failed. */
@@ -34,18 +34,18 @@ export interface MembersOptions {
   readonly isFailure: (error: unknown) => boolean;
 }
 
-export class Members {
-  private readonly options: MembersOptions;
+export class InstancePool {
+  private readonly options: InstancePoolOptions;
   /** By the ids of their instances. */
-  private members = new Map<string, Member>();
+  private members = new Map<string, PoolMember>();
   /** The last list was empty, and these are from the one before. */
   private isListEmpty = false;
 
-  constructor(options: MembersOptions) {
+  constructor(options: InstancePoolOptions) {
     this.options = options;
   }
 
-  get all(): Member[] {
+  get all(): PoolMember[] {
     return [...this.members.values()];
   }
 
@@ -64,12 +64,12 @@ export class Members {
   update(instances: readonly ServiceInstance[]): void {
     this.isListEmpty = instances.length === 0;
     if (this.isListEmpty) return;
-    const members = new Map<string, Member>();
+    const members = new Map<string, PoolMember>();
     for (const instance of instances) {
       if (!instance.enabled) continue;
-      const known = this.members.get(instance.id);
-      const isSame = known?.instance.registeredMs === instance.registeredMs;
-      const member = known && isSame ? known : { instance, underWay: 0, restsUntilMs: 0 };
+      const existing = this.members.get(instance.id);
+      const isSameRegistration = existing?.instance.registeredMs === instance.registeredMs;
+      const member = existing && isSameRegistration ? existing : { instance, underWay: 0, downUntilMs: 0 };
       member.instance = instance;
       members.set(instance.id, member);
     }
@@ -83,12 +83,12 @@ export class Members {
    * @throws {NoInstanceError} there is no member
    * @lab 23.2
    */
-  next(key?: string): Member {
+  next(key?: string): PoolMember {
     const nowMs = this.options.clock.monotonicMs();
     const { all } = this;
     if (all.length === 0) throw new NoInstanceError('nobody offers the service');
-    const well = all.filter(({ restsUntilMs }) => restsUntilMs <= nowMs);
-    return this.options.choose(well.length > 0 ? well : all, key);
+    const healthy = all.filter(({ downUntilMs }) => downUntilMs <= nowMs);
+    return this.options.choose(healthy.length > 0 ? healthy : all, key);
   }
 
   /**
@@ -105,16 +105,16 @@ export class Members {
    * @throws what `run` is rejected with
    * @lab 23.3
    */
-  async ask<T>(member: Member, run: (instance: ServiceInstance) => Promise<T>): Promise<T> {
-    const isOnTrial = member.restsUntilMs > 0;
-    if (isOnTrial) this.rest(member);
+  async call<T>(member: PoolMember, run: (instance: ServiceInstance) => Promise<T>): Promise<T> {
+    const isProbe = member.downUntilMs > 0;
+    if (isProbe) this.markDown(member);
     member.underWay++;
     try {
-      const answer = await run(member.instance);
-      if (isOnTrial) member.restsUntilMs = 0;
-      return answer;
+      const result = await run(member.instance);
+      if (isProbe) member.downUntilMs = 0;
+      return result;
     } catch (error) {
-      if (this.options.isFailure(error)) this.failed(member);
+      if (this.options.isFailure(error)) this.onFailure(member);
       throw error;
     } finally {
       member.underWay--;
@@ -122,15 +122,15 @@ export class Members {
   }
 
   /** @lab 23.3 helper */
-  private failed(member: Member): void {
-    this.rest(member);
+  private onFailure(member: PoolMember): void {
+    this.markDown(member);
     const { id } = member.instance;
     if (this.isListEmpty && this.members.get(id) === member) this.members.delete(id);
   }
 
   /** @lab 23.3 helper */
-  private rest(member: Member): void {
+  private markDown(member: PoolMember): void {
     const { clock, restMs } = this.options;
-    member.restsUntilMs = clock.monotonicMs() + restMs;
+    member.downUntilMs = clock.monotonicMs() + restMs;
   }
 }

@@ -9,10 +9,10 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist, unlessGone } from '#13-curator/retry-loop.js';
-import type { LastingSession } from '#23-load-balancing/renewing-session.js';
-import { instanceJson, type ServiceInstance } from '#23-load-balancing/service-instance.js';
-import { aBoolean, type OptionTable } from '#runtime/option-validation.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import type { RenewingSession } from '#23-load-balancing/renewing-session.js';
+import { type ServiceInstance, serializeInstance } from '#23-load-balancing/service-instance.js';
+import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
 
 /** What may change while a program is registered. */
 export interface InstanceChanges {
@@ -22,8 +22,8 @@ export interface InstanceChanges {
   readonly enabled?: boolean;
 }
 
-export const INSTANCE_CHANGES: OptionTable<InstanceChanges> = {
-  payload: { allowed: 'a text, a number or an object, not an array', matches: (value) => !Array.isArray(value) },
+export const INSTANCE_CHANGES: OptionSchema<InstanceChanges> = {
+  payload: { expected: 'a text, a number or an object, not an array', matches: (value) => !Array.isArray(value) },
   enabled: aBoolean,
 };
 
@@ -31,33 +31,33 @@ export const INSTANCE_CHANGES: OptionTable<InstanceChanges> = {
 export class Registration implements AsyncDisposable {
   /** The node. */
   readonly path: string;
-  private readonly session: LastingSession;
-  private readonly closing = new AbortController();
-  private wanted: ServiceInstance;
+  private readonly session: RenewingSession;
+  private readonly closeController = new AbortController();
+  private desired: ServiceInstance;
   /** In its session the node may be there. */
   private owner: ZooKeeper | null = null;
   /** What the node has for certain, of this program. */
-  private written: string | null = null;
-  private turn: Promise<void> = Promise.resolve();
+  private lastWrittenJson: string | null = null;
+  private publishChain: Promise<void> = Promise.resolve();
 
   /** @internal */
-  constructor(session: LastingSession, directory: string, instance: ServiceInstance) {
+  constructor(session: RenewingSession, directory: string, instance: ServiceInstance) {
     this.session = session;
     this.path = `${directory}/${instance.id}`;
-    this.wanted = instance;
+    this.desired = instance;
   }
 
   /** What callers read, or will in a moment. */
   get instance(): ServiceInstance {
-    return this.wanted;
+    return this.desired;
   }
 
   /** @internal */
   async begin(): Promise<void> {
     await this.publish();
-    this.keep().catch((error: unknown) => {
-      const { session, closing, path } = this;
-      if (!closing.signal.aborted && !session.isClosed)
+    this.maintainNode().catch((error: unknown) => {
+      const { session, closeController, path } = this;
+      if (!closeController.signal.aborted && !session.isClosed)
         session.world.log.error(`${path} is not kept up any more`, error);
     });
   }
@@ -73,20 +73,20 @@ export class Registration implements AsyncDisposable {
    */
   async update(changes: InstanceChanges): Promise<void> {
     checkOptions('the changes of an instance', changes, INSTANCE_CHANGES);
-    const { payload = this.wanted.payload, enabled = this.wanted.enabled } = changes;
-    this.wanted = { ...this.wanted, payload, enabled };
+    const { payload = this.desired.payload, enabled = this.desired.enabled } = changes;
+    this.desired = { ...this.desired, payload, enabled };
     await this.publish();
   }
 
   /** Leaves the list. Callers hear of it a moment later: so go on answering for a while. @returns when the node is gone */
   async close(): Promise<void> {
-    if (this.closing.signal.aborted) return;
-    this.closing.abort();
-    const { latest } = this.session;
+    if (this.closeController.signal.aborted) return;
+    this.closeController.abort();
+    const { currentClient } = this.session;
     try {
-      if (latest === this.owner) await persist(latest, () => this.withdraw(latest));
+      if (currentClient === this.owner) await withRetry(currentClient, () => this.unregister(currentClient));
     } catch (error) {
-      if (latest.status !== 'lost') throw error;
+      if (currentClient.status !== 'lost') throw error;
     }
   }
 
@@ -95,57 +95,59 @@ export class Registration implements AsyncDisposable {
   }
 
   /** The node may be that of a successor by now, which has the same address. */
-  private async withdraw(client: ZooKeeper): Promise<void> {
+  private async unregister(client: ZooKeeper): Promise<void> {
     const stat = await client.exists(this.path);
-    if (stat?.ephemeralOwner === client.sessionId) await client.delete(this.path).catch(unlessGone);
+    if (stat?.ephemeralOwner === client.sessionId) await client.delete(this.path).catch(ignoreNoNode);
   }
 
   /** Looks after the node whenever something happens to it, in each session anew. */
-  private async keep(): Promise<void> {
-    const { signal } = this.closing;
-    await this.session.persist(async (client) => {
+  private async maintainNode(): Promise<void> {
+    const { signal } = this.closeController;
+    await this.session.runWithRetry(async (client) => {
       for await (const _ of client.changes(this.path, { signal })) await this.publish();
     });
   }
 
   /** One after the other, since each looks before it writes. */
   private publish(): Promise<void> {
-    this.turn = this.turn.catch(() => {}).then(() => this.session.persist((client) => this.put(client)));
-    return this.turn;
+    this.publishChain = this.publishChain
+      .catch(() => {})
+      .then(() => this.session.runWithRetry((client) => this.writeNode(client)));
+    return this.publishChain;
   }
 
-  private async put(client: ZooKeeper): Promise<void> {
+  private async writeNode(client: ZooKeeper): Promise<void> {
     const { path } = this;
     const stat = await client.exists(path);
     // From here to the request nobody else has a turn: what `close` deletes is not created afterwards.
-    if (this.closing.signal.aborted) return;
-    const json = instanceJson(this.wanted);
+    if (this.closeController.signal.aborted) return;
+    const json = serializeInstance(this.desired);
     const mode = CreateMode.ephemeral;
-    const isOwn = stat?.ephemeralOwner === client.sessionId;
-    if (isOwn && this.written === json) return;
-    if (stat && !isOwn && this.owner === client) {
+    const isOwnedBySession = stat?.ephemeralOwner === client.sessionId;
+    if (isOwnedBySession && this.lastWrittenJson === json) return;
+    if (stat && !isOwnedBySession && this.owner === client) {
       // Two that take it from each other would never come to an end.
       client.world.log.warn(`${path}: another program has registered with the same id, and keeps it`);
       return;
     }
     const { owner } = this;
-    this.written = null;
+    this.lastWrittenJson = null;
     this.owner = client;
     try {
-      if (isOwn) await client.setData(path, json);
+      if (isOwnedBySession) await client.setData(path, json);
       else if (!stat) await client.create(path, json, { mode });
       else
         await client.multi([
           { op: 'delete', path },
           { op: 'create', path, data: json, mode },
         ]);
-      this.written = json;
+      this.lastWrittenJson = json;
     } catch (error) {
       // Somebody was quicker, or it is the first instance of the service.
-      if (!isCode(error, ErrorCode.NodeExists) && !isCode(error, ErrorCode.NoNode)) throw error;
+      if (!hasErrorCode(error, ErrorCode.NodeExists) && !hasErrorCode(error, ErrorCode.NoNode)) throw error;
       await client.ensurePath(path.slice(0, path.lastIndexOf('/')), { mode: CreateMode.container });
       this.owner = owner;
-      await this.put(client);
+      await this.writeNode(client);
     }
   }
 }

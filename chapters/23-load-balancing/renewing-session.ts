@@ -6,17 +6,17 @@
  */
 import type { World } from '#00-introduction/world.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { persist } from '#13-curator/retry-loop.js';
+import { withRetry } from '#13-curator/retry-loop.js';
 
 export type Connect = () => Promise<ZooKeeper>;
 
 /** The longest pause between two attempts: not all who have lost the same servers should come back in the same moment. */
-const LONGEST_PAUSE_MS = 1000;
+const MAX_RECONNECT_DELAY_MS = 1000;
 
-export class LastingSession {
+export class RenewingSession {
   private readonly connect: Connect;
   private client: ZooKeeper;
-  private opening: Promise<ZooKeeper> | null = null;
+  private pendingRenewal: Promise<ZooKeeper> | null = null;
   private wasClosed = false;
 
   private constructor(connect: Connect, client: ZooKeeper) {
@@ -25,8 +25,8 @@ export class LastingSession {
   }
 
   /** @throws what `connect` is rejected with, the first time. Later it is called again until it succeeds */
-  static async open(connect: Connect): Promise<LastingSession> {
-    return new LastingSession(connect, await connect());
+  static async open(connect: Connect): Promise<RenewingSession> {
+    return new RenewingSession(connect, await connect());
   }
 
   get world(): World {
@@ -38,7 +38,7 @@ export class LastingSession {
   }
 
   /** The client of the latest session, which may be lost. */
-  get latest(): ZooKeeper {
+  get currentClient(): ZooKeeper {
     return this.client;
   }
 
@@ -46,11 +46,11 @@ export class LastingSession {
    * Does something, and does it anew when the connection breaks meanwhile, or the session is lost.
    * @throws what `run` is rejected with for other reasons, or when this is closed
    */
-  async persist<T>(run: (client: ZooKeeper) => Promise<T>): Promise<T> {
+  async runWithRetry<T>(run: (client: ZooKeeper) => Promise<T>): Promise<T> {
     for (;;) {
-      const client = await this.living();
+      const client = await this.liveClient();
       try {
-        return await persist(client, () => run(client));
+        return await withRetry(client, () => run(client));
       } catch (error) {
         // Who was refused for who it is would be refused in the next session, too.
         if (this.wasClosed || client.status !== 'lost' || client.state === 'AuthFailed') throw error;
@@ -64,19 +64,19 @@ export class LastingSession {
     await this.client.close();
   }
 
-  private async living(): Promise<ZooKeeper> {
+  private async liveClient(): Promise<ZooKeeper> {
     if (this.wasClosed || this.client.status !== 'lost') return this.client;
-    this.opening ??= this.reopen().finally(() => {
-      this.opening = null;
+    this.pendingRenewal ??= this.renew().finally(() => {
+      this.pendingRenewal = null;
     });
-    return this.opening;
+    return this.pendingRenewal;
   }
 
-  private async reopen(): Promise<ZooKeeper> {
+  private async renew(): Promise<ZooKeeper> {
     const { world } = this;
     while (!this.wasClosed) {
       await new Promise<void>((resolve) => {
-        world.clock.schedule(world.random.integer(LONGEST_PAUSE_MS), resolve);
+        world.clock.schedule(world.random.integer(MAX_RECONNECT_DELAY_MS), resolve);
       });
       try {
         this.client = await this.connect();

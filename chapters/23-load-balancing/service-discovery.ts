@@ -15,9 +15,9 @@ import type { CachedNode } from '#13-curator/cache-changes.js';
 import { openCache, type TreeCache } from '#13-curator/tree-cache.js';
 import { Balancer, type BalancerOptions } from '#23-load-balancing/balancer.js';
 import { INSTANCE_CHANGES, type InstanceChanges, Registration } from '#23-load-balancing/registration.js';
-import { type Connect, LastingSession } from '#23-load-balancing/renewing-session.js';
-import { placeOf, readInstance, type ServiceInstance } from '#23-load-balancing/service-instance.js';
-import { aFunction, aText, type OptionTable, required, wholeNumber } from '#runtime/option-validation.js';
+import { type Connect, RenewingSession } from '#23-load-balancing/renewing-session.js';
+import { deserializeInstance, endpointOf, type ServiceInstance } from '#23-load-balancing/service-instance.js';
+import { aFunction, aString, integerInRange, type OptionSchema, required } from '#runtime/option-validation.js';
 
 /** A program that offers a service. */
 export interface NewInstance extends InstanceChanges {
@@ -35,17 +35,17 @@ export interface NewInstance extends InstanceChanges {
   readonly id?: string;
 }
 
-const PORT = wholeNumber(1, 0xffff);
-const NAME = {
-  allowed: 'a text without a slash, which is not empty',
+const PORT_OPTION = integerInRange(1, 0xffff);
+const NAME_OPTION = {
+  expected: 'a text without a slash, which is not empty',
   matches: (value: unknown) => typeof value === 'string' && /^[^/]+$/.test(value),
 };
-const NEW_INSTANCE: OptionTable<NewInstance> = {
-  name: required(NAME),
-  address: required(aText),
-  port: PORT,
-  sslPort: PORT,
-  id: NAME,
+const NEW_INSTANCE_FIELDS: OptionSchema<NewInstance> = {
+  name: required(NAME_OPTION),
+  address: required(aString),
+  port: PORT_OPTION,
+  sslPort: PORT_OPTION,
+  id: NAME_OPTION,
   ...INSTANCE_CHANGES,
 };
 
@@ -67,16 +67,16 @@ const NEW_INSTANCE: OptionTable<NewInstance> = {
 export async function openDiscovery(connect: Connect, path: string): Promise<ServiceDiscovery> {
   checkArgument('connect', connect, aFunction);
   checkedPath(path);
-  return new ServiceDiscovery(await LastingSession.open(connect), path);
+  return new ServiceDiscovery(await RenewingSession.open(connect), path);
 }
 
 /** What `openDiscovery` gives. */
 export class ServiceDiscovery implements AsyncDisposable {
-  private readonly session: LastingSession;
+  private readonly session: RenewingSession;
   private readonly path: string;
 
   /** @internal */
-  constructor(session: LastingSession, path: string) {
+  constructor(session: RenewingSession, path: string) {
     this.session = session;
     this.path = path === '/' ? '' : path;
   }
@@ -89,12 +89,12 @@ export class ServiceDiscovery implements AsyncDisposable {
    * @throws {OperationError} NoAuth
    */
   async register(instance: NewInstance): Promise<Registration> {
-    checkOptions('the instance', instance, NEW_INSTANCE);
+    checkOptions('the instance', instance, NEW_INSTANCE_FIELDS);
     const { name, address, port = null, sslPort = null, payload = null, enabled = true } = instance;
     const { id = [address, port ?? sslPort ?? []].flat().join(':') } = instance;
     const registeredMs = this.session.world.clock.wallMs();
-    const whole = { name, id, address, port, sslPort, payload, registeredMs, enabled };
-    const registration = new Registration(this.session, `${this.path}/${name}`, whole);
+    const serviceInstance = { name, id, address, port, sslPort, payload, registeredMs, enabled };
+    const registration = new Registration(this.session, `${this.path}/${name}`, serviceInstance);
     await registration.begin();
     return registration;
   }
@@ -105,12 +105,12 @@ export class ServiceDiscovery implements AsyncDisposable {
    * @throws {InvalidArgumentError}
    */
   async find(name: string, options: BalancerOptions = {}): Promise<Balancer> {
-    checkArgument('the name of the service', name, NAME);
+    checkArgument('the name of the service', name, NAME_OPTION);
     const { session } = this;
     const balancer = new Balancer(session.world, options);
     await new Promise<void>((resolve, reject) => {
       session
-        .persist((client) => follow(client, `${this.path}/${name}`, balancer, resolve))
+        .runWithRetry((client) => watchInstances(client, `${this.path}/${name}`, balancer, resolve))
         .catch((error: unknown) => {
           if (!session.isClosed) session.world.log.error(`the list of ${name} is not followed any more`, error);
           reject(error);
@@ -130,38 +130,43 @@ export class ServiceDiscovery implements AsyncDisposable {
 }
 
 /** @returns when the client is closed */
-async function follow(client: ZooKeeper, directory: string, balancer: Balancer, isFilled: () => void): Promise<void> {
+async function watchInstances(
+  client: ZooKeeper,
+  directory: string,
+  balancer: Balancer,
+  onInitialized: () => void,
+): Promise<void> {
   const cache = await openCache(client, directory);
-  let isComplete = false;
+  let isInitialized = false;
   for await (const { type } of cache.changes()) {
     // What was there at the beginning is told one by one, and looked at once.
-    isComplete ||= type === 'initialized';
-    if (!isComplete) continue;
-    balancer.update(instancesIn(cache, directory));
-    isFilled();
+    isInitialized ||= type === 'initialized';
+    if (!isInitialized) continue;
+    balancer.update(listInstances(cache, directory));
+    onInitialized();
   }
 }
 
 /** In the order of their ids, so that all callers have the same list. */
-function instancesIn(cache: TreeCache, directory: string): ServiceInstance[] {
+function listInstances(cache: TreeCache, directory: string): ServiceInstance[] {
   const nodes = cache.children(directory).flatMap((name) => cache.get(`${directory}/${name}`) ?? []);
-  const byPlace = new Map<string, ServiceInstance>();
+  const byEndpoint = new Map<string, ServiceInstance>();
   // Whoever has registered last is the one that listens there.
-  for (const node of nodes.sort((one, other) => (one.stat.czxid < other.stat.czxid ? -1 : 1))) {
-    const instance = instanceOf(node);
-    if (instance) byPlace.set(placeOf(instance), instance);
+  for (const node of nodes.sort((a, b) => (a.stat.czxid < b.stat.czxid ? -1 : 1))) {
+    const instance = cachedInstanceOf(node);
+    if (instance) byEndpoint.set(endpointOf(instance), instance);
   }
-  return [...byPlace.values()].sort((one, other) => (one.id < other.id ? -1 : 1));
+  return [...byEndpoint.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 /** One change does not make it parse the whole list again. */
-const known = new WeakMap<CachedNode, ServiceInstance | null>();
+const parsedInstances = new WeakMap<CachedNode, ServiceInstance | null>();
 
-function instanceOf(node: CachedNode): ServiceInstance | null {
-  let instance = known.get(node);
+function cachedInstanceOf(node: CachedNode): ServiceInstance | null {
+  let instance = parsedInstances.get(node);
   if (instance === undefined) {
-    instance = readInstance(node.data);
-    known.set(node, instance);
+    instance = deserializeInstance(node.data);
+    parsedInstances.set(node, instance);
   }
   return instance;
 }

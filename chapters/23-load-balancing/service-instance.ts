@@ -23,7 +23,7 @@ export interface ServiceInstance {
   readonly enabled: boolean;
 }
 
-export function instanceJson({ registeredMs, enabled, ...fields }: ServiceInstance): string {
+export function serializeInstance({ registeredMs, enabled, ...fields }: ServiceInstance): string {
   const { name, id, address, port, sslPort, payload } = fields;
   const common = { name, id, address, port, sslPort, payload, registrationTimeUTC: registeredMs };
   // Old versions of Curator read no node with a field that they don't know, and this one is new.
@@ -34,8 +34,8 @@ export function instanceJson({ registeredMs, enabled, ...fields }: ServiceInstan
  * @param data of the node; what is unknown in it is passed over, as Curator does
  * @returns null when that is no instance that could be called
  */
-export function readInstance(data: Buffer | null): ServiceInstance | null {
-  const fields = parsed(data);
+export function deserializeInstance(data: Buffer | null): ServiceInstance | null {
+  const fields = parseJsonObject(data);
   if (!fields) return null;
   const { name, id, address, payload = null, registrationTimeUTC, enabled } = fields;
   if (typeof name !== 'string' || typeof id !== 'string' || typeof address !== 'string') return null;
@@ -52,11 +52,11 @@ export function readInstance(data: Buffer | null): ServiceInstance | null {
 }
 
 /** Two instances at the same place are one program, of which the older entry has not gone yet. */
-export function placeOf({ id, address, port, sslPort }: ServiceInstance): string {
+export function endpointOf({ id, address, port, sslPort }: ServiceInstance): string {
   return port === null && sslPort === null ? id : `${address} ${port} ${sslPort}`;
 }
 
-function parsed(data: Buffer | null): Readonly<Record<string, unknown>> | null {
+function parseJsonObject(data: Buffer | null): Readonly<Record<string, unknown>> | null {
   try {
     const value: unknown = JSON.parse(String(data));
     return typeof value === 'object' ? (value as Readonly<Record<string, unknown>> | null) : null;

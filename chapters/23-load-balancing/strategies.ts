@@ -22,18 +22,18 @@ export type Strategy = <C extends Candidate>(candidates: readonly C[], key: stri
 
 /** Each of them makes a strategy for one list. */
 export const strategies = {
-  random: (random) => (candidates) => oneOf(candidates, random),
+  random: (random) => (candidates) => pickRandom(candidates, random),
 
   roundRobin: (random) => {
     // Not all programs should begin with the same one.
-    let turn = random.integer(2 ** 16);
-    return (candidates) => at(candidates, turn++ % candidates.length);
+    let nextIndex = random.integer(2 ** 16);
+    return (candidates) => candidateAt(candidates, nextIndex++ % candidates.length);
   },
 
   leastLoaded: (random) => (candidates) => {
-    const least = Math.min(...candidates.map(({ underWay }) => underWay));
-    return oneOf(
-      candidates.filter(({ underWay }) => underWay === least),
+    const minLoad = Math.min(...candidates.map(({ underWay }) => underWay));
+    return pickRandom(
+      candidates.filter(({ underWay }) => underWay === minLoad),
       random,
     );
   },
@@ -41,10 +41,10 @@ export const strategies = {
   /** The better one of two. */
   twoChoices: (random) => (candidates) => {
     const first = random.integer(candidates.length);
-    if (candidates.length === 1) return at(candidates, 0);
+    if (candidates.length === 1) return candidateAt(candidates, 0);
     const second = (first + 1 + random.integer(candidates.length - 1)) % candidates.length;
-    const [one, other] = [at(candidates, first), at(candidates, second)];
-    return other.underWay < one.underWay ? other : one;
+    const [firstChoice, secondChoice] = [candidateAt(candidates, first), candidateAt(candidates, second)];
+    return secondChoice.underWay < firstChoice.underWay ? secondChoice : firstChoice;
   },
 
   /** The same one for the same key, as long as it is there. */
@@ -54,18 +54,19 @@ export const strategies = {
       if (key === undefined) throw new InvalidArgumentError('consistentHash needs to know the key of each call');
       const byId = new Map(candidates.map((candidate) => [candidate.instance.id, candidate]));
       // Who only rests, or has left, is passed over: a new ring is much work.
-      const fits = ring.size <= 2 * byId.size && candidates.every(({ instance }) => ring.has(instance.id));
-      if (!fits) ring = new HashRing([...byId.keys()]);
-      return byId.get(ring.find(key, (id) => byId.has(id)) ?? '') ?? at(candidates, 0);
+      const isRingReusable = ring.size <= 2 * byId.size && candidates.every(({ instance }) => ring.has(instance.id));
+      if (!isRingReusable) ring = new HashRing([...byId.keys()]);
+      return byId.get(ring.find(key, (id) => byId.has(id)) ?? '') ?? candidateAt(candidates, 0);
     };
   },
 } satisfies Record<string, (random: Random) => Strategy>;
 
 export type StrategyName = keyof typeof strategies;
 
-const oneOf = <C>(candidates: readonly C[], random: Random): C => at(candidates, random.integer(candidates.length));
+const pickRandom = <C>(candidates: readonly C[], random: Random): C =>
+  candidateAt(candidates, random.integer(candidates.length));
 
-function at<C>(candidates: readonly C[], index: number): C {
+function candidateAt<C>(candidates: readonly C[], index: number): C {
   const candidate = candidates[index];
   if (candidate === undefined) throw new RangeError('a strategy needs somebody to choose from');
   return candidate;

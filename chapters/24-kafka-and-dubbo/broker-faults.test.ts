@@ -2,22 +2,22 @@
 import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
-import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
+import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
-import type { Order } from '#24-kafka-and-dubbo/controller.js';
+import type { LeaderAndIsrRequest } from '#24-kafka-and-dubbo/controller.js';
 import {
   brokerPath,
-  CONTROLLER,
-  CONTROLLER_EPOCH,
+  CONTROLLER_EPOCH_PATH,
+  CONTROLLER_PATH,
+  decodePartitionState,
+  encodeTopic,
   type PartitionState,
-  readState,
-  topicJson,
   topicPath,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
 import { ZabChecker } from '#29-zab/simulation/zab-checker.js';
-import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
-import { witnessedRoles } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { instrumentRoles } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { ConnectError, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const IDS = [1, 2, 3];
@@ -39,27 +39,27 @@ class Run {
   refused = 0;
 
   constructor(seed: number) {
-    const roles = witnessedRoles(rolesOfServer, (event) => this.checker.note(event));
+    const roles = instrumentRoles(createServerRoles, (event) => this.checker.onEvent(event));
     this.zoo = new SimulatedEnsemble({ seed, server: { tickTimeMs: 500 }, roles });
   }
 
   static async of(seed: number): Promise<Run> {
     const run = new Run(seed);
     const { simulation } = run.zoo;
-    const plan = makeEnsemblePlan(seed, { participants: 3, observers: 0 });
-    const faults = new EnsembleFaults(run.zoo, plan.disks, NAMES, () => false);
+    const plan = createEnsemblePlan(seed, { participants: 3, observers: 0 });
+    const faults = new EnsembleFaultInjector(run.zoo, plan.disks, NAMES, () => false);
     await run.zoo.settle(run.zoo.startAll());
     await run.zoo.settle(Promise.all(IDS.map((id) => run.start(id))));
     const admin = await run.zoo.settle(run.zoo.connect('admin'));
-    await run.zoo.settle(admin.create(topicPath('payout'), topicJson(REPLICAS)));
-    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.strike(fault));
-    for (let atMs = 500; atMs < plan.lastsMs; atMs += 1500) simulation.schedule(atMs, () => run.disturb());
+    await run.zoo.settle(admin.create(topicPath('payout'), encodeTopic(REPLICAS)));
+    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
+    for (let atMs = 500; atMs < plan.durationMs; atMs += 1500) simulation.schedule(atMs, () => run.disturb());
     // Somebody wants another controller.
-    for (let atMs = 2000; atMs < plan.lastsMs; atMs += 5000) {
-      simulation.schedule(atMs, () => void admin.delete(CONTROLLER).catch(() => {}));
+    for (let atMs = 2000; atMs < plan.durationMs; atMs += 5000) {
+      simulation.schedule(atMs, () => void admin.delete(CONTROLLER_PATH).catch(() => {}));
     }
-    await simulation.runFor(plan.lastsMs);
-    faults.mendAll();
+    await simulation.runFor(plan.durationMs);
+    faults.healAll();
     await simulation.runFor(30_000);
     return run;
   }
@@ -67,15 +67,15 @@ class Run {
   private async start(id: number): Promise<void> {
     const machine = this.zoo.simulation.machine(`w${id}`);
     const { clock, random } = machine.world;
-    const tell = (to: number, order: Order): void => {
+    const sendRequest = (to: number, order: LeaderAndIsrRequest): void => {
       this.ordersOf.set(order.controllerEpoch, (this.ordersOf.get(order.controllerEpoch) ?? new Set()).add(id));
       clock.schedule(random.integer(50), () => {
-        if (this.brokers.get(to)?.obey(order) === false) this.refused++;
+        if (this.brokers.get(to)?.handleLeaderAndIsr(order) === false) this.refused++;
       });
     };
     const connect = () => this.zoo.connect(`w${id}`, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
     try {
-      this.brokers.set(id, await Broker.start(connect, { id, host: `w${id}`, port: 9092, tell }));
+      this.brokers.set(id, await Broker.start(connect, { id, host: `w${id}`, port: 9092, sendRequest }));
     } catch (error) {
       if (!(error instanceof ConnectError)) throw error;
       await this.start(id);
@@ -102,7 +102,7 @@ class Run {
     const partition = random.integer(REPLICAS.length);
     const others = (REPLICAS[partition] as number[]).filter(() => random.integer(2) === 0);
     for (const [other, broker] of this.brokers) {
-      broker.reportInSync('payout', partition, [...new Set([other, ...others])]).catch(() => {});
+      broker.alterIsr('payout', partition, [...new Set([other, ...others])]).catch(() => {});
       if (broker.controllerEpoch === null || random.integer(3) > 0) continue;
       const freeze = () => simulation.machine(`w${other}`).freeze(2 * SESSION_TIMEOUT_MS);
       simulation.schedule(random.integer(50), freeze);
@@ -132,27 +132,27 @@ test('one controller acts in a term, and leaders are alive and were in sync', as
   let elected = 0;
   for (const seed of SEEDS) {
     const {
-      checker: { history, breach },
+      checker: { history, violation },
       ordersOf,
       brokers,
       refused: old,
     } = await Run.of(seed);
     refused += old;
-    expect(breach).toBeNull();
+    expect(violation).toBeNull();
     for (const [epoch, brokersOfTerm] of ordersOf)
       expect({ seed, epoch, acted: brokersOfTerm.size }).toEqual({ seed, epoch, acted: 1 });
     for (const transaction of history) {
       const { zxid } = transaction.header;
       for (const { type, record } of stepsOf(transaction)) {
         if ((type !== OpCode.setData && type !== OpCode.create) || !record.path?.endsWith('/state')) continue;
-        const state = readState(record.data) as PartitionState;
-        const before = readState(history.nodeAt(record.path, history.before(zxid))?.data ?? null);
+        const state = decodePartitionState(record.data) as PartitionState;
+        const before = decodePartitionState(history.nodeAt(record.path, history.previousZxid(zxid))?.data ?? null);
         expect(before?.inSync ?? state.inSync).toEqual(
           state.leader === -1 ? state.inSync : expect.arrayContaining([state.leader]),
         );
         if (transaction.body.type !== OpCode.multi) continue;
         elected++;
-        expect(state.controllerEpoch).toBe(Number(history.nodeAt(CONTROLLER_EPOCH, zxid)?.data));
+        expect(state.controllerEpoch).toBe(Number(history.nodeAt(CONTROLLER_EPOCH_PATH, zxid)?.data));
         if (state.leader !== -1) expect(history.nodeAt(brokerPath(state.leader), zxid)?.data).toBeDefined();
       }
     }

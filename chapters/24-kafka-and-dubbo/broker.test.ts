@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
-import type { Order } from '#24-kafka-and-dubbo/controller.js';
-import { CONTROLLER, CONTROLLER_EPOCH, statePath, topicJson, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
+import type { LeaderAndIsrRequest } from '#24-kafka-and-dubbo/controller.js';
+import {
+  CONTROLLER_EPOCH_PATH,
+  CONTROLLER_PATH,
+  encodeTopic,
+  statePath,
+  topicPath,
+} from '#24-kafka-and-dubbo/kafka-layout.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
 const SESSION_TIMEOUT_MS = 4000;
@@ -11,7 +17,7 @@ class Payout {
   readonly zoo = new SimulatedServer({ seed: 7, config: { tickTimeMs: 1000 } });
   readonly brokers = new Map<number, Broker>();
   /** Orders that were refused, with the broker that did. */
-  readonly refused: [number, Order][] = [];
+  readonly refused: [number, LeaderAndIsrRequest][] = [];
   /** Whether the controller's machine stands still when it is about to send an order. */
   freezesWhenItTells = false;
   admin!: ZooKeeper;
@@ -22,7 +28,7 @@ class Payout {
     await zoo.settle(zoo.start());
     payout.admin = await zoo.settle(zoo.connect('admin'));
     for (const id of [1, 2, 3]) await payout.startBroker(id);
-    await zoo.settle(payout.admin.create(topicPath('payout'), topicJson(replicas)));
+    await zoo.settle(payout.admin.create(topicPath('payout'), encodeTopic(replicas)));
     await zoo.simulation.runFor(200);
     return payout;
   }
@@ -31,14 +37,14 @@ class Payout {
     const { zoo } = this;
     const machine = zoo.simulation.machine(`w${id}`);
     if (!machine.isRunning) machine.restart();
-    const tell = (to: number, order: Order): void => {
+    const sendRequest = (to: number, order: LeaderAndIsrRequest): void => {
       if (this.freezesWhenItTells) machine.freeze(3 * SESSION_TIMEOUT_MS);
       machine.world.clock.schedule(1, () => {
-        if (this.brokers.get(to)?.obey(order) === false) this.refused.push([to, order]);
+        if (this.brokers.get(to)?.handleLeaderAndIsr(order) === false) this.refused.push([to, order]);
       });
     };
     const connect = () => zoo.connect(`w${id}`, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
-    this.brokers.set(id, await zoo.settle(Broker.start(connect, { id, host: `w${id}`, port: 9092, tell })));
+    this.brokers.set(id, await zoo.settle(Broker.start(connect, { id, host: `w${id}`, port: 9092, sendRequest })));
     await zoo.simulation.runFor(100);
   }
 
@@ -81,7 +87,7 @@ test('each partition has a leader, and another one when that has gone', async ()
 test('only who was in sync leads, and nobody while none of them is alive', async () => {
   const payout = await Payout.start([[1, 2, 3]]);
   const { zoo, brokers } = payout;
-  await zoo.settle((brokers.get(1) as Broker).reportInSync('payout', 0, [1, 3]));
+  await zoo.settle((brokers.get(1) as Broker).alterIsr('payout', 0, [1, 3]));
   await zoo.simulation.runFor(100);
   payout.crash(1);
   await zoo.simulation.runFor(2 * SESSION_TIMEOUT_MS);
@@ -100,7 +106,7 @@ test('who was frozen finds another controller, and its late orders are refused',
   const payout = await Payout.start([[1, 2, 3]]);
   const { zoo, refused } = payout;
   payout.freezesWhenItTells = true;
-  await zoo.settle((payout.brokers.get(1) as Broker).reportInSync('payout', 0, [1, 2]));
+  await zoo.settle((payout.brokers.get(1) as Broker).alterIsr('payout', 0, [1, 2]));
   await zoo.simulation.runFor(100);
   payout.freezesWhenItTells = false;
   await zoo.simulation.runFor(2 * SESSION_TIMEOUT_MS);
@@ -115,12 +121,12 @@ test('who was frozen finds another controller, and its late orders are refused',
 test('an administrator can have another controller elected', async () => {
   const payout = await Payout.start([[1, 2, 3]]);
   const { zoo, admin } = payout;
-  await zoo.settle(admin.delete(CONTROLLER));
+  await zoo.settle(admin.delete(CONTROLLER_PATH));
   await zoo.simulation.runFor(100);
   expect(payout.controllers).toHaveLength(1);
   expect(payout.controllers[0]?.[1]).toBe(2);
   // Whoever counts by hand takes the right to write from the controller: it stands again.
-  await zoo.settle(admin.setData(CONTROLLER_EPOCH, '40'));
+  await zoo.settle(admin.setData(CONTROLLER_EPOCH_PATH, '40'));
   payout.crash(payout.controllers[0]?.[0] === 3 ? 2 : 3);
   await zoo.simulation.runFor(2 * SESSION_TIMEOUT_MS);
   expect(payout.controllers[0]?.[1]).toBe(41);

@@ -8,48 +8,48 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/retry-loop.js';
-import { LastingSession } from '#23-load-balancing/renewing-session.js';
-import { Controller, type Order, type Tell } from '#24-kafka-and-dubbo/controller.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
+import { RenewingSession } from '#23-load-balancing/renewing-session.js';
+import { Controller, type LeaderAndIsrRequest, type RequestSender } from '#24-kafka-and-dubbo/controller.js';
 import { becomeController } from '#24-kafka-and-dubbo/controller-election.js';
 import {
-  BROKER_IDS,
+  BROKER_IDS_PATH,
   type BrokerAddress,
-  brokerJson,
   brokerPath,
-  CONTROLLER_EPOCH,
-  stateJson,
+  CONTROLLER_EPOCH_PATH,
+  encodeBroker,
+  encodePartitionState,
   statePath,
-  TOPICS,
+  TOPICS_PATH,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
-import { keepNode } from '#24-kafka-and-dubbo/persistent-node.js';
+import { maintainEphemeralNode } from '#24-kafka-and-dubbo/persistent-node.js';
 
 export interface BrokerOptions extends BrokerAddress {
   /** No other broker has it. */
   readonly id: number;
   /** How it reaches the others when it is the controller. */
-  readonly tell: Tell;
+  readonly sendRequest: RequestSender;
 }
 
 export class Broker {
   /** What it was told last of each partition, by topic and number: `payout-0`. */
-  readonly partitions = new Map<string, Order>();
-  private readonly session: LastingSession;
+  readonly partitions = new Map<string, LeaderAndIsrRequest>();
+  private readonly session: RenewingSession;
   private readonly options: BrokerOptions;
   private lastControllerEpoch = 0;
-  private ownEpoch: number | null = null;
+  private activeControllerEpoch: number | null = null;
 
-  private constructor(session: LastingSession, options: BrokerOptions) {
+  private constructor(session: RenewingSession, options: BrokerOptions) {
     this.session = session;
     this.options = options;
   }
 
   /** @param connect makes a client, whenever the last session is lost */
   static async start(connect: () => Promise<ZooKeeper>, options: BrokerOptions): Promise<Broker> {
-    const broker = new Broker(await LastingSession.open(connect), options);
+    const broker = new Broker(await RenewingSession.open(connect), options);
     const { session } = broker;
     session
-      .persist((client) => broker.serve(client))
+      .runWithRetry((client) => broker.runSession(client))
       .catch((error: unknown) => {
         if (!session.isClosed) session.world.log.error(`broker ${options.id} has left`, error);
       });
@@ -58,20 +58,20 @@ export class Broker {
 
   /** The number of its term while it believes to be the controller; null otherwise. */
   get controllerEpoch(): number | null {
-    return this.ownEpoch;
+    return this.activeControllerEpoch;
   }
 
   /**
    * Takes an order.
    * @returns false when it is refused, since there is a newer controller
    */
-  obey(order: Order): boolean {
-    if (order.controllerEpoch < this.lastControllerEpoch) return false;
-    this.lastControllerEpoch = order.controllerEpoch;
-    const name = `${order.topic}-${order.partition}`;
-    const known = this.partitions.get(name);
+  handleLeaderAndIsr(request: LeaderAndIsrRequest): boolean {
+    if (request.controllerEpoch < this.lastControllerEpoch) return false;
+    this.lastControllerEpoch = request.controllerEpoch;
+    const name = `${request.topic}-${request.partition}`;
+    const current = this.partitions.get(name);
     // Orders may overtake each other.
-    if (!known || known.version <= order.version) this.partitions.set(name, order);
+    if (!current || current.version <= request.version) this.partitions.set(name, request);
     return true;
   }
 
@@ -79,14 +79,14 @@ export class Broker {
    * As the leader of a partition, says who has all that was written, since somebody has fallen behind or caught up. The new
    * state comes as an order. When it is not the leader any more, nothing happens.
    */
-  async reportInSync(topic: string, partition: number, inSync: readonly number[]): Promise<void> {
-    const order = this.partitions.get(`${topic}-${partition}`);
-    if (order?.state.leader !== this.options.id) return;
-    const json = stateJson({ ...order.state, inSync });
+  async alterIsr(topic: string, partition: number, inSync: readonly number[]): Promise<void> {
+    const request = this.partitions.get(`${topic}-${partition}`);
+    if (request?.state.leader !== this.options.id) return;
+    const json = encodePartitionState({ ...request.state, inSync });
     try {
-      await this.session.persist((client) => client.setData(statePath(topic, partition), json, order.version));
+      await this.session.runWithRetry((client) => client.setData(statePath(topic, partition), json, request.version));
     } catch (error) {
-      if (!isCode(error, ErrorCode.BadVersion) && !isCode(error, ErrorCode.NoNode)) throw error;
+      if (!hasErrorCode(error, ErrorCode.BadVersion) && !hasErrorCode(error, ErrorCode.NoNode)) throw error;
     }
   }
 
@@ -95,34 +95,41 @@ export class Broker {
     return this.session.close();
   }
 
-  private async serve(client: ZooKeeper): Promise<void> {
-    const { id, tell } = this.options;
-    const attempt = new AbortController();
+  private async runSession(client: ZooKeeper): Promise<void> {
+    const { id, sendRequest } = this.options;
+    const sessionScope = new AbortController();
     try {
-      await Promise.all([client.ensurePath(BROKER_IDS), client.ensurePath(TOPICS), createFirstEpoch(client)]);
-      await new Promise<void>((isThere, reject) => {
-        const data = brokerJson(this.options, client.world.clock.wallMs());
-        keepNode(client, { path: brokerPath(id), data, signal: attempt.signal, isThere }).then(isThere, reject);
+      await Promise.all([
+        client.ensurePath(BROKER_IDS_PATH),
+        client.ensurePath(TOPICS_PATH),
+        ensureControllerEpochNode(client),
+      ]);
+      await new Promise<void>((onCreated, reject) => {
+        const data = encodeBroker(this.options, client.world.clock.wallMs());
+        maintainEphemeralNode(client, { path: brokerPath(id), data, signal: sessionScope.signal, onCreated }).then(
+          onCreated,
+          reject,
+        );
       });
       for (;;) {
         const term = await becomeController(client, id);
         if (!term) return;
-        this.ownEpoch = term.epoch;
-        await Controller.govern(client, term, tell);
-        this.ownEpoch = null;
+        this.activeControllerEpoch = term.epoch;
+        await Controller.runTerm(client, term, sendRequest);
+        this.activeControllerEpoch = null;
       }
     } finally {
-      this.ownEpoch = null;
-      attempt.abort();
+      this.activeControllerEpoch = null;
+      sessionScope.abort();
     }
   }
 }
 
-async function createFirstEpoch(client: ZooKeeper): Promise<void> {
-  if (await client.exists(CONTROLLER_EPOCH)) return;
+async function ensureControllerEpochNode(client: ZooKeeper): Promise<void> {
+  if (await client.exists(CONTROLLER_EPOCH_PATH)) return;
   try {
-    await client.create(CONTROLLER_EPOCH, '0');
+    await client.create(CONTROLLER_EPOCH_PATH, '0');
   } catch (error) {
-    if (!isCode(error, ErrorCode.NodeExists)) throw error;
+    if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
   }
 }

@@ -14,28 +14,28 @@ import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CacheChange } from '#13-curator/cache-changes.js';
 import { openCache, type TreeCache } from '#13-curator/tree-cache.js';
-import type { Term } from '#24-kafka-and-dubbo/controller-election.js';
+import type { ControllerTerm } from '#24-kafka-and-dubbo/controller-election.js';
 import {
-  BROKER_IDS,
-  BROKERS,
+  BROKER_IDS_PATH,
+  BROKERS_PATH,
   brokerPath,
-  CONTROLLER,
-  CONTROLLER_EPOCH,
-  NOBODY,
+  CONTROLLER_EPOCH_PATH,
+  CONTROLLER_PATH,
+  decodePartitionState,
+  decodeReplicas,
+  encodePartitionState,
+  NO_LEADER,
   type PartitionState,
   partitionPath,
   partitionsPath,
-  readReplicas,
-  readState,
-  stateJson,
   statePath,
-  TOPICS,
+  TOPICS_PATH,
   topicPath,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
-import { nextState } from '#24-kafka-and-dubbo/partition-leader.js';
+import { nextPartitionState } from '#24-kafka-and-dubbo/partition-leader.js';
 
 /** What a broker is told of a partition of which it has a copy. */
-export interface Order {
+export interface LeaderAndIsrRequest {
   /** Of the controller that gives the order. */
   readonly controllerEpoch: number;
   readonly topic: string;
@@ -46,24 +46,28 @@ export interface Order {
 }
 
 /** Sends an order to a broker. It may arrive late, or never. */
-export type Tell = (brokerId: number, order: Order) => void;
+export type RequestSender = (brokerId: number, request: LeaderAndIsrRequest) => void;
 
 /** These say that somebody was quicker. The cache will have it in a moment, and the partition its turn again. */
-const BEHIND: ReadonlySet<ErrorCode> = new Set([ErrorCode.NoNode, ErrorCode.NodeExists, ErrorCode.BadVersion]);
+const STALE_CACHE_CODES: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.NoNode,
+  ErrorCode.NodeExists,
+  ErrorCode.BadVersion,
+]);
 
 export class Controller {
-  readonly term: Term;
+  readonly term: ControllerTerm;
   private readonly client: ZooKeeper;
-  private readonly tell: Tell;
+  private readonly sendRequest: RequestSender;
   private readonly cache: TreeCache;
-  private readonly alive = new Set<number>();
+  private readonly liveBrokers = new Set<number>();
   private isInitialized = false;
-  private isOver = false;
+  private hasResigned = false;
 
-  private constructor(client: ZooKeeper, term: Term, tell: Tell, cache: TreeCache) {
+  private constructor(client: ZooKeeper, term: ControllerTerm, sendRequest: RequestSender, cache: TreeCache) {
     this.client = client;
     this.term = term;
-    this.tell = tell;
+    this.sendRequest = sendRequest;
     this.cache = cache;
   }
 
@@ -71,8 +75,8 @@ export class Controller {
    * Is the controller for one term.
    * @returns when it may be over: somebody else was elected, or may soon be, since the connection is lost
    */
-  static async govern(client: ZooKeeper, term: Term, tell: Tell): Promise<void> {
-    const controller = new Controller(client, term, tell, await openCache(client, BROKERS));
+  static async runTerm(client: ZooKeeper, term: ControllerTerm, sendRequest: RequestSender): Promise<void> {
+    const controller = new Controller(client, term, sendRequest, await openCache(client, BROKERS_PATH));
     await controller.run();
   }
 
@@ -80,11 +84,11 @@ export class Controller {
     const { client, cache } = this;
     try {
       // The watch is also told of what befalls the connection.
-      const node = await client.exists(CONTROLLER, { watch: this.stepDown });
+      const node = await client.exists(CONTROLLER_PATH, { watch: this.stepDown });
       if (node?.ephemeralOwner !== client.sessionId) return;
       for await (const change of cache.changes()) {
-        if (this.isOver) return;
-        await this.follow(change);
+        if (this.hasResigned) return;
+        await this.onCacheChange(change);
       }
     } finally {
       cache.close();
@@ -92,67 +96,70 @@ export class Controller {
   }
 
   private readonly stepDown = (): void => {
-    this.isOver = true;
+    this.hasResigned = true;
     this.cache.close();
   };
 
-  private async follow(change: CacheChange): Promise<void> {
+  private async onCacheChange(change: CacheChange): Promise<void> {
     if (change.type === 'initialized') this.isInitialized = true;
-    else if (change.path.startsWith(`${BROKER_IDS}/`)) {
-      const id = Number(change.path.slice(BROKER_IDS.length + 1));
-      if (change.type === 'removed') this.alive.delete(id);
-      else this.alive.add(id);
-    } else if (change.path.startsWith(`${TOPICS}/`)) {
-      const [topic = '', , partition] = change.path.slice(TOPICS.length + 1).split('/');
-      if (this.isInitialized) await this.settleTopic(topic, partition);
+    else if (change.path.startsWith(`${BROKER_IDS_PATH}/`)) {
+      const id = Number(change.path.slice(BROKER_IDS_PATH.length + 1));
+      if (change.type === 'removed') this.liveBrokers.delete(id);
+      else this.liveBrokers.add(id);
+    } else if (change.path.startsWith(`${TOPICS_PATH}/`)) {
+      const [topic = '', , partition] = change.path.slice(TOPICS_PATH.length + 1).split('/');
+      if (this.isInitialized) await this.reconcileTopic(topic, partition);
       return;
     }
-    if (this.isInitialized) await Promise.all(this.cache.children(TOPICS).map((topic) => this.settleTopic(topic)));
+    if (this.isInitialized)
+      await Promise.all(this.cache.children(TOPICS_PATH).map((topic) => this.reconcileTopic(topic)));
   }
 
-  /** @param only one of its partitions, by its name; by default, all */
-  private async settleTopic(topic: string, only?: string): Promise<void> {
+  /** @param partitionFilter one of its partitions, by its name; by default, all */
+  private async reconcileTopic(topic: string, partitionFilter?: string): Promise<void> {
     const { cache } = this;
-    const partitions = [...readReplicas(cache.get(topicPath(topic))?.data ?? null)];
+    const partitions = [...decodeReplicas(cache.get(topicPath(topic))?.data ?? null)];
     const directory = partitionsPath(topic);
     // When that has come, it is the topic's turn again.
-    if (partitions.length > 0 && !cache.has(directory)) await this.write([{ op: 'create', path: directory }]);
+    if (partitions.length > 0 && !cache.has(directory)) await this.fencedWrite([{ op: 'create', path: directory }]);
     else {
-      const concerned = partitions.filter(([partition]) => only === undefined || only === String(partition));
-      await Promise.all(concerned.map(([partition, replicas]) => this.settle(topic, partition, replicas)));
+      const affected = partitions.filter(
+        ([partition]) => partitionFilter === undefined || partitionFilter === String(partition),
+      );
+      await Promise.all(affected.map(([partition, replicas]) => this.reconcilePartition(topic, partition, replicas)));
     }
   }
 
   /** Gives a partition another state if it needs one; otherwise tells all who have a copy what it is. */
-  private async settle(topic: string, partition: number, replicas: readonly number[]): Promise<void> {
-    const { cache, term, alive } = this;
+  private async reconcilePartition(topic: string, partition: number, replicas: readonly number[]): Promise<void> {
+    const { cache, term, liveBrokers } = this;
     const path = statePath(topic, partition);
     const node = cache.get(path);
-    const state = node ? readState(node.data) : null;
+    const state = node ? decodePartitionState(node.data) : null;
     if (node && !state) return this.client.world.log.warn(`${path} is not as Kafka writes it, and is left alone`);
-    const next = nextState(state, replicas, alive, term.epoch);
+    const next = nextPartitionState(state, replicas, liveBrokers, term.epoch);
     if (next) {
       const directory = partitionPath(topic, partition);
-      const isLeaderThere = { op: 'check', path: brokerPath(next.leader), version: -1 } as const;
-      await this.write([
-        ...(next.leader === NOBODY ? [] : [isLeaderThere]),
+      const checkLeaderAlive = { op: 'check', path: brokerPath(next.leader), version: -1 } as const;
+      await this.fencedWrite([
+        ...(next.leader === NO_LEADER ? [] : [checkLeaderAlive]),
         ...(cache.has(directory) ? [] : [{ op: 'create', path: directory } as const]),
         node
-          ? { op: 'setData', path, data: stateJson(next), version: node.stat.version }
-          : { op: 'create', path, data: stateJson(next) },
+          ? { op: 'setData', path, data: encodePartitionState(next), version: node.stat.version }
+          : { op: 'create', path, data: encodePartitionState(next) },
       ]);
     } else if (node && state) {
-      const order = { controllerEpoch: term.epoch, topic, partition, state, version: node.stat.version };
-      for (const id of replicas) if (alive.has(id)) this.tell(id, order);
+      const request = { controllerEpoch: term.epoch, topic, partition, state, version: node.stat.version };
+      for (const id of replicas) if (liveBrokers.has(id)) this.sendRequest(id, request);
     }
   }
 
   /** Does it all, if this still is the last term. */
-  private async write(steps: readonly Step[]): Promise<void> {
+  private async fencedWrite(steps: readonly Step[]): Promise<void> {
     try {
-      await this.client.multi([{ op: 'check', path: CONTROLLER_EPOCH, version: this.term.version }, ...steps]);
+      await this.client.multi([{ op: 'check', path: CONTROLLER_EPOCH_PATH, version: this.term.version }, ...steps]);
     } catch (error) {
-      if (!(error instanceof MultiException) || !BEHIND.has(error.code)) throw error;
+      if (!(error instanceof MultiException) || !STALE_CACHE_CODES.has(error.code)) throw error;
       if (error.failedStep === 0) this.stepDown();
     }
   }

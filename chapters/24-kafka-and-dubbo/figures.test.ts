@@ -1,15 +1,15 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
-import { topicJson, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
-import { controllerWakesUp } from '#24-kafka-and-dubbo/scenarios/zombie-controller.js';
+import { encodeTopic, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
+import { zombieController } from '#24-kafka-and-dubbo/scenarios/zombie-controller.js';
 import { ServiceRegistry } from '#24-kafka-and-dubbo/service-registry.js';
-import { decoded, encoded } from '#24-kafka-and-dubbo/service-url.js';
+import { urlDecode, urlEncode } from '#24-kafka-and-dubbo/service-url.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { isPing } from '#simulator/cluster/server/transcript.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText, grouped, wholeMs } from '#testing/harness/chapter-text.node.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, formatRoundedMs, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 const SESSION_TIMEOUT_MS = 6000;
@@ -18,7 +18,7 @@ const SESSION_TIMEOUT_MS = 6000;
 class Installation {
   readonly zoo = new SimulatedServer({
     seed: 7,
-    network: CALM_NETWORK,
+    network: IDEAL_NETWORK,
     config: { tickTimeMs: 2000, maxClientCnxns: 0 },
   });
   private entriesBefore = 0;
@@ -52,7 +52,7 @@ class Installation {
   }
 
   async startBroker(id: number): Promise<void> {
-    const options = { id, host: `w${id}`, port: 9092, tell: () => {} };
+    const options = { id, host: `w${id}`, port: 9092, sendRequest: () => {} };
     await this.zoo.settle(Broker.start(this.connector(`w${id}`), options));
     await this.zoo.simulation.runFor(100);
   }
@@ -65,7 +65,7 @@ class Installation {
       [3, 1, 2],
     ];
     const admin = await this.zoo.settle(this.zoo.connect('admin'));
-    const json = topicJson(Array.from({ length: partitions }, (_, index) => replicas[index % 3] ?? []));
+    const json = encodeTopic(Array.from({ length: partitions }, (_, index) => replicas[index % 3] ?? []));
     await this.zoo.settle(admin.create(topicPath('payments'), json));
     await this.zoo.simulation.runFor(2000);
   }
@@ -94,15 +94,15 @@ test('the tree of a Kafka', async () => {
 test('the names of a Dubbo', () => {
   const [name = ''] = TEXT.fenceAfter('what you see in the shell is this:');
   const [first = ''] = TEXT.fenceAfter('and a program that wants to call it reads the list:');
-  expect(decoded(name)).toBe(first.split(/ +/)[1]);
-  expect(encoded(decoded(name) ?? '')).toBe(name);
+  expect(urlDecode(name)).toBe(first.split(/ +/)[1]);
+  expect(urlEncode(urlDecode(name) ?? '')).toBe(name);
 });
 
 test('a controller that stands still', async () => {
   const storyOf = async (choices: Record<string, string>): Promise<string[][]> => {
-    const { entries } = await EnsembleRun.of(controllerWakesUp, { seed: 7, choices });
+    const { entries } = await EnsembleRun.of(zombieController, { seed: 7, choices });
     const said = entries.flatMap((entry) =>
-      entry.kind === 'program' ? [[wholeMs(entry.atMs), `\`${entry.machine}\``, entry.text]] : [],
+      entry.kind === 'program' ? [[formatRoundedMs(entry.atMs), `\`${entry.machine}\``, entry.text]] : [],
     );
     return said.slice(said.findIndex(([, , text]) => text?.startsWith('stands still')));
   };
@@ -163,7 +163,9 @@ test('what a new version of a service costs', async () => {
       await installation.provide(`p${index}`);
       await zoo.simulation.runFor(100);
     }
-    rows.push([providers, consumers, lists, urls].map((count) => (count < 10_000 ? `${count}` : grouped(count))));
+    rows.push(
+      [providers, consumers, lists, urls].map((count) => (count < 10_000 ? `${count}` : formatThousands(count))),
+    );
   }
   expect(TEXT.table('| providers | consumers | lists that are read | URLs in them |')).toEqual(rows);
 });

@@ -2,13 +2,13 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import {
-  brokerJson,
-  controllerJson,
-  readEpoch,
-  readReplicas,
-  readState,
-  stateJson,
-  topicJson,
+  decodeEpoch,
+  decodePartitionState,
+  decodeReplicas,
+  encodeBroker,
+  encodeController,
+  encodePartitionState,
+  encodeTopic,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -21,12 +21,12 @@ const STATE = '{"controller_epoch":2,"leader":3,"version":1,"leader_epoch":1,"is
 
 test('the nodes of a Kafka are written as it writes them', () => {
   proves('KD-01');
-  expect(JSON.parse(brokerJson({ host: '127.0.0.1', port: 9092 }, 1797977600321))).toEqual(JSON.parse(BROKER));
-  expect(JSON.parse(controllerJson(1, 1797977601862))).toEqual(JSON.parse(CONTROLLER));
+  expect(JSON.parse(encodeBroker({ host: '127.0.0.1', port: 9092 }, 1797977600321))).toEqual(JSON.parse(BROKER));
+  expect(JSON.parse(encodeController(1, 1797977601862))).toEqual(JSON.parse(CONTROLLER));
   proves('KD-03');
   const state = { leader: 3, leaderEpoch: 1, inSync: [3, 2], controllerEpoch: 2 };
-  expect(stateJson(state)).toBe(STATE);
-  expect(readState(Buffer.from(STATE))).toEqual(state);
+  expect(encodePartitionState(state)).toBe(STATE);
+  expect(decodePartitionState(Buffer.from(STATE))).toEqual(state);
 });
 
 test('the replicas of a topic are read, whatever version wrote them', () => {
@@ -36,8 +36,12 @@ test('the replicas of a topic are read, whatever version wrote them', () => {
     [1, 2, 3],
     [2, 3, 1],
   ];
-  for (const json of [TOPIC, topicJson(replicas), '{"version":1,"partitions":{"2":[2,3,1],"0":[3,1,2],"1":[1,2,3]}}']) {
-    expect(readReplicas(Buffer.from(json))).toEqual(new Map(replicas.entries()));
+  for (const json of [
+    TOPIC,
+    encodeTopic(replicas),
+    '{"version":1,"partitions":{"2":[2,3,1],"0":[3,1,2],"1":[1,2,3]}}',
+  ]) {
+    expect(decodeReplicas(Buffer.from(json))).toEqual(new Map(replicas.entries()));
   }
 });
 
@@ -52,11 +56,12 @@ test('what Kafka would not write is not taken for something else', () => {
     STATE.replace('[3,2]', '"3"'),
     STATE.replace('3', '-2'),
   ]) {
-    expect(readState(Buffer.from(text))).toBeNull();
-    expect(readReplicas(Buffer.from(text)).size).toBe(0);
+    expect(decodePartitionState(Buffer.from(text))).toBeNull();
+    expect(decodeReplicas(Buffer.from(text)).size).toBe(0);
   }
-  expect(readState(null)).toBeNull();
-  expect(readReplicas(Buffer.from('{"partitions":{"x":[1],"0":["1"],"1":[2]}}'))).toEqual(new Map([[1, [2]]]));
-  for (const text of ['', 'x', '-1', '1.5']) expect(() => readEpoch(Buffer.from(text))).toThrow('has no number in it');
-  expect(readEpoch(Buffer.from('7'))).toBe(7);
+  expect(decodePartitionState(null)).toBeNull();
+  expect(decodeReplicas(Buffer.from('{"partitions":{"x":[1],"0":["1"],"1":[2]}}'))).toEqual(new Map([[1, [2]]]));
+  for (const text of ['', 'x', '-1', '1.5'])
+    expect(() => decodeEpoch(Buffer.from(text))).toThrow('has no number in it');
+  expect(decodeEpoch(Buffer.from('7'))).toBe(7);
 });

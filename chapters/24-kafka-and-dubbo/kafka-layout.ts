@@ -10,16 +10,16 @@
  * @apache kafka.zk.ZkData
  */
 import type { Buffer } from 'node:buffer';
-import { wholeNumber } from '#runtime/option-validation.js';
+import { integerInRange } from '#runtime/option-validation.js';
 
-export const CONTROLLER = '/controller';
-export const CONTROLLER_EPOCH = '/controller_epoch';
-export const BROKERS = '/brokers';
-export const BROKER_IDS = '/brokers/ids';
-export const TOPICS = '/brokers/topics';
+export const CONTROLLER_PATH = '/controller';
+export const CONTROLLER_EPOCH_PATH = '/controller_epoch';
+export const BROKERS_PATH = '/brokers';
+export const BROKER_IDS_PATH = '/brokers/ids';
+export const TOPICS_PATH = '/brokers/topics';
 
-export const brokerPath = (id: number): string => `${BROKER_IDS}/${id}`;
-export const topicPath = (topic: string): string => `${TOPICS}/${topic}`;
+export const brokerPath = (id: number): string => `${BROKER_IDS_PATH}/${id}`;
+export const topicPath = (topic: string): string => `${TOPICS_PATH}/${topic}`;
 export const partitionsPath = (topic: string): string => `${topicPath(topic)}/partitions`;
 export const partitionPath = (topic: string, partition: number): string => `${partitionsPath(topic)}/${partition}`;
 export const statePath = (topic: string, partition: number): string => `${partitionPath(topic, partition)}/state`;
@@ -31,7 +31,7 @@ export interface BrokerAddress {
 
 /** Who leads a partition. */
 export interface PartitionState {
-  /** The id of a broker, or `NOBODY`. */
+  /** The id of a broker, or `NO_LEADER`. */
   readonly leader: number;
   /** Grows whenever a controller changes the state. */
   readonly leaderEpoch: number;
@@ -41,11 +41,11 @@ export interface PartitionState {
   readonly controllerEpoch: number;
 }
 
-export const NOBODY = -1;
+export const NO_LEADER = -1;
 
 // ---------------------------------------------------------------------------------------------- to write
 
-export function brokerJson({ host, port }: BrokerAddress, nowMs: number): string {
+export function encodeBroker({ host, port }: BrokerAddress, nowMs: number): string {
   const common = {
     version: 5,
     host,
@@ -57,50 +57,55 @@ export function brokerJson({ host, port }: BrokerAddress, nowMs: number): string
   return JSON.stringify({ ...common, listener_security_protocol_map: { PLAINTEXT: 'PLAINTEXT' }, features: {} });
 }
 
-export const controllerJson = (brokerid: number, nowMs: number): string =>
+export const encodeController = (brokerid: number, nowMs: number): string =>
   JSON.stringify({ version: 1, brokerid, timestamp: String(nowMs) });
 
 /** @param replicas for each partition, the brokers that have a copy; the first one leads when it can */
-export const topicJson = (replicas: readonly (readonly number[])[]): string =>
+export const encodeTopic = (replicas: readonly (readonly number[])[]): string =>
   JSON.stringify({ version: 2, partitions: { ...replicas }, adding_replicas: {}, removing_replicas: {} });
 
-export const stateJson = ({ leader, leaderEpoch, inSync, controllerEpoch }: PartitionState): string =>
+export const encodePartitionState = ({ leader, leaderEpoch, inSync, controllerEpoch }: PartitionState): string =>
   JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: leaderEpoch, isr: inSync });
 
 // ----------------------------------------------------------------------------------------------- to read
 
 /** @throws {Error} it is no number: then nobody can tell an old controller from a new one */
-export function readEpoch(data: Buffer | null): number {
+export function decodeEpoch(data: Buffer | null): number {
   const text = String(data);
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new Error(
-    `${CONTROLLER_EPOCH} has no number in it, so no controller can be elected: set it to the last one, or 0`,
+    `${CONTROLLER_EPOCH_PATH} has no number in it, so no controller can be elected: set it to the last one, or 0`,
   );
 }
 
 /** @returns the brokers that have a copy of each partition; nothing when the node is not as Kafka writes it */
-export function readReplicas(data: Buffer | null): Map<number, readonly number[]> {
-  const partitions = fieldsOf(fieldsOf(parsed(data)).partitions);
+export function decodeReplicas(data: Buffer | null): Map<number, readonly number[]> {
+  const partitions = fieldsOf(fieldsOf(parseJsonOrNull(data)).partitions);
   const entries = Object.entries(partitions).map(([partition, brokers]) => [Number(partition), brokers] as const);
-  return new Map(entries.filter((entry): entry is [number, number[]] => ID.matches(entry[0]) && areIds(entry[1])));
+  return new Map(entries.filter((entry): entry is [number, number[]] => ID.matches(entry[0]) && isIdArray(entry[1])));
 }
 
 /** @returns null when the node is not as Kafka writes it */
-export function readState(data: Buffer | null): PartitionState | null {
-  const { leader, leader_epoch: leaderEpoch, isr: inSync, controller_epoch: controllerEpoch } = fieldsOf(parsed(data));
-  if (!(leader === NOBODY || ID.matches(leader)) || !ID.matches(leaderEpoch) || !ID.matches(controllerEpoch))
+export function decodePartitionState(data: Buffer | null): PartitionState | null {
+  const {
+    leader,
+    leader_epoch: leaderEpoch,
+    isr: inSync,
+    controller_epoch: controllerEpoch,
+  } = fieldsOf(parseJsonOrNull(data));
+  if (!(leader === NO_LEADER || ID.matches(leader)) || !ID.matches(leaderEpoch) || !ID.matches(controllerEpoch))
     return null;
-  return areIds(inSync) ? ({ leader, leaderEpoch, inSync, controllerEpoch } as PartitionState) : null;
+  return isIdArray(inSync) ? ({ leader, leaderEpoch, inSync, controllerEpoch } as PartitionState) : null;
 }
 
-const ID = wholeNumber(0, 0x7fff_ffff);
+const ID = integerInRange(0, 0x7fff_ffff);
 
-const areIds = (value: unknown): value is number[] => Array.isArray(value) && value.every(ID.matches);
+const isIdArray = (value: unknown): value is number[] => Array.isArray(value) && value.every(ID.matches);
 
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 
-function parsed(data: Buffer | null): unknown {
+function parseJsonOrNull(data: Buffer | null): unknown {
   try {
     return JSON.parse(String(data));
   } catch {

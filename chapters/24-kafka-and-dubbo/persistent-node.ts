@@ -3,16 +3,16 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 
-export interface KeptNode {
+export interface PersistentNodeOptions {
   /** Its parent is there. */
   readonly path: string;
   readonly data: string;
   /** Ends the care for it, and leaves it where it is. */
   readonly signal?: AbortSignal;
   /** Is called when it is there. */
-  isThere(): void;
+  onCreated(): void;
 }
 
 /**
@@ -20,16 +20,19 @@ export interface KeptNode {
  * or another program with the same name.
  * @throws {OperationError} SessionExpired, in the end. It returns when the client is closed
  */
-export async function keepNode(client: ZooKeeper, { path, data, signal, isThere }: KeptNode): Promise<void> {
+export async function maintainEphemeralNode(
+  client: ZooKeeper,
+  { path, data, signal, onCreated }: PersistentNodeOptions,
+): Promise<void> {
   for await (const _ of client.changes(path, { ...(signal && { signal }) })) {
     const stat = await client.exists(path);
     if (stat && stat.ephemeralOwner !== client.sessionId) continue;
     try {
       if (!stat) await client.create(path, data, { mode: CreateMode.ephemeral });
-      isThere();
+      onCreated();
     } catch (error) {
       // The next event tells of whoever was quicker.
-      if (!isCode(error, ErrorCode.NodeExists)) throw error;
+      if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
     }
   }
 }

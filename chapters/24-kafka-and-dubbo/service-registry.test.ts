@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { ServiceRegistry } from '#24-kafka-and-dubbo/service-registry.js';
-import { type Category, decoded, encoded } from '#24-kafka-and-dubbo/service-url.js';
+import { type Category, urlDecode, urlEncode } from '#24-kafka-and-dubbo/service-url.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -102,8 +102,8 @@ test('a consumer that has lost its session goes on with the list it has, and the
 test('names are encoded as Java does it, and what is no such name is passed over', async () => {
   proves('KD-07');
   const text = "empty://a b/shop.Payout?note=(it's!)~*-_.é+%";
-  expect(encoded(text)).toBe('empty%3A%2F%2Fa+b%2Fshop.Payout%3Fnote%3D%28it%27s%21%29%7E*-_.%C3%A9%2B%25');
-  expect(decoded(encoded(text))).toBe(text);
+  expect(urlEncode(text)).toBe('empty%3A%2F%2Fa+b%2Fshop.Payout%3Fnote%3D%28it%27s%21%29%7E*-_.%C3%A9%2B%25');
+  expect(urlDecode(urlEncode(text))).toBe(text);
   const shop = await Shop.start();
   await shop.provide('w1');
   const admin = await shop.zoo.settle(shop.zoo.connect('admin'));

@@ -12,20 +12,20 @@
  * @apache dubbo.registry.zookeeper.ZookeeperRegistry
  */
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { LastingSession } from '#23-load-balancing/renewing-session.js';
-import { keepNode } from '#24-kafka-and-dubbo/persistent-node.js';
-import { type Category, decoded, directoryOf, encoded } from '#24-kafka-and-dubbo/service-url.js';
+import { RenewingSession } from '#23-load-balancing/renewing-session.js';
+import { maintainEphemeralNode } from '#24-kafka-and-dubbo/persistent-node.js';
+import { type Category, categoryPath, urlDecode, urlEncode } from '#24-kafka-and-dubbo/service-url.js';
 
 /** Is called with each list when it has changed: URLs, in no order. */
-export type Notify = (category: Category, urls: readonly string[]) => void;
+export type NotifyListener = (category: Category, urls: readonly string[]) => void;
 
-const FOLLOWED: readonly Category[] = ['providers', 'configurators', 'routers'];
+const SUBSCRIBED_CATEGORIES: readonly Category[] = ['providers', 'configurators', 'routers'];
 
 export class ServiceRegistry implements AsyncDisposable {
-  private readonly session: LastingSession;
+  private readonly session: RenewingSession;
   private readonly root: string;
 
-  private constructor(session: LastingSession, root: string) {
+  private constructor(session: RenewingSession, root: string) {
     this.session = session;
     this.root = root;
   }
@@ -35,7 +35,7 @@ export class ServiceRegistry implements AsyncDisposable {
    * @param root which programs see each other
    */
   static async open(connect: () => Promise<ZooKeeper>, root = '/dubbo'): Promise<ServiceRegistry> {
-    return new ServiceRegistry(await LastingSession.open(connect), root);
+    return new ServiceRegistry(await RenewingSession.open(connect), root);
   }
 
   /**
@@ -45,7 +45,7 @@ export class ServiceRegistry implements AsyncDisposable {
    * @throws {InvalidArgumentError} (as a rejection)
    */
   async provide(url: string): Promise<void> {
-    await this.list(url, 'providers');
+    await this.register(url, 'providers');
   }
 
   /**
@@ -53,9 +53,11 @@ export class ServiceRegistry implements AsyncDisposable {
    * @param url who it is: `consumer://alice/shop.Payout?application=shop`
    * @returns when each list was told once
    */
-  async consume(url: string, notify: Notify): Promise<void> {
-    await this.list(url, 'consumers');
-    await Promise.all(FOLLOWED.map((category) => this.follow(directoryOf(this.root, url, category), category, notify)));
+  async consume(url: string, notify: NotifyListener): Promise<void> {
+    await this.register(url, 'consumers');
+    await Promise.all(
+      SUBSCRIBED_CATEGORIES.map((category) => this.subscribe(categoryPath(this.root, url, category), category, notify)),
+    );
   }
 
   /** Ends the session: the program leaves all lists at once. */
@@ -67,38 +69,41 @@ export class ServiceRegistry implements AsyncDisposable {
     return this.close();
   }
 
-  private list(url: string, category: Category): Promise<void> {
-    const directory = directoryOf(this.root, url, category);
-    const path = `${directory}/${encoded(url)}`;
-    return this.keepOn(path, async (client, isThere) => {
+  private register(url: string, category: Category): Promise<void> {
+    const directory = categoryPath(this.root, url, category);
+    const path = `${directory}/${urlEncode(url)}`;
+    return this.runInEverySession(path, async (client, onCreated) => {
       await client.ensurePath(directory);
-      await keepNode(client, { path, data: new URL(url).hostname, isThere });
+      await maintainEphemeralNode(client, { path, data: new URL(url).hostname, onCreated });
     });
   }
 
-  private follow(directory: string, category: Category, notify: Notify): Promise<void> {
-    return this.keepOn(directory, async (client, isTold) => {
+  private subscribe(directory: string, category: Category, notify: NotifyListener): Promise<void> {
+    return this.runInEverySession(directory, async (client, onNotified) => {
       await client.ensurePath(directory);
       for await (const _ of client.changes(directory)) {
         const { children } = await client.getChildren(directory);
         notify(
           category,
-          children.flatMap((name) => decoded(name) ?? []),
+          children.flatMap((name) => urlDecode(name) ?? []),
         );
-        isTold();
+        onNotified();
       }
     });
   }
 
   /**
    * Does something that lasts, in each session anew.
-   * @returns when it has called `isBegun` first
+   * @returns when it has called `onStarted` first
    */
-  private keepOn(path: string, run: (client: ZooKeeper, isBegun: () => void) => Promise<void>): Promise<void> {
+  private runInEverySession(
+    path: string,
+    run: (client: ZooKeeper, onStarted: () => void) => Promise<void>,
+  ): Promise<void> {
     const { session } = this;
-    return new Promise((isBegun, reject) => {
+    return new Promise((onStarted, reject) => {
       session
-        .persist((client) => run(client, isBegun))
+        .runWithRetry((client) => run(client, onStarted))
         .catch((error: unknown) => {
           if (!session.isClosed) session.world.log.error(`${path} is not looked after any more`, error);
           reject(error);

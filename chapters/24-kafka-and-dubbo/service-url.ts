@@ -11,11 +11,11 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 /** What is listed of each service: who offers it, who calls it, and what administrators have changed about it. */
 export type Category = 'providers' | 'consumers' | 'configurators' | 'routers';
 
-export const directoryOf = (root: string, url: string, category: Category): string =>
-  `${root}/${encoded(serviceOf(url))}/${category}`;
+export const categoryPath = (root: string, url: string, category: Category): string =>
+  `${root}/${urlEncode(serviceInterfaceOf(url))}/${category}`;
 
 /** @returns the interface that a URL is about */
-function serviceOf(url: string): string {
+function serviceInterfaceOf(url: string): string {
   const { hostname, pathname } = URL.canParse(url) ? new URL(url) : { hostname: '', pathname: '' };
   if (hostname !== '' && pathname.length > 1) return pathname.slice(1);
   throw new InvalidArgumentError(
@@ -24,13 +24,13 @@ function serviceOf(url: string): string {
 }
 
 /** In the form of Java's URLEncoder, since a node that is called otherwise is another node. */
-export const encoded = (text: string): string =>
+export const urlEncode = (text: string): string =>
   encodeURIComponent(text)
     .replaceAll('%20', '+')
-    .replaceAll(/[!'()~]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+    .replaceAll(/[!'()~]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`);
 
 /** @returns null when the name of the node is no encoded URL */
-export function decoded(name: string): string | null {
+export function urlDecode(name: string): string | null {
   try {
     return decodeURIComponent(name.replaceAll('+', ' '));
   } catch {

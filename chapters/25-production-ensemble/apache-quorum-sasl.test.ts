@@ -40,15 +40,15 @@ QuorumLearner { ${MODULE} required username="zoo" password="secret"; };\n`,
       await client.close();
       return children.sort();
     };
-    await Promise.all([zoo.startApache(2, { properties }), zoo.startOurs(3)]);
-    expect(await zoo.allServe(), 'ours leads, with the higher number').toBe(3);
-    await zoo.startOurs(1);
-    await zoo.allServe();
+    await Promise.all([zoo.startApache(2, { properties }), zoo.startZoowalk(3)]);
+    expect(await zoo.waitUntilServing(), 'ours leads, with the higher number').toBe(3);
+    await zoo.startZoowalk(1);
+    await zoo.waitUntilServing();
     await write('/payout');
     // Both know all: so the higher number leads.
     for (const id of [1, 2]) expect(await childrenAt(id)).toEqual(['payout', 'zookeeper']);
     await zoo.kill(3);
-    expect(await zoo.allServe(), "Apache's leads").toBe(2);
+    expect(await zoo.waitUntilServing(), "Apache's leads").toBe(2);
     await write('/payout-2');
     for (const id of [1, 2]) expect(await childrenAt(id)).toEqual(['payout', 'payout-2', 'zookeeper']);
     proves('QS-1', 'QS-3', 'CF-35');

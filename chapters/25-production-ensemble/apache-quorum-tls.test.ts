@@ -25,8 +25,8 @@ describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours",
       'ssl.quorum.keyStore.location': join(folder, 'own.pem'),
       'ssl.quorum.trustStore.location': join(folder, 'ca.pem'),
     });
-    await Promise.all([zoo.startApache(1), zoo.startOurs(2), zoo.startOurs(3)]);
-    await zoo.allServe();
+    await Promise.all([zoo.startApache(1), zoo.startZoowalk(2), zoo.startZoowalk(3)]);
+    await zoo.waitUntilServing();
     const write = async (path: string): Promise<void> => {
       const client = await connect(zoo.connectString);
       await client.create(path, 'for alice');
@@ -35,7 +35,7 @@ describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours",
     await write('/payout');
     // Without one of ours, the others need each other.
     await zoo.kill(3);
-    await zoo.allServe();
+    await zoo.waitUntilServing();
     await write('/payout-2');
     for (const id of [1, 2]) {
       const client = await connect(`127.0.0.1:${zoo.member(id).clientPort}`);

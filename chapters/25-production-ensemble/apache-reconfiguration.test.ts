@@ -10,9 +10,9 @@ import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { runZkCliCommand } from '#testing/peers/zk-cli.node.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, eventually, type Implementation } from '#testing/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const SETTINGS = {
@@ -24,22 +24,22 @@ const SETTINGS = {
   skipACL: 'yes',
 };
 const IDS = [1, 2, 3, 4];
-const other = (maker: Maker): Maker => (maker === 'ours' ? 'apache' : 'ours');
+const other = (maker: Implementation): Implementation => (maker === 'ours' ? 'apache' : 'ours');
 
 describeWithPeers([peers.apacheServer, peers.zkCli], 'an ensemble of two makers', () => {
-  test.each<{ leads: Maker }>([{ leads: 'ours' }, { leads: 'apache' }])(
+  test.each<{ leads: Implementation }>([{ leads: 'ours' }, { leads: 'apache' }])(
     'changes while clients write: $leads leads first',
     async ({ leads }) => {
-      const makers = new Map<number, Maker>(IDS.map((id) => [id, id === 3 ? leads : other(leads)]));
+      const makers = new Map<number, Implementation>(IDS.map((id) => [id, id === 3 ? leads : other(leads)]));
       await using zoo = await EnsembleUnderTest.plan(IDS, [], SETTINGS, [4]);
-      const start = (id: number) => zoo.start(id, makers.get(id) as Maker);
+      const start = (id: number) => zoo.start(id, makers.get(id) as Implementation);
       // Of two that know nothing, the higher number leads.
       await Promise.all([1, 3].map(start));
-      expect(await zoo.allServe()).toBe(3);
+      expect(await zoo.waitUntilServing()).toBe(3);
       for (const id of [2, 4]) await start(id);
-      await zoo.allServe();
+      await zoo.waitUntilServing();
       const load = await EnsembleLoad.start(zoo.connectString, '/load');
-      await load.writes(50);
+      await load.waitForWrites(50);
       await using admin = await connect(zoo.connectString, { sessionTimeoutMs: 30_000 });
 
       /** Waits until all show the same list. @returns it */
@@ -58,32 +58,32 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'an ensemble of two makers'
           await admin.until('connected');
           isKnown = await admin.reconfigure(wanted).then(() => true, isUnknown);
         }
-        await zoo.allServe();
-        await load.writes(50);
+        await zoo.waitUntilServing();
+        await load.waitForWrites(50);
         return agreed();
       };
 
       // By Apache's shell, to whichever server.
-      const joined = await runZkCliCommand({ port: zoo.member(1).clientPort }, 'reconfig', '-add', zoo.lineOf(4));
+      const joined = await runZkCliCommand({ port: zoo.member(1).clientPort }, 'reconfig', '-add', zoo.serverSpecOf(4));
       expect(joined.stdout).toContain('Committed new configuration:');
-      expect(await agreed()).toContain(zoo.lineOf(4));
+      expect(await agreed()).toContain(zoo.serverSpecOf(4));
 
       // The leader goes, and stays as one that follows.
       expect(await change({ leaving: [3] })).not.toContain('server.3=');
-      expect(await zoo.modeOf(3, GUARD_MS)).toBe('follower');
-      expect(await change({ joining: [zoo.lineOf(3), zoo.lineOf(1, 'observer')] })).toContain(
-        zoo.lineOf(1, 'observer'),
+      expect(await zoo.modeOf(3, HANG_TIMEOUT_MS)).toBe('follower');
+      expect(await change({ joining: [zoo.serverSpecOf(3), zoo.serverSpecOf(1, 'observer')] })).toContain(
+        zoo.serverSpecOf(1, 'observer'),
       );
-      expect(await zoo.modeOf(1, GUARD_MS)).toBe('observer');
-      const last = await change({ joining: [zoo.lineOf(1)] });
+      expect(await zoo.modeOf(1, HANG_TIMEOUT_MS)).toBe('observer');
+      const last = await change({ joining: [zoo.serverSpecOf(1)] });
 
       const acknowledged = await load.stop();
       await admin.close();
       for (const id of IDS) await zoo.kill(id);
-      await Promise.all(IDS.map((id) => zoo.start(id, other(makers.get(id) as Maker))));
-      await zoo.allServe();
+      await Promise.all(IDS.map((id) => zoo.start(id, other(makers.get(id) as Implementation))));
+      await zoo.waitUntilServing();
       expect(await agreed()).toBe(last);
-      const tree = await treeOfAll(zoo);
+      const tree = await readConvergedTree(zoo);
       expect(acknowledged.filter((path) => !(path in tree))).toEqual([]);
       proves('RC-05', 'RC-07', 'RC-12', 'RC-13', 'ZB-21', 'ZB-22', 'FI-2');
     },

@@ -73,10 +73,16 @@ class Server {
   }
 
   store(): ConfigurationFiles {
-    const { quorum: inForce, myId: id, configFile, server } = this.read();
+    const { quorum: committed, myId: id, configFile, server } = this.read();
     const clientAddress = { host: server.clientPortAddress, port: server.clientPort };
-    const failed = (error: unknown): void => void this.failures.push(error);
-    return new ConfigurationFiles(this.machine.world, { id, zooCfg: configFile ?? '', inForce, clientAddress, failed });
+    const onFailure = (error: unknown): void => void this.failures.push(error);
+    return new ConfigurationFiles(this.machine.world, {
+      id,
+      zooCfg: configFile ?? '',
+      committed,
+      clientAddress,
+      onFailure,
+    });
   }
 
   /** Waits until the queued writes are durable. */
@@ -85,7 +91,7 @@ class Server {
   }
 
   keepInForce(inForce: QuorumVerifier, store = this.store()): Promise<void> {
-    store.keepInForce(inForce);
+    store.saveCommitted(inForce);
     return this.flush(store);
   }
 }
@@ -124,7 +130,7 @@ describe('when a configuration is in force', () => {
   test('what was proposed before is forgotten, and what is newer stays', async () => {
     const server = new Server();
     const store = server.store();
-    store.keepProposed(configuration('7', 1, 2));
+    store.saveProposed(configuration('7', 1, 2));
     await server.keepInForce(configuration('5', 1, 2, 3), store);
     expect(server.read()).toMatchObject({ quorum: { version: 5n }, lastSeenQuorum: { version: 7n } });
     await server.keepInForce(configuration('7', 1, 2), store);
@@ -145,10 +151,10 @@ test('whenever the power fails, the newest list that was kept is found', async (
     const next = configuration('100000009', 1, 4, 5);
     let kept = 5n;
     const change = async (): Promise<void> => {
-      store.keepProposed(next);
+      store.saveProposed(next);
       await store.pending;
       kept = next.version;
-      store.keepInForce(next);
+      store.saveCommitted(next);
       await store.pending;
       isDone = true;
       server.machine.crash();
@@ -170,7 +176,7 @@ describe('a server that is in no list yet', () => {
   test('keeps its own, until it is in one', async () => {
     const server = new Server();
     const store = server.store();
-    store.keepProposed(configuration('5', 2, 3));
+    store.saveProposed(configuration('5', 2, 3));
     await server.keepInForce(configuration('5', 2, 3), store);
     expect(server.names).toEqual(['zoo.cfg']);
     await server.keepInForce(configuration('6', 1, 2, 3), store);
@@ -197,7 +203,7 @@ test('a list that can’t be written counts for nothing, unless it only has anot
   expect(server.machine.logEntries.at(-1)?.message).toMatch(/can’t be written; it says the same/);
   expect(await server.simulation.settle(store.probe())).toBeInstanceOf(DiskError);
   expect([store.pending, server.failures]).toEqual([null, []]);
-  store.keepProposed(configuration('6', 1, 2));
+  store.saveProposed(configuration('6', 1, 2));
   await expect(server.flush(store)).rejects.toThrow(DiskError);
   expect(server.failures).toEqual([expect.any(DiskError)]);
   // The barrier stays up, even when the disk has room again.
@@ -213,9 +219,9 @@ test.skipIf(isWindows)(
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const zooCfg = `${folder}/zoo.cfg`;
     writeFileSync(zooCfg, OWN_LIST, { mode: 0o600 });
-    const owner = { id: serverId(1n), zooCfg, inForce: configuration('0', 1, 2, 3), clientAddress: null };
-    const files = new ConfigurationFiles(realWorld(), { ...owner, failed: () => {} });
-    files.keepInForce(configuration('100000000', 1, 2, 3));
+    const owner = { id: serverId(1n), zooCfg, committed: configuration('0', 1, 2, 3), clientAddress: null };
+    const files = new ConfigurationFiles(realWorld(), { ...owner, onFailure: () => {} });
+    files.saveCommitted(configuration('100000000', 1, 2, 3));
     await files.pending;
     expect([zooCfg, `${zooCfg}.bak`].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600]);
   },

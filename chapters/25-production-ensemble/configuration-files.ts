@@ -20,7 +20,7 @@ import { Buffer } from 'node:buffer';
 import { PropertiesEditor } from 'properties-file/editor';
 import { type Address, type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
-import { textOfFile } from '#07-standalone-startup/config/config-entries.js';
+import { decodeConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { isQuorumKey } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -31,18 +31,18 @@ import { probeReplacement, replaceFileAsync } from '#runtime/atomic-file.js';
 import { isWildcard } from '#runtime/network-error.js';
 
 /** Where a configuration is that was proposed, and not known to be agreed to when the server went down. */
-export const nextFile = (zooCfg: string): string => `${zooCfg}.dynamic.next`;
+export const nextConfigPath = (zooCfg: string): string => `${zooCfg}.dynamic.next`;
 
 export interface ConfigurationOwner {
   readonly id: ServerId;
   /** An absolute path. */
   readonly zooCfg: string;
   /** What the files say now. */
-  readonly inForce: QuorumVerifier;
+  readonly committed: QuorumVerifier;
   /** Where its clients connect, unless its server line says it; null: with TLS only. */
   readonly clientAddress: Address | null;
   /** Called when a configuration can't be written. Nothing is written after that. */
-  readonly failed: (error: unknown) => void;
+  readonly onFailure: (error: unknown) => void;
 }
 
 /** A store whose writes complete after its calls have returned. */
@@ -57,7 +57,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
   private readonly log: Log;
   private readonly owner: ConfigurationOwner;
   /** The last one that is on the disk. */
-  private kept: QuorumVerifier;
+  private lastSaved: QuorumVerifier;
   /** Whether this server has gone by a configuration that an ensemble had agreed to. */
   private isMember: boolean;
 
@@ -65,23 +65,23 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     this.disk = disk;
     this.log = log;
     this.owner = owner;
-    this.kept = owner.inForce;
-    this.isMember = owner.inForce.version > 0n;
+    this.lastSaved = owner.committed;
+    this.isMember = owner.committed.version > 0n;
   }
 
-  keepProposed(configuration: QuorumVerifier): void {
-    this.keep(configuration, () => this.write(nextFile(this.owner.zooCfg), linesOf(configuration)));
+  saveProposed(configuration: QuorumVerifier): void {
+    this.enqueueSave(configuration, () => this.write(nextConfigPath(this.owner.zooCfg), linesOf(configuration)));
   }
 
-  keepInForce(configuration: QuorumVerifier): void {
-    this.keep(configuration, async () => {
+  saveCommitted(configuration: QuorumVerifier): void {
+    this.enqueueSave(configuration, async () => {
       const dynamic = `${this.owner.zooCfg}.dynamic.${hex(configuration.version)}`;
       await this.write(
         dynamic,
         linesOf(configuration).filter((line) => !line.startsWith('version=')),
       );
-      await this.pointTo(dynamic, configuration);
-      await this.forgetProposed(configuration);
+      await this.editStaticConfig(dynamic, configuration);
+      await this.removeNextConfig(configuration);
       this.isMember = true;
     });
   }
@@ -89,7 +89,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
   probe(): Promise<DiskError | null> {
     return this.enqueue(async () => {
       try {
-        await probeReplacement(this.disk, nextFile(this.owner.zooCfg), latin1(this.kept.toText()));
+        await probeReplacement(this.disk, nextConfigPath(this.owner.zooCfg), encodeLatin1(this.lastSaved.toText()));
         return null;
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
@@ -98,15 +98,15 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     });
   }
 
-  private keep(configuration: QuorumVerifier, write: () => Promise<void>): void {
+  private enqueueSave(configuration: QuorumVerifier, write: () => Promise<void>): void {
     void this.enqueue(async () => {
       // A new server hears of the ensemble before it is in it. With that list it could not start again.
       if (!this.isMember && !configuration.allMembers.has(this.owner.id)) return;
       try {
         await write();
-        this.kept = configuration;
+        this.lastSaved = configuration;
       } catch (error) {
-        if (!(error instanceof DiskError) || !configuration.equals(this.kept)) throw error;
+        if (!(error instanceof DiskError) || !configuration.equals(this.lastSaved)) throw error;
         this.log.warn(
           'the list of servers can’t be written; it says the same as before, so this server goes on',
           error,
@@ -121,26 +121,26 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     const pending = result.then(() => {
       if (this.pending === pending) this.pending = null;
     });
-    pending.catch(this.owner.failed);
+    pending.catch(this.owner.onFailure);
     this.pending = pending;
     return result;
   }
 
   private write(path: string, lines: readonly string[]): Promise<void> {
-    return replaceFileAsync(this.disk, path, latin1(lines.map((line) => `${line}\n`).join('')));
+    return replaceFileAsync(this.disk, path, encodeLatin1(lines.map((line) => `${line}\n`).join('')));
   }
 
-  private async pointTo(dynamic: string, configuration: QuorumVerifier): Promise<void> {
+  private async editStaticConfig(dynamic: string, configuration: QuorumVerifier): Promise<void> {
     const { id, zooCfg, clientAddress } = this.owner;
     const bytes = await this.disk.readFileAsync(zooCfg);
-    const editor = new PropertiesEditor(textOfFile(bytes));
+    const editor = new PropertiesEditor(decodeConfigFile(bytes));
     const keys = new Set(editor.getProperties().map(({ key }) => key));
     if (!keys.has('dynamicConfigFile')) await replaceFileAsync(this.disk, `${zooCfg}.bak`, bytes, zooCfg);
     const isInServerLine = configuration.allMembers.get(id)?.clientAddress != null;
     for (const key of keys) {
-      const isOfList = isQuorumKey(key) || key === 'peerType' || key === 'dynamicConfigFile';
-      const isOfClients = key === 'clientPort' || key === 'clientPortAddress';
-      if (!isOfList && !(isOfClients && isInServerLine)) continue;
+      const isMembershipKey = isQuorumKey(key) || key === 'peerType' || key === 'dynamicConfigFile';
+      const isClientKey = key === 'clientPort' || key === 'clientPortAddress';
+      if (!isMembershipKey && !(isClientKey && isInServerLine)) continue;
       // Of several lines with this key, the last one goes first. Comments stay where they are.
       while (editor.delete(key, { deleteLeadingNodes: false }));
     }
@@ -149,14 +149,14 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
       if (!isWildcard(clientAddress.host)) lines.unshift(`clientPortAddress=${clientAddress.host}`);
       lines.unshift(`clientPort=${clientAddress.port}`);
     }
-    await replaceFileAsync(this.disk, zooCfg, latin1([editor.format().trimEnd(), ...lines].join('\n')), zooCfg);
+    await replaceFileAsync(this.disk, zooCfg, encodeLatin1([editor.format().trimEnd(), ...lines].join('\n')), zooCfg);
   }
 
   /** It is in force now, or was overtaken. */
-  private async forgetProposed({ version }: QuorumVerifier): Promise<void> {
-    const path = nextFile(this.owner.zooCfg);
+  private async removeNextConfig({ version }: QuorumVerifier): Promise<void> {
+    const path = nextConfigPath(this.owner.zooCfg);
     try {
-      const text = textOfFile(await this.disk.readFileAsync(path));
+      const text = decodeConfigFile(await this.disk.readFileAsync(path));
       const [, proposed = '0'] = /^version=([\da-f]+)$/m.exec(text) ?? [];
       if (BigInt(`0x${proposed}`) <= version) await this.disk.removeAsync(path);
     } catch (error) {
@@ -168,7 +168,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
 const linesOf = (configuration: QuorumVerifier): string[] => configuration.toText().trimEnd().split('\n');
 
 /** As Java reads it: other characters are written out. */
-const latin1 = (text: string): Buffer =>
+const encodeLatin1 = (text: string): Buffer =>
   Buffer.from(
     text.replace(/[^\0-\xff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
     'latin1',

@@ -6,7 +6,7 @@ import {
   type SimulatedEnsembleOptions,
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -70,7 +70,7 @@ test('where the servers are', async () => {
     ['the same, and the third one leads', 40, 'aab'],
     ['three cities, 40 ms apart', 40, 'abc'],
   ] as const) {
-    const serving = await ServingEnsemble.start({ network: { latencyMs: [0.2, 0.2] } });
+    const serving = await RecordedEnsemble.start({ network: { latencyMs: [0.2, 0.2] } });
     const { network } = serving.zoo.simulation;
     for (const one of [1, 2, 3]) {
       for (const other of [1, 2, 3].filter((id) => sites[id - 1] !== sites[one - 1]))
@@ -80,7 +80,7 @@ test('where the servers are', async () => {
     for (const to of [3, 2]) {
       const client = await serving.client(`w${to}`, to);
       const writes: number[] = [];
-      for (let i = 0; i < 15; i++) writes.push(await serving.timeOf(() => client.setData('/payout', 'batch=8')));
+      for (let i = 0; i < 15; i++) writes.push(await serving.measureMs(() => client.setData('/payout', 'batch=8')));
       times.push(`${Math.round(median(writes))} ms`);
     }
     rows.push([name, ...times]);
@@ -117,7 +117,7 @@ test('the order of restarts', async () => {
     [1, 2, 3],
     [3, 2, 1],
   ]) {
-    const { zoo } = await ServingEnsemble.start();
+    const { zoo } = await RecordedEnsemble.start();
     const leaders = [zoo.leader];
     for (const id of order) {
       await zoo.settle(zoo.member(id).stop());
@@ -138,7 +138,7 @@ async function afterABadDay(): Promise<{
   zoo: SimulatedEnsemble;
   batchAt: (id: number) => Promise<string | undefined>;
 }> {
-  const serving = await ServingEnsemble.start();
+  const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   const w1 = await serving.client('w1', 3);
   await zoo.settle(zoo.member(1).stop());

@@ -25,13 +25,13 @@ import { isLoopback, isWildcard } from '#runtime/network-error.js';
 /** Where a server keeps its configurations. When a call returns, a power cut can't undo it. */
 export interface ConfigurationStore {
   /** @throws {DiskError} */
-  keepProposed(configuration: QuorumVerifier): void;
+  saveProposed(configuration: QuorumVerifier): void;
   /** @throws {DiskError} */
-  keepInForce(configuration: QuorumVerifier): void;
+  saveCommitted(configuration: QuorumVerifier): void;
 }
 
-/** For `decide`: whatever the version is. */
-export const ANY_CONFIGURATION = -1n;
+/** For `validateReconfig`: whatever the version is. */
+export const ANY_CONFIG_VERSION = -1n;
 
 /** Asked for a quorum, it wants one of each configuration that counts. All else that it says is of the one in force. */
 export class Membership implements QuorumVerifier {
@@ -40,21 +40,21 @@ export class Membership implements QuorumVerifier {
   private next: QuorumVerifier | null;
   private readonly store: ConfigurationStore;
   /** Is told that another configuration is in force, and which one was before. */
-  private readonly changed: (before: QuorumVerifier) => void;
+  private readonly onChange: (previous: QuorumVerifier) => void;
 
   constructor(
-    inForce: QuorumVerifier,
+    committed: QuorumVerifier,
     proposed: QuorumVerifier | null,
     store: ConfigurationStore,
-    changed: (before: QuorumVerifier) => void = () => {},
+    onChange: (previous: QuorumVerifier) => void = () => {},
   ) {
-    this.current = inForce;
-    this.next = proposed !== null && proposed.version > inForce.version ? proposed : null;
+    this.current = committed;
+    this.next = proposed !== null && proposed.version > committed.version ? proposed : null;
     this.store = store;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
-  get inForce(): QuorumVerifier {
+  get committed(): QuorumVerifier {
     return this.current;
   }
 
@@ -63,7 +63,7 @@ export class Membership implements QuorumVerifier {
     return this.next;
   }
 
-  get newest(): QuorumVerifier {
+  get latest(): QuorumVerifier {
     return this.next ?? this.current;
   }
 
@@ -88,47 +88,48 @@ export class Membership implements QuorumVerifier {
    * @lab 25.2
    */
   propose(configuration: QuorumVerifier): void {
-    if (configuration.version === this.newest.version) return;
-    this.store.keepProposed(configuration);
+    if (configuration.version === this.latest.version) return;
+    this.store.saveProposed(configuration);
     this.next = configuration.version > this.current.version ? configuration : null;
   }
 
   /**
-   * A configuration is agreed to. It is kept, then it is in force, and then `changed` is told which one was before. What was
+   * A configuration is agreed to. It is kept, then it is in force, and then `onChange` is told which one was before. What was
    * proposed later than this one stays proposed. An older one than that in force comes too late and changes nothing, and
    * neither does the same.
    * @lab 25.3
    */
   activate(configuration: QuorumVerifier): void {
-    const before = this.current;
-    if (configuration.version <= before.version) return;
-    this.store.keepInForce(configuration);
+    const previous = this.current;
+    if (configuration.version <= previous.version) return;
+    this.store.saveCommitted(configuration);
     this.current = configuration;
     if (this.next !== null && this.next.version <= configuration.version) this.next = null;
-    this.changed(before);
+    this.onChange(previous);
   }
 
   /**
    * A client wants another configuration, and this server leads. There can be one change at a time: with a third
    * configuration two sets could decide that have no server in common. And the new one must be able to decide as soon as it is
    * proposed, or all writes would wait for servers that may never come.
-   * @param from the version that the client wants to change, or `ANY_CONFIGURATION`
-   * @param inStep the servers that log what is proposed, this one included
-   * @param make is given what is in force, and makes the new one; what it throws is the client's mistake
+   * @param expectedVersion the version that the client wants to change, or `ANY_CONFIG_VERSION`
+   * @param synced the servers that log what is proposed, this one included
+   * @param build is given what is in force, and makes the new one; what it throws is the client's mistake
    * @returns the new one, which is not proposed yet
    * @throws {KeeperException} ReconfigInProgress; BadVersion, if another version is in force; NewConfigNoQuorum. In this order,
-   *   and what `make` throws comes before the last
+   *   and what `build` throws comes before the last
    * @lab 25.4
    */
-  decide(
-    from: bigint,
-    inStep: ReadonlySet<ServerId>,
-    make: (inForce: QuorumVerifier) => QuorumVerifier,
+  validateReconfig(
+    expectedVersion: bigint,
+    synced: ReadonlySet<ServerId>,
+    build: (committed: QuorumVerifier) => QuorumVerifier,
   ): QuorumVerifier {
     if (this.next !== null) throw KeeperException.of(ErrorCode.ReconfigInProgress);
-    if (from !== ANY_CONFIGURATION && from !== this.current.version) throw KeeperException.of(ErrorCode.BadVersion);
-    const configuration = make(this.current);
-    if (!configuration.containsQuorum(inStep)) throw KeeperException.of(ErrorCode.NewConfigNoQuorum);
+    if (expectedVersion !== ANY_CONFIG_VERSION && expectedVersion !== this.current.version)
+      throw KeeperException.of(ErrorCode.BadVersion);
+    const configuration = build(this.current);
+    if (!configuration.containsQuorum(synced)) throw KeeperException.of(ErrorCode.NewConfigNoQuorum);
     return configuration;
   }
 
@@ -136,15 +137,16 @@ export class Membership implements QuorumVerifier {
    * Who leads once the proposed configuration is in force; while none is proposed, the present leader.
    *
    * The present one goes on if its vote has a weight in the new configuration, and the others find it there where they find it
-   * now (`isWhereItWas`). Otherwise somebody is named, to save an election: a server whose vote has a weight there, and of
+   * now (`hasSameQuorumAddresses`). Otherwise somebody is named, to save an election: a server whose vote has a weight there, and of
    * these the one that has acknowledged the latest transaction. Of several, the one with the largest id.
    * @param leader the present one
    * @param acknowledged the last transaction that each follower has on disk
    * @lab 25.5
    */
-  nextLeader(leader: ServerId, acknowledged: ReadonlyMap<ServerId, Zxid>): ServerId {
+  designatedLeader(leader: ServerId, acknowledged: ReadonlyMap<ServerId, Zxid>): ServerId {
     const { next } = this;
-    if (next === null || (next.weightOf(leader) > 0 && isWhereItWas(leader, this.current, next))) return leader;
+    if (next === null || (next.weightOf(leader) > 0 && hasSameQuorumAddresses(leader, this.current, next)))
+      return leader;
     const candidates = [...acknowledged].filter(([id]) => id !== leader && next.weightOf(id) > 0);
     const [best] = candidates.sort(([oneId, one], [otherId, other]) => {
       if (one !== other) return one > other ? -1 : 1;
@@ -200,12 +202,12 @@ export class Membership implements QuorumVerifier {
  * several addresses stand makes no difference.
  * @lab 25.5
  */
-export function isWhereItWas(id: ServerId, before: QuorumVerifier, after: QuorumVerifier): boolean {
-  return followersGoTo(before.allMembers.get(id)) === followersGoTo(after.allMembers.get(id));
+export function hasSameQuorumAddresses(id: ServerId, previous: QuorumVerifier, after: QuorumVerifier): boolean {
+  return quorumAddressKey(previous.allMembers.get(id)) === quorumAddressKey(after.allMembers.get(id));
 }
 
 /** @lab 25.5 helper */
-const followersGoTo = (server: QuorumServer | undefined): string =>
+const quorumAddressKey = (server: QuorumServer | undefined): string =>
   (server?.addresses ?? [])
     .map(({ quorum }) => formatAddress(quorum))
     .sort()
@@ -221,7 +223,7 @@ const followersGoTo = (server: QuorumServer | undefined): string =>
  * @throws {KeeperException} BadArguments: they have
  * @lab 25.6
  */
-export function serversAfter(
+export function applyMembershipChange(
   servers: Iterable<QuorumServer>,
   leaving: readonly ServerId[],
   joining: readonly QuorumServer[],
@@ -229,13 +231,14 @@ export function serversAfter(
   const after = new Map([...servers].map((server) => [server.id, server]));
   for (const id of leaving) after.delete(id);
   for (const server of joining) after.set(server.id, server);
-  for (const one of joining) {
-    const own = new Set(addressesOf(one));
+  for (const joiner of joining) {
+    const joinerAddresses = new Set(addressesOf(joiner));
     for (const other of after.values()) {
-      const shared = other.id === one.id ? undefined : addressesOf(other).find((address) => own.has(address));
+      const shared =
+        other.id === joiner.id ? undefined : addressesOf(other).find((address) => joinerAddresses.has(address));
       if (shared === undefined) continue;
-      const why = `server.${one.id} is to be at ${shared}, where server.${other.id} is`;
-      throw new KeeperException(ErrorCode.BadArguments, undefined, why);
+      const reason = `server.${joiner.id} is to be at ${shared}, where server.${other.id} is`;
+      throw new KeeperException(ErrorCode.BadArguments, undefined, reason);
     }
   }
   return [...after.values()];

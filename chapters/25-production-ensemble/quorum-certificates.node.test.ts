@@ -3,13 +3,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 
-const folder = makeThrowawayFolder();
-afterAll(() => removeThrowawayFolder(folder));
+const folder = createTempDirectory();
+afterAll(() => removeTempDirectory(folder));
 const authority = new CertificateAuthority();
 writeFileSync(join(folder, 'ca.pem'), authority.cert);
 
@@ -42,9 +42,9 @@ test('with the recipe of the TLS page, servers form an ensemble and a client cer
     const own = lines.replace('zoo1', id === 99 ? 'w1' : `zoo${id}`).replaceAll(/=(?=.*\.pem)/g, `=${folder}/`);
     return Object.fromEntries(own.split('\n').flatMap((line) => (line === '' ? [] : [line.split('=')])));
   });
-  await Promise.all([zoo.startOurs(1), zoo.startOurs(2)]);
-  await zoo.allServe();
-  await zoo.startOurs(99);
+  await Promise.all([zoo.startZoowalk(1), zoo.startZoowalk(2)]);
+  await zoo.waitUntilServing();
+  await zoo.startZoowalk(99);
   await untilLogged(zoo, /refusing 127.*its certificate does not count/);
   expect(await zoo.modeOf(99)).toBeNull();
 });
@@ -59,16 +59,16 @@ test.skipIf(process.platform !== 'linux')('a server is admitted only while it is
     'ssl.quorum.trustStore.location': join(folder, 'ca.pem'),
     ...(config['server.3'] && { 'server.3': moved(config['server.3']) }),
   }));
-  await zoo.startOurs(1);
-  await zoo.startOurs(2);
-  await zoo.allServe();
-  await zoo.startOurs(3);
+  await zoo.startZoowalk(1);
+  await zoo.startZoowalk(2);
+  await zoo.waitUntilServing();
+  await zoo.startZoowalk(3);
   await untilLogged(zoo, /refusing the quorum peer .* names IP Address:127.0.0.3, not the host of any server line/);
   expect(await zoo.modeOf(3)).toBeNull();
 
   const client = await connect(zoo.connectStringOf(1, 2));
-  await client.reconfigure({ joining: [moved(zoo.lineOf(3))] });
-  await zoo.allServe();
+  await client.reconfigure({ joining: [moved(zoo.serverSpecOf(3))] });
+  await zoo.waitUntilServing();
   await client.reconfigure({ leaving: [3] });
   await eventually('server 3 is disconnected', async () => (await zoo.modeOf(3)) === null);
   await client.create('/still-serving');

@@ -7,7 +7,7 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { Membership } from '#25-production-ensemble/membership.js';
 import { SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -20,7 +20,7 @@ const listOf = (version: number, ...ids: number[]): QuorumVerifier =>
 
 test('who may decide, before a change, while it is under way, and after it', () => {
   const [before, after] = [listOf(1, 1, 2, 3), listOf(2, 3, 4, 5)];
-  const store = { keepProposed: () => {}, keepInForce: () => {} };
+  const store = { saveProposed: () => {}, saveCommitted: () => {} };
   const moments = [
     new Membership(before, null, store),
     new Membership(before, after, store),
@@ -44,7 +44,7 @@ test('who may decide, before a change, while it is under way, and after it', () 
 });
 
 test('what is said when a server joins', async () => {
-  const serving = await ServingEnsemble.start(CHANGING);
+  const serving = await RecordedEnsemble.start(CHANGING);
   const { zoo } = serving;
   const zoo4 = new SimulatedMember(zoo.simulation, {
     ...zoo.configuration,
@@ -60,7 +60,7 @@ test('what is said when a server joins', async () => {
 });
 
 test('observers can’t all become voters at once', async () => {
-  const { zoo } = await ServingEnsemble.start({ ...CHANGING, participants: 2, observers: 3 });
+  const { zoo } = await RecordedEnsemble.start({ ...CHANGING, participants: 2, observers: 3 });
   const admin = await zoo.settle(zoo.connect('admin'));
   const code = (...ids: number[]): Promise<unknown> =>
     zoo.settle(
@@ -94,8 +94,8 @@ function inGroups(rows: readonly (readonly string[])[]): string[] {
 }
 
 /** The longest time between two answers to a client that writes every 25 milliseconds. */
-async function longestPauseMs(seed: number, disturb: (serving: ServingEnsemble) => void): Promise<number> {
-  const serving = await ServingEnsemble.start({ ...CHANGING, participants: 4, seed });
+async function longestPauseMs(seed: number, disturb: (serving: RecordedEnsemble) => void): Promise<number> {
+  const serving = await RecordedEnsemble.start({ ...CHANGING, participants: 4, seed });
   const { simulation } = serving.zoo;
   await serving.client('first', 1);
   const w1 = await serving.zoo.settle(serving.zoo.connect('w1'));

@@ -4,12 +4,12 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { Reconfiguration } from '#10-client-cnxn/requests/request-arguments.js';
-import { clientAddressesIn } from '#10-client-cnxn/session/ensemble-tracker.js';
+import { parseClientAddresses } from '#10-client-cnxn/session/ensemble-tracker.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import { ConfigurationChange } from '#17-leader/reconfig/reconfig-coordinator.js';
-import { addressText } from '#runtime/network-error.js';
-import { configurationOnDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
+import { ReconfigCoordinator } from '#17-leader/reconfig/reconfig-coordinator.js';
+import { formatAddress } from '#runtime/network-error.js';
+import { loadConfigurationFromDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
 import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
@@ -38,7 +38,7 @@ class ChangingEnsemble {
     this.zoo = new SimulatedEnsemble({
       seed: 7,
       // A reply that the network holds back is lost if its server leaves the ensemble meanwhile.
-      network: { holdWriteChance: 0 },
+      network: { deferWriteProbability: 0 },
       ...options,
       server: { skipAcl: true, ...options.server },
       peer: { reconfigEnabled: true, ...options.peer },
@@ -126,7 +126,7 @@ describe('a configuration', () => {
     for (const { machine } of ensemble.members) {
       machine.restart();
       const initial = { ...ensemble.zoo.configuration, myId: serverId(BigInt(machine.name.slice(3))) };
-      expect(configurationOnDisk(machine.world.disk, initial).quorum.toText()).toBe(text);
+      expect(loadConfigurationFromDisk(machine.world.disk, initial).quorum.toText()).toBe(text);
     }
   });
 });
@@ -343,7 +343,7 @@ describe('a client that follows the list of servers', () => {
     ['server.1=a:1:2:participant;0.0.0.0:2181\nserver.2=b:1:2:participant\nversion=1', []],
     ['', []],
   ])('reads %j', (config, addresses) => {
-    expect(clientAddressesIn(config).map(addressText)).toEqual(addresses);
+    expect(parseClientAddresses(config).map(formatAddress)).toEqual(addresses);
   });
 });
 
@@ -351,9 +351,9 @@ describe('a change is refused', () => {
   test('when it counts on a server that follows only because it has not heard yet that it observes', async () => {
     const ensemble = await ChangingEnsemble.start({ observers: 1 });
     const { member } = ensemble.member(3).peer ?? expect.unreachable();
-    const change = new ConfigurationChange(member, () => new Set([1n, 2n, 4n].map(serverId)));
+    const change = new ReconfigCoordinator(member, () => new Set([1n, 2n, 4n].map(serverId)));
     const request = { joiningServers: line(4), leavingServers: '1,2', newMembers: null, curConfigId: -1n };
-    expect(() => change.decide(request, zxid(0x1_0000_0009n))).toThrow('NewConfigNoQuorum');
+    expect(() => change.prepare(request, zxid(0x1_0000_0009n))).toThrow('NewConfigNoQuorum');
   });
 
   test.each<[string, Reconfiguration, number]>([

@@ -1,9 +1,9 @@
 /** The steps by which this chapter's text exchanges the program of each member, with the check that it has after each. */
 import { expect, test } from 'vitest';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
 import { EnsembleUnderTest, eventually } from '#testing/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
@@ -11,7 +11,7 @@ const SETTINGS = { tickTime: '500', initLimit: '30', syncLimit: '15', maxSession
 
 /** What stands after `echo mntr | nc` of the leader. */
 async function followersInStep(zoo: EnsembleUnderTest, leader: number): Promise<string | undefined> {
-  const report = await fourLetterWord(zoo.member(leader).clientPort, 'mntr').catch(() => '');
+  const report = await sendFourLetterWord(zoo.member(leader).clientPort, 'mntr').catch(() => '');
   return /^zk_synced_followers\t(\d+)/m.exec(report)?.[1];
 }
 
@@ -20,19 +20,19 @@ describeWithPeers([peers.apacheServer], 'an ensemble of Apache', () => {
     const ids = [1, 2, 3];
     await using zoo = await EnsembleUnderTest.plan(ids, [], SETTINGS);
     await Promise.all(ids.map((id) => zoo.startApache(id)));
-    const load = await zoo.allServe().then(() => EnsembleLoad.start(zoo.connectString, '/load'));
+    const load = await zoo.waitUntilServing().then(() => EnsembleLoad.start(zoo.connectString, '/load'));
     for (const maker of ['ours', 'apache'] as const) {
-      const first = await zoo.allServe();
+      const first = await zoo.waitUntilServing();
       for (const id of [...ids.filter((other) => other !== first), first]) {
-        await load.writes(50);
+        await load.waitForWrites(50);
         await zoo.stop(id);
         await load.pauseWhile(zoo.start(id, maker));
-        const leader = await zoo.allServe();
+        const leader = await zoo.waitUntilServing();
         await eventually('two follow', async () => (await followersInStep(zoo, leader)) === '2');
       }
     }
     const acknowledged = await load.stop();
-    const tree = await treeOfAll(zoo);
+    const tree = await readConvergedTree(zoo);
     expect(acknowledged.filter((path) => !(path in tree))).toEqual([]);
   });
 });

@@ -5,17 +5,17 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { EnsembleView } from '#26-monitoring/ensemble-view.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import type { OperationName, RequestOf } from '#testing/clients/operations.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 describeServers('the words', (server) => {
-  const running = startedOnce(server, { config: { tickTime: '2000', maxClientCnxns: '0' } });
-  const ask = (word: string) => fourLetterWord(running.port, word);
+  const running = useSharedServer(server, { config: { tickTime: '2000', maxClientCnxns: '0' } });
+  const ask = (word: string) => sendFourLetterWord(running.port, word);
   const hexId = (session: RawSession) => `0x${BigInt.asUintN(64, session.id).toString(16)}`;
 
   /** Ends the session, so that the next test begins without it. */
@@ -48,8 +48,8 @@ describeServers('the words', (server) => {
     const lines = `server.1=127.0.0.1:1:2;127.0.0.1:${running.port}\nserver.2=127.0.0.1:3:4;127.0.0.1:5`;
     const viewer = { server: null, id: serverId(2n), verifier: parseQuorum(lines, 'the configuration') };
     const [seen] = await new EnsembleView(realWorld(), viewer, { words: new Map(), clientPort: 5 }).members();
-    expect(seen).toMatchObject({ mode: 'standalone', silence: null, isAsked: true });
-    expect(Object.fromEntries(seen?.numbers ?? [])).toMatchObject({
+    expect(seen).toMatchObject({ mode: 'standalone', unavailableReason: null, isQueried: true });
+    expect(Object.fromEntries(seen?.metrics ?? [])).toMatchObject({
       'Latency min/avg/max': expect.stringMatching(/^\d+\/[\d.]+\/\d+$/),
       Outstanding: '0',
       Zxid: expect.stringMatching(/^0x[\da-f]+$/),
@@ -73,7 +73,7 @@ describeServers('the words', (server) => {
         `est=\\d{13},to=10000${last},lresp=${number},llat=${number},minlat=${number},avglat=${number},maxlat=${number}\\)$`;
       // Apache's counts a reply after it has sent it.
       await expect
-        .poll(line, { timeout: GUARD_MS })
+        .poll(line, { timeout: HANG_TIMEOUT_MS })
         .toMatch(
           new RegExp(`${start('recved=3,sent=3')},lop=PING,${times(',lcxid=0x1,lzxid=0x[1-9a-f][0-9a-f]*', '\\d+')}`),
         );
@@ -95,7 +95,7 @@ describeServers('the words', (server) => {
         await ask('crst');
         await session.call(name, request);
         const last = async () => /lop=(\w+)/.exec((await ask('cons')).split(hexId(session))[1] ?? '')?.[1];
-        await expect.poll(last, { timeout: GUARD_MS }).not.toBe('NA');
+        await expect.poll(last, { timeout: HANG_TIMEOUT_MS }).not.toBe('NA');
         return last();
       };
       const path = '/';

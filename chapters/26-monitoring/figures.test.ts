@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { metrics } from '#26-monitoring/metrics.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { chapterText, grouped } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
@@ -46,7 +46,7 @@ async function patient(ails: Ailment = () => {}, ids: readonly number[] = [1, 2,
   return zoo.members.map(({ peer }) => {
     const server = peer?.server;
     if (!server) return new Map();
-    const rounded = metrics(server).map(([name, value]) => [name, grouped(Math.round(Number(value)))] as const);
+    const rounded = metrics(server).map(([name, value]) => [name, formatThousands(Math.round(Number(value)))] as const);
     return new Map([...rounded, ['Zxid', `0x${server.tree.lastProcessedZxid.toString(16)}`]]);
   });
 }

@@ -5,11 +5,11 @@
  */
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import type { NamedSummary } from '#12-request-processors/request-chain.js';
-import { fraction } from '#26-monitoring/text-format.js';
+import { formatDecimal } from '#26-monitoring/text-format.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 /** Whose numbers they are. */
-export interface Measured {
+export interface MetricsSource {
   /** Who serves the clients; null while nobody does. */
   readonly server: MonitoredServer | null;
   /** Those that a member of an ensemble has then, too. */
@@ -26,20 +26,20 @@ const PERCENTILES = [
   ['p999', 99.9],
 ] as const;
 
-/** @param ofProcess those of the process, which the server does not know */
-export function metrics(server: MonitoredServer, ofProcess: ReadonlyMap<string, number> = new Map()): Metrics {
+/** @param processMetrics those of the process, which the server does not know */
+export function metrics(server: MonitoredServer, processMetrics: ReadonlyMap<string, number> = new Map()): Metrics {
   const nowMs = server.world.clock.monotonicMs();
   return [
     ...gauges(server),
-    ...ofProcess,
+    ...processMetrics,
     ...counters(server),
-    ...summaries(server).flatMap((summary) => inNumbers(summary, nowMs)),
+    ...summaries(server).flatMap((summary) => flattenSummary(summary, nowMs)),
   ];
 }
 
 /** What is left of them while a member serves nobody. */
 export function memberMetrics({ counters, summaries, clock }: MemberMetrics): Metrics {
-  return [...counters, ...summaries.flatMap((summary) => inNumbers(summary, clock.monotonicMs()))];
+  return [...counters, ...summaries.flatMap((summary) => flattenSummary(summary, clock.monotonicMs()))];
 }
 
 /** How it is now. */
@@ -47,7 +47,7 @@ export function gauges(server: MonitoredServer): Metrics {
   const { stats, tree, watches, world, sessions } = server;
   const { min, average, max } = stats.latencies;
   return [
-    ['avg_latency', fraction(average)],
+    ['avg_latency', formatDecimal(average)],
     ['max_latency', Math.ceil(max)],
     ['min_latency', Math.floor(min)],
     ['packets_received', stats.packetsReceived],
@@ -61,7 +61,7 @@ export function gauges(server: MonitoredServer): Metrics {
     ['global_sessions', sessions.count],
     ['local_sessions', server.localSessionCount],
     ['uptime', Math.floor(world.clock.monotonicMs() - server.startedMs)],
-    ['connection_drop_probability', fraction(server.connectionThrottle.dropChance)],
+    ['connection_drop_probability', formatDecimal(server.connectionThrottle.dropProbability)],
     ['auth_failed_count', stats.authFailures],
     ['last_client_response_size', stats.lastResponseBytes],
     ['max_client_response_size', stats.maxResponseBytes],
@@ -73,10 +73,10 @@ export function gauges(server: MonitoredServer): Metrics {
 export function counters({ stats, database, report }: MonitoredServer): Metrics {
   return [
     ['bytes_received_count', stats.bytesReceived],
-    ['connection_request_count', stats.sessionsAsked],
+    ['connection_request_count', stats.connectRequests],
     ['connection_revalidate_count', stats.sessionsResumed],
     ['connection_drop_count', stats.connectionsClosed],
-    ['connection_rejected', stats.connectionsRefused + stats.connectionsThrottled],
+    ['connection_rejected', stats.connectionsRejected + stats.connectionsThrottled],
     ['sessionless_connections_expired', stats.sessionlessExpired],
     ['stale_sessions_expired', stats.sessionsExpired],
     ['stale_requests_dropped', stats.staleRequestsDropped],
@@ -92,15 +92,15 @@ export function counters({ stats, database, report }: MonitoredServer): Metrics 
 /** What was measured many times: times in milliseconds, and how many. */
 export function summaries({ stats, database, report }: MonitoredServer): readonly NamedSummary[] {
   const { watchEvents } = stats;
-  watchEvents.finish();
+  watchEvents.flush();
   return [
     { name: 'readlatency', summary: stats.readLatencies },
     { name: 'updatelatency', summary: stats.updateLatencies },
     { name: 'fsynctime', summary: database.commitTimes },
     { name: 'sync_processor_batch_size', summary: database.commitSizes },
     { name: 'snapshottime', summary: database.snapshotTimes },
-    { name: 'dbinittime', summary: database.startTimes },
-    { name: 'startup_txns_loaded', summary: database.startTxns },
+    { name: 'dbinittime', summary: database.loadTimes },
+    { name: 'startup_txns_loaded', summary: database.replayedTxns },
     { name: 'node_created_watch_count', summary: watchEvents.created },
     { name: 'node_deleted_watch_count', summary: watchEvents.deleted },
     { name: 'node_changed_watch_count', summary: watchEvents.changed },
@@ -109,7 +109,7 @@ export function summaries({ stats, database, report }: MonitoredServer): readonl
   ];
 }
 
-function inNumbers({ name: family, key, summary }: NamedSummary, nowMs: number): Metrics {
+function flattenSummary({ name: family, key, summary }: NamedSummary, nowMs: number): Metrics {
   const { average, min, max, count, sum, spread } = summary;
   const name = key === undefined ? family : `${key}_${family}`;
   const percentiles =
@@ -118,11 +118,11 @@ function inNumbers({ name: family, key, summary }: NamedSummary, nowMs: number):
       nowMs,
     ) ?? [];
   return [
-    [`avg_${name}`, fraction(average)],
+    [`avg_${name}`, formatDecimal(average)],
     [`min_${name}`, Math.floor(min)],
     [`max_${name}`, Math.ceil(max)],
     [`cnt_${name}`, count],
     [`sum_${name}`, Math.round(sum)],
-    ...percentiles.map((value, index) => [`${PERCENTILES[index]?.[0]}_${name}`, fraction(value || 0)] as const),
+    ...percentiles.map((value, index) => [`${PERCENTILES[index]?.[0]}_${name}`, formatDecimal(value || 0)] as const),
   ];
 }

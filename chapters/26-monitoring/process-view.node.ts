@@ -14,12 +14,12 @@ const MEBIBYTE = 0x10_0000;
 
 export const processView: ProcessView = {
   environment,
-  metrics: () => new Map([...openFiles(), ...memoryMetrics()]),
-  writtenMs: async (path) => (await stat(path).catch(() => undefined))?.mtimeMs,
+  metrics: () => new Map([...fileDescriptorMetrics(), ...memoryMetrics()]),
+  modifiedMs: async (path) => (await stat(path).catch(() => undefined))?.mtimeMs,
 };
 
 function environment(): ReadonlyMap<string, string> {
-  const inMebibytes = (bytes: number): string => `${Math.round(bytes / MEBIBYTE)}MB`;
+  const formatMebibytes = (bytes: number): string => `${Math.round(bytes / MEBIBYTE)}MB`;
   return new Map([
     ['host.name', hostname()],
     ['node.version', process.version],
@@ -27,25 +27,25 @@ function environment(): ReadonlyMap<string, string> {
     ['os.arch', arch()],
     ['os.version', release()],
     ['os.tmpdir', tmpdir()],
-    ['user.name', unlessUnknown(() => userInfo().username) ?? String(process.getuid?.() ?? 'unknown')],
-    ['user.home', unlessUnknown(homedir) ?? 'unknown'],
+    ['user.name', tryOrNull(() => userInfo().username) ?? String(process.getuid?.() ?? 'unknown')],
+    ['user.home', tryOrNull(homedir) ?? 'unknown'],
     ['user.dir', process.cwd()],
-    ['os.memory.free', inMebibytes(freemem())],
-    ['os.memory.total', inMebibytes(totalmem())],
+    ['os.memory.free', formatMebibytes(freemem())],
+    ['os.memory.total', formatMebibytes(totalmem())],
   ]);
 }
 
 /** In a container the number of the user may have no name, and then no home. */
-function unlessUnknown(ask: () => string): string | null {
+function tryOrNull(lookup: () => string): string | null {
   try {
-    return ask();
+    return lookup();
   } catch {
     return null;
   }
 }
 
 /** Only Linux tells it. */
-function openFiles(): ReadonlyMap<string, number> {
+function fileDescriptorMetrics(): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   try {
     counts.set('open_file_descriptor_count', readdirSync('/proc/self/fd').length);

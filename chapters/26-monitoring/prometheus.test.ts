@@ -8,14 +8,14 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { memoryMetrics } from '#26-monitoring/memory/memory-monitor.node.js';
 import { MetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
-import { prometheusText } from '#26-monitoring/prometheus/prometheus-format.js';
+import { formatPrometheus } from '#26-monitoring/prometheus/prometheus-format.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers, prometheusBinary } from '#testing/peers/peers.node.js';
-import { spawnTied } from '#testing/processes/child-process.node.js';
+import { spawnManaged } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 /** Of ZooKeeper's dashboard for Grafana (10465), and of the alarms in its guide. */
@@ -69,7 +69,7 @@ test('each name is there at one of the members', () => {
     ['max_file_descriptor_count', 1024],
     ...memoryMetrics(),
   ]);
-  const texts = zoo.members.map(({ peer }) => prometheusText(peer ?? { server: null }, ofProcess)).join('');
+  const texts = zoo.members.map(({ peer }) => formatPrometheus(peer ?? { server: null }, ofProcess)).join('');
   const names = new Set(texts.split('\n').map((line) => line.split(/[ {]/)[0] ?? ''));
   expect(ASKED_FOR.filter((name) => !names.has(name))).toEqual([]);
   const used = [...ALARMS.matchAll(/expr: (.*)/g)].flatMap(
@@ -124,7 +124,7 @@ describeWithPeers([peers.prometheus], 'Prometheus', () => {
     const port = await freePort();
     const storage = `--storage.tsdb.path=${join(folder, 'data')}`;
     const args = [`--config.file=${file}`, `--web.listen-address=127.0.0.1:${port}`, storage];
-    const prometheus = spawnTied(prometheusBinary, args, { stdio: 'ignore' });
+    const prometheus = spawnManaged(prometheusBinary, args, { stdio: 'ignore' });
     onTestFinished(() => {
       prometheus.kill('SIGKILL');
       rmSync(folder, { recursive: true, force: true });

@@ -5,14 +5,14 @@
  */
 import { type Clock, DiskError } from '#00-introduction/world.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
-import { DataFolders } from '#27-log-purging/data-dirs.js';
+import { DataDirs } from '#27-log-purging/data-dirs.js';
 
 interface Listing {
   readonly snapshots: SnapshotFileName[];
   readonly logs: LogFileName[];
 }
 
-export class BackgroundFolders extends DataFolders {
+export class AsyncDataDirs extends DataDirs {
   /** Null until the first step: the purge at startup may block, because the server does not serve yet. */
   private listing: Listing | DiskError | null = null;
 
@@ -26,15 +26,15 @@ export class BackgroundFolders extends DataFolders {
   };
 
   override get snapshots(): SnapshotFileName[] {
-    return this.listed?.snapshots ?? super.snapshots;
+    return this.cachedListing?.snapshots ?? super.snapshots;
   }
 
   override get logs(): LogFileName[] {
-    return this.listed?.logs ?? super.logs;
+    return this.cachedListing?.logs ?? super.logs;
   }
 
-  override async isWhole(snapshot: SnapshotFileName): Promise<boolean> {
-    const isWhole = await super.isWhole(snapshot);
+  override async isValid(snapshot: SnapshotFileName): Promise<boolean> {
+    const isWhole = await super.isValid(snapshot);
     await this.refresh();
     return isWhole;
   }
@@ -45,7 +45,7 @@ export class BackgroundFolders extends DataFolders {
   }
 
   /** @throws {DiskError} the last refresh has failed */
-  private get listed(): Listing | null {
+  private get cachedListing(): Listing | null {
     if (this.listing instanceof DiskError) throw this.listing;
     return this.listing;
   }

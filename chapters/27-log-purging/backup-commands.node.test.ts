@@ -137,18 +137,18 @@ test('the data of a standalone server that joins two empty ones is set aside, an
     await client.create('/payout', 'batch=7');
     await client.close();
   }
-  await Promise.all([zoo.startOurs(2), zoo.startOurs(3)]);
-  await zoo.allServe();
+  await Promise.all([zoo.startZoowalk(2), zoo.startZoowalk(3)]);
+  await zoo.waitUntilServing();
   const client = await connect(zoo.connectStringOf(2, 3));
   await client.create('/other');
   await client.close();
-  const joined = await zoo.startOurs(1);
-  await joined.logged(/set aside as \S+\/version-2\/discarded\.1\.unrelated\.\*/);
-  await zoo.allServe();
+  const joined = await zoo.startZoowalk(1);
+  await joined.waitForLog(/set aside as \S+\/version-2\/discarded\.1\.unrelated\.\*/);
+  await zoo.waitUntilServing();
   expect(await runCommandsOf('### Discarded history', dataDir)).toContain('A start finds ');
   for (const id of zoo.members.keys()) await zoo.kill(id);
   for (const member of zoo.members.values()) await runCommandsOf('### Back to the backup', member.dataDir);
-  await Promise.all([1, 2, 3].map((id) => zoo.startOurs(id)));
-  await zoo.allServe();
+  await Promise.all([1, 2, 3].map((id) => zoo.startZoowalk(id)));
+  await zoo.waitUntilServing();
   await expectBatchesFrom(zoo.connectString, 7);
 });

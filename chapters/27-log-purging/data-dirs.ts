@@ -2,14 +2,14 @@
 import { type Clock, type Disk, DiskError } from '#00-introduction/world.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
-import { isWholeSnapshot } from '#20-data-files/io/snapshot-checksum.js';
-import type { PurgedFolders } from '#27-log-purging/purge.js';
+import { hasValidSnapshotChecksum } from '#20-data-files/io/snapshot-checksum.js';
+import type { PurgeableDirs } from '#27-log-purging/purge.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 
 /** More than one slice of the checksum needs, even of a compressed file. */
 const PREFETCH_BYTES = 0x20_0000;
 
-export class DataFolders implements PurgedFolders {
+export class DataDirs implements PurgeableDirs {
   protected readonly clock: Clock;
   protected readonly disk: Disk;
   protected readonly directories: DataDirectories;
@@ -32,15 +32,15 @@ export class DataFolders implements PurgedFolders {
    * Reads a snapshot from front to back, and others get their turns meanwhile.
    * @returns false also for one that is gone, or that the disk can't read: no start can rely on it
    */
-  async isWhole({ name, compression }: SnapshotFileName): Promise<boolean> {
+  async isValid({ name, compression }: SnapshotFileName): Promise<boolean> {
     try {
       const file = await this.disk.openAsync(`${this.directories.snapshotDirectory}/${name}`, 'read');
       try {
         const prefetched = new PrefetchedFile(file);
         await prefetched.prefetch(PREFETCH_BYTES);
-        return await isWholeSnapshot(prefetched, compression, async () => {
+        return await hasValidSnapshotChecksum(prefetched, compression, async () => {
           await prefetched.prefetch(PREFETCH_BYTES);
-          await this.pause();
+          await this.yieldToEventLoop();
         });
       } finally {
         file.close();
@@ -63,7 +63,7 @@ export class DataFolders implements PurgedFolders {
     await this.disk.syncDirectoryAsync(directory);
   }
 
-  private pause(): Promise<void> {
+  private yieldToEventLoop(): Promise<void> {
     return new Promise((resolve) => this.clock.schedule(0, resolve));
   }
 }

@@ -1,8 +1,8 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { DataFolders } from '#27-log-purging/data-dirs.js';
-import { judge, newestWhole, purge } from '#27-log-purging/purge.js';
-import { damage } from '#27-log-purging/simulation/log-gap-check.js';
+import { DataDirs } from '#27-log-purging/data-dirs.js';
+import { findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
+import { corruptSnapshot } from '#27-log-purging/simulation/log-gap-check.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
@@ -23,13 +23,13 @@ async function writtenFolder(): Promise<SimulatedServer> {
   return zoo;
 }
 
-const foldersOf = (zoo: SimulatedServer): DataFolders => new DataFolders(zoo.machine.world, FOLDERS);
+const foldersOf = (zoo: SimulatedServer): DataDirs => new DataDirs(zoo.machine.world, FOLDERS);
 
 test('the folder, and a verdict for each file', async () => {
   const zoo = await writtenFolder();
   const folders = foldersOf(zoo);
-  const verdicts = judge(folders, await zoo.settle(newestWhole(folders, 3)), 3);
-  const rows = verdicts.map(({ file, because }) => [`\`${file.name}\``, because === 'outdated' ? 'goes' : 'stays']);
+  const verdicts = planPurge(folders, await zoo.settle(findNewestValidSnapshots(folders, 3)), 3);
+  const rows = verdicts.map(({ file, reason }) => [`\`${file.name}\``, reason === 'outdated' ? 'goes' : 'stays']);
   expect(TEXT.table('| file | |')).toEqual(rows);
 });
 
@@ -62,7 +62,7 @@ async function startAfter(tidy: Tidy, damaged: number): Promise<string> {
   const zoo = await writtenFolder();
   await tidy(zoo);
   for (const snapshot of foldersOf(zoo).snapshots.slice(0, damaged))
-    damage(zoo.machine.world.disk, FOLDERS, snapshot, 100);
+    corruptSnapshot(zoo.machine.world.disk, FOLDERS, snapshot, 100);
   const hasStarted = await zoo.settle(zoo.start()).then(
     () => true,
     () => false,

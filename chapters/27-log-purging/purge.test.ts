@@ -1,9 +1,9 @@
 /** What a purge leaves, whatever happens meanwhile: every start finds all that was acknowledged. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { DataFolders } from '#27-log-purging/data-dirs.js';
-import { judge, newestWhole, purge } from '#27-log-purging/purge.js';
-import { damage, findGap } from '#27-log-purging/simulation/log-gap-check.js';
+import { DataDirs } from '#27-log-purging/data-dirs.js';
+import { findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
+import { corruptSnapshot, findGap } from '#27-log-purging/simulation/log-gap-check.js';
 import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/database.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
@@ -29,8 +29,8 @@ class Keeper {
     this.random = new SeededRandom(seed);
   }
 
-  get folders(): DataFolders {
-    return new DataFolders(this.machine.world, DIRECTORIES);
+  get folders(): DataDirs {
+    return new DataDirs(this.machine.world, DIRECTORIES);
   }
 
   get names(): string[] {
@@ -62,10 +62,10 @@ class Keeper {
     const { disk } = this.machine.world;
     const whole = [];
     for (const snapshot of this.folders.snapshots) {
-      if (await this.simulation.settle(this.folders.isWhole(snapshot))) whole.push(snapshot);
+      if (await this.simulation.settle(this.folders.isValid(snapshot))) whole.push(snapshot);
     }
     for (const snapshot of whole.slice(0, Math.min(2, whole.length - 1))) {
-      damage(disk, DIRECTORIES, snapshot, this.random.integer(2 ** 20));
+      corruptSnapshot(disk, DIRECTORIES, snapshot, this.random.integer(2 ** 20));
     }
   }
 
@@ -80,9 +80,9 @@ test('three snapshots stay, and the logs after the oldest of them', async () => 
   const database = await keeper.open();
   await keeper.write(database, 60);
   await keeper.simulation.runUntilIdle();
-  const whole = await keeper.simulation.settle(newestWhole(keeper.folders, 3));
+  const whole = await keeper.simulation.settle(findNewestValidSnapshots(keeper.folders, 3));
   const before = keeper.names;
-  const kept = judge(keeper.folders, whole, 3).filter(({ because }) => because !== 'outdated');
+  const kept = planPurge(keeper.folders, whole, 3).filter(({ reason }) => reason !== 'outdated');
   const removed = await keeper.simulation.settle(purge(keeper.folders, 3));
   expect(removed.length).toBeGreaterThan(6);
   expect(keeper.names).toEqual(kept.map(({ file }) => file.name));
@@ -107,12 +107,12 @@ test("another server's data, which came while the snapshots were read, stay", as
   const database = await keeper.open();
   await keeper.write(database, 60);
   await keeper.simulation.runUntilIdle();
-  const whole = await keeper.simulation.settle(newestWhole(keeper.folders, 3));
+  const whole = await keeper.simulation.settle(findNewestValidSnapshots(keeper.folders, 3));
   const other = new Keeper(2);
   const shorter = await other.open();
   await other.write(shorter, 5);
-  await keeper.simulation.settle(database.replaceBy({ tree: shorter.tree, sessionTimeoutsMs: new Map() }));
-  expect(judge(keeper.folders, whole, 3)).toEqual([]);
+  await keeper.simulation.settle(database.replaceWith({ tree: shorter.tree, sessionTimeoutsMs: new Map() }));
+  expect(planPurge(keeper.folders, whole, 3)).toEqual([]);
   expect(keeper.names).toEqual(['snapshot.5']);
 });
 

@@ -16,24 +16,24 @@ import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js
 export const MIN_RETAIN_COUNT = 3;
 
 /** The folders of a server, which may be writing at this moment. */
-export interface PurgedFolders {
+export interface PurgeableDirs {
   /** Those that are there now, newest first. */
   readonly snapshots: readonly SnapshotFileName[];
   /** Those that are there now, oldest first. */
   readonly logs: readonly LogFileName[];
   /** Reads the whole file, which may have gigabytes. */
-  isWhole(snapshot: SnapshotFileName): Promise<boolean>;
+  isValid(snapshot: SnapshotFileName): Promise<boolean>;
   /** Removes a file, and settles when not even a power cut can bring it back. Harmless when it is gone already. */
   remove(file: SnapshotFileName | LogFileName): Promise<void>;
 }
 
 /** What a file is, and whether it can go for that. */
-export interface Verdict {
+export interface PurgeDecision {
   readonly file: SnapshotFileName | LogFileName;
-  readonly because: Because;
+  readonly reason: PurgeReason;
 }
 
-export type Because =
+export type PurgeReason =
   /** A snapshot to start from. */
   | 'retained'
   /** A snapshot that is not whole, and newer than one of those: perhaps it is being written. */
@@ -49,13 +49,13 @@ export type Because =
  * @returns newest first; fewer when there are no more
  * @lab 27.1
  */
-export async function newestWhole(folders: PurgedFolders, count: number): Promise<SnapshotFileName[]> {
-  const whole: SnapshotFileName[] = [];
-  for (const snapshot of folders.snapshots) {
-    if (whole.length === count) break;
-    if (await folders.isWhole(snapshot)) whole.push(snapshot);
+export async function findNewestValidSnapshots(dirs: PurgeableDirs, count: number): Promise<SnapshotFileName[]> {
+  const validSnapshots: SnapshotFileName[] = [];
+  for (const snapshot of dirs.snapshots) {
+    if (validSnapshots.length === count) break;
+    if (await dirs.isValid(snapshot)) validSnapshots.push(snapshot);
   }
-  return whole;
+  return validSnapshots;
 }
 
 /**
@@ -64,15 +64,15 @@ export async function newestWhole(folders: PurgedFolders, count: number): Promis
  * @returns a verdict for each snapshot, oldest first
  * @lab 27.2
  */
-export function judgeSnapshots(
+export function classifySnapshots(
   snapshots: readonly SnapshotFileName[],
   retained: readonly SnapshotFileName[],
-): Verdict[] {
+): PurgeDecision[] {
   const names = new Set(retained.map(({ name }) => name));
   const oldest = retained.at(-1);
   return snapshots.toReversed().map((file) => {
-    if (names.has(file.name)) return { file, because: 'retained' };
-    return { file, because: oldest && file.zxid < oldest.zxid ? 'outdated' : 'not-whole' };
+    if (names.has(file.name)) return { file, reason: 'retained' };
+    return { file, reason: oldest && file.zxid < oldest.zxid ? 'outdated' : 'not-whole' };
   });
 }
 
@@ -84,30 +84,30 @@ export function judgeSnapshots(
  * @returns a verdict for each log, oldest first
  * @lab 27.3
  */
-export function judgeLogs(logs: readonly LogFileName[], oldestZxid: Zxid): Verdict[] {
-  const inUse = logs.findLastIndex(({ zxid }) => zxid <= oldestZxid);
-  return logs.map((file, index) => ({ file, because: index < inUse ? 'outdated' : 'replayed' }));
+export function classifyLogs(logs: readonly LogFileName[], oldestZxid: Zxid): PurgeDecision[] {
+  const firstNeeded = logs.findLastIndex(({ zxid }) => zxid <= oldestZxid);
+  return logs.map((file, index) => ({ file, reason: index < firstNeeded ? 'outdated' : 'replayed' }));
 }
 
 /**
  * Looks at the folders as they are at this moment. Files may have come or gone since the snapshots were read: the server
  * goes on, and a member of an ensemble may even get all its data anew.
- * @param whole snapshots that were found whole, newest first
+ * @param validSnapshots snapshots that were found whole, newest first
  * @param retainCount so many of them are to stay
  * @returns a verdict for each file, in an order in which the outdated ones may be removed; none at all while there are fewer
  *   whole snapshots than are to stay
  * @lab 27.4
  */
-export function judge(
-  { snapshots, logs }: PurgedFolders,
-  whole: readonly SnapshotFileName[],
+export function planPurge(
+  { snapshots, logs }: PurgeableDirs,
+  validSnapshots: readonly SnapshotFileName[],
   retainCount: number,
-): Verdict[] {
+): PurgeDecision[] {
   const names = new Set(snapshots.map(({ name }) => name));
-  const retained = whole.filter(({ name }) => names.has(name)).slice(0, retainCount);
+  const retained = validSnapshots.filter(({ name }) => names.has(name)).slice(0, retainCount);
   const oldest = retained[retainCount - 1];
   if (oldest === undefined) return [];
-  return [...judgeSnapshots(snapshots, retained), ...judgeLogs(logs, oldest.zxid)];
+  return [...classifySnapshots(snapshots, retained), ...classifyLogs(logs, oldest.zxid)];
 }
 
 /**
@@ -119,16 +119,16 @@ export function judge(
  * @lab 27.5
  */
 export async function purge(
-  folders: PurgedFolders,
+  dirs: PurgeableDirs,
   retainCount: number,
   isStopped: () => boolean = () => false,
-): Promise<Verdict['file'][]> {
-  const whole = await newestWhole(folders, retainCount);
-  const removed: Verdict['file'][] = [];
+): Promise<PurgeDecision['file'][]> {
+  const validSnapshots = await findNewestValidSnapshots(dirs, retainCount);
+  const removed: PurgeDecision['file'][] = [];
   while (!isStopped()) {
-    const next = judge(folders, whole, retainCount).find(({ because }) => because === 'outdated');
+    const next = planPurge(dirs, validSnapshots, retainCount).find(({ reason }) => reason === 'outdated');
     if (next === undefined) break;
-    await folders.remove(next.file);
+    await dirs.remove(next.file);
     removed.push(next.file);
   }
   return removed;
@@ -143,20 +143,20 @@ export interface AutopurgeSettings {
 
 /** Purges the folders of a server while it runs. */
 export class Autopurge {
-  private readonly surroundings: Pick<World, 'clock' | 'log'>;
-  private readonly folders: PurgedFolders;
+  private readonly dependencies: Pick<World, 'clock' | 'log'>;
+  private readonly dirs: PurgeableDirs;
   private readonly retainCount: number;
   private readonly intervalMs: number;
   private timer: Timer | null = null;
   private isStopped = false;
 
   constructor(
-    surroundings: Pick<World, 'clock' | 'log'>,
-    folders: PurgedFolders,
+    dependencies: Pick<World, 'clock' | 'log'>,
+    dirs: PurgeableDirs,
     { snapRetainCount = MIN_RETAIN_COUNT, purgeIntervalMs = 0 }: AutopurgeSettings,
   ) {
-    this.surroundings = surroundings;
-    this.folders = folders;
+    this.dependencies = dependencies;
+    this.dirs = dirs;
     this.retainCount = snapRetainCount;
     this.intervalMs = purgeIntervalMs;
   }
@@ -179,17 +179,17 @@ export class Autopurge {
    * @lab 27.6
    */
   async run(): Promise<void> {
-    const { clock, log } = this.surroundings;
+    const { clock, log } = this.dependencies;
     const startMs = clock.monotonicMs();
     try {
-      const removed = await purge(this.folders, this.retainCount, () => this.isStopped);
+      const removed = await purge(this.dirs, this.retainCount, () => this.isStopped);
       const names = removed.map(({ name }) => name);
       if (names.length > 0) log.info(`purged: ${names.join(', ')}`);
     } catch (error) {
       log.error('old logs and snapshots could not be removed; it is tried again', error);
     }
     if (this.isStopped) return;
-    const leftMs = Math.max(0, startMs + this.intervalMs - clock.monotonicMs());
-    this.timer = clock.schedule(leftMs, () => void this.run(), true);
+    const remainingMs = Math.max(0, startMs + this.intervalMs - clock.monotonicMs());
+    this.timer = clock.schedule(remainingMs, () => void this.run(), true);
   }
 }

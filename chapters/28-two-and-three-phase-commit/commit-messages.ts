@@ -2,9 +2,9 @@
 
 export type Decision = 'commit' | 'abort';
 
-export type CommitLetter =
-  /** Can you do it? `all` have a part in it, the one who asks included. */
-  | { readonly kind: 'prepare'; readonly transaction: string; readonly all: readonly string[] }
+export type CommitMessage =
+  /** Can you do it? `members` have a part in it, the one who asks included. */
+  | { readonly kind: 'prepare'; readonly transaction: string; readonly members: readonly string[] }
   /** The answer. Who has said yes can't go back by itself. */
   | { readonly kind: 'yes' | 'no'; readonly transaction: string }
   /** Three phases only: everybody has said yes; and that this was heard. */
@@ -18,12 +18,12 @@ export type CommitLetter =
 
 /** What a participant keeps on its disk. */
 export type ParticipantEntry =
-  | { readonly kind: 'promise'; readonly transaction: string; readonly all: readonly string[] }
+  | { readonly kind: 'promise'; readonly transaction: string; readonly members: readonly string[] }
   | { readonly kind: Decision; readonly transaction: string };
 
 /** What a coordinator keeps: only what it must be able to say again. */
 export interface CoordinatorEntry {
   readonly kind: 'commit' | 'end';
   readonly transaction: string;
-  readonly all: readonly string[];
+  readonly members: readonly string[];
 }

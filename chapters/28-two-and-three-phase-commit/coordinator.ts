@@ -8,109 +8,110 @@
  * commit would know it.
  */
 import type { Timer } from '#00-introduction/world.js';
-import type { CommitLetter, CoordinatorEntry, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { CommitMessage, CoordinatorEntry, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
+import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 /** Who has not answered by then has said no. */
-export const VOTE_WITHIN_MS = 300;
+export const VOTE_TIMEOUT_MS = 300;
 /** Who has not said that it is done is told again. */
-const TELL_AGAIN_MS = 500;
+const RESEND_INTERVAL_MS = 500;
 
-interface Ballot {
-  readonly all: readonly string[];
-  readonly yes: Set<string>;
+interface VoteRound {
+  readonly members: readonly string[];
+  readonly yesVotes: Set<string>;
   readonly timer: Timer;
 }
 
-export class Coordinator implements Party<CommitLetter> {
-  private readonly place: Surroundings<CommitLetter, CoordinatorEntry>;
-  private readonly ballots = new Map<string, Ballot>();
+export class Coordinator implements ProtocolNode<CommitMessage> {
+  private readonly deps: NodeDependencies<CommitMessage, CoordinatorEntry>;
+  private readonly rounds = new Map<string, VoteRound>();
   /** Committed, and who has not said yet that it is done. */
-  private readonly untold = new Map<string, Set<string>>();
+  private readonly unacknowledged = new Map<string, Set<string>>();
   private readonly committed = new Set<string>();
-  private last = 'asks nobody';
+  private lastStatus = 'asks nobody';
 
-  constructor(place: Surroundings<CommitLetter, CoordinatorEntry>) {
-    this.place = place;
-    const open = new Map<string, readonly string[]>();
-    for (const { kind, transaction, all } of place.kept) {
+  constructor(deps: NodeDependencies<CommitMessage, CoordinatorEntry>) {
+    this.deps = deps;
+    const unfinished = new Map<string, readonly string[]>();
+    for (const { kind, transaction, members } of deps.recoveredEntries) {
       this.committed.add(transaction);
-      if (kind === 'commit') open.set(transaction, all);
-      else open.delete(transaction);
+      if (kind === 'commit') unfinished.set(transaction, members);
+      else unfinished.delete(transaction);
     }
-    for (const [transaction, all] of open) this.tell(transaction, all);
+    for (const [transaction, members] of unfinished) this.sendCommit(transaction, members);
   }
 
-  get doing(): string {
-    return this.last;
+  get status(): string {
+    return this.lastStatus;
   }
 
   /** @param participants those who have to do the same or nothing */
   begin(transaction: string, participants: readonly string[]): void {
-    const all = [this.place.name, ...participants];
-    const timer = this.place.clock.schedule(VOTE_WITHIN_MS, () => this.abort(transaction));
-    this.ballots.set(transaction, { all, yes: new Set(), timer });
-    this.last = `asks about ${transaction}`;
-    this.toOthers(all, { kind: 'prepare', transaction, all });
+    const members = [this.deps.name, ...participants];
+    const timer = this.deps.clock.schedule(VOTE_TIMEOUT_MS, () => this.abort(transaction));
+    this.rounds.set(transaction, { members, yesVotes: new Set(), timer });
+    this.lastStatus = `asks about ${transaction}`;
+    this.broadcast(members, { kind: 'prepare', transaction, members });
   }
 
-  receive(from: string, { kind, transaction }: CommitLetter): void {
-    if (kind === 'yes') this.hearYes(from, transaction);
+  receive(from: string, { kind, transaction }: CommitMessage): void {
+    if (kind === 'yes') this.onYes(from, transaction);
     else if (kind === 'no') this.abort(transaction);
-    else if (kind === 'done') this.hearDone(from, transaction);
-    else if (kind === 'ask') this.answer(from, transaction);
+    else if (kind === 'done') this.onDone(from, transaction);
+    else if (kind === 'ask') this.onDecisionRequest(from, transaction);
   }
 
-  private hearYes(from: string, transaction: string): void {
-    const ballot = this.ballots.get(transaction);
-    if (ballot === undefined) return;
-    ballot.yes.add(from);
-    if (ballot.yes.size === ballot.all.length - 1) void this.commit(transaction, ballot);
+  private onYes(from: string, transaction: string): void {
+    const round = this.rounds.get(transaction);
+    if (round === undefined) return;
+    round.yesVotes.add(from);
+    if (round.yesVotes.size === round.members.length - 1) void this.commit(transaction, round);
   }
 
-  private async commit(transaction: string, { all, timer }: Ballot): Promise<void> {
+  private async commit(transaction: string, { members, timer }: VoteRound): Promise<void> {
     timer.cancel();
-    await this.place.keep({ kind: 'commit', transaction, all });
-    this.ballots.delete(transaction);
+    await this.deps.persist({ kind: 'commit', transaction, members });
+    this.rounds.delete(transaction);
     this.committed.add(transaction);
-    this.last = `${transaction}: commit`;
-    this.tell(transaction, all);
+    this.lastStatus = `${transaction}: commit`;
+    this.sendCommit(transaction, members);
   }
 
   private abort(transaction: string): void {
-    const ballot = this.ballots.get(transaction);
-    if (ballot === undefined) return;
-    ballot.timer.cancel();
-    this.ballots.delete(transaction);
-    this.last = `${transaction}: abort`;
-    this.toOthers(ballot.all, { kind: 'abort', transaction });
+    const round = this.rounds.get(transaction);
+    if (round === undefined) return;
+    round.timer.cancel();
+    this.rounds.delete(transaction);
+    this.lastStatus = `${transaction}: abort`;
+    this.broadcast(round.members, { kind: 'abort', transaction });
   }
 
   /** Again and again, until each has said that it is done. */
-  private tell(transaction: string, all: readonly string[]): void {
-    const untold = this.untold.get(transaction) ?? new Set(all.filter((name) => name !== this.place.name));
-    this.untold.set(transaction, untold);
-    for (const name of untold) this.place.send(name, { kind: 'commit', transaction });
-    this.place.clock.schedule(TELL_AGAIN_MS, () => {
-      if (this.untold.has(transaction)) this.tell(transaction, all);
+  private sendCommit(transaction: string, members: readonly string[]): void {
+    const unacknowledged =
+      this.unacknowledged.get(transaction) ?? new Set(members.filter((name) => name !== this.deps.name));
+    this.unacknowledged.set(transaction, unacknowledged);
+    for (const name of unacknowledged) this.deps.send(name, { kind: 'commit', transaction });
+    this.deps.clock.schedule(RESEND_INTERVAL_MS, () => {
+      if (this.unacknowledged.has(transaction)) this.sendCommit(transaction, members);
     });
   }
 
-  private hearDone(from: string, transaction: string): void {
-    const untold = this.untold.get(transaction);
-    if (!untold?.delete(from) || untold.size > 0) return;
-    this.untold.delete(transaction);
-    void this.place.keep({ kind: 'end', transaction, all: [] });
+  private onDone(from: string, transaction: string): void {
+    const unacknowledged = this.unacknowledged.get(transaction);
+    if (!unacknowledged?.delete(from) || unacknowledged.size > 0) return;
+    this.unacknowledged.delete(transaction);
+    void this.deps.persist({ kind: 'end', transaction, members: [] });
   }
 
-  private answer(from: string, transaction: string): void {
+  private onDecisionRequest(from: string, transaction: string): void {
     // As long as it asks itself, it does not know.
-    if (this.ballots.has(transaction)) return;
+    if (this.rounds.has(transaction)) return;
     const decision: Decision = this.committed.has(transaction) ? 'commit' : 'abort';
-    this.place.send(from, { kind: decision, transaction });
+    this.deps.send(from, { kind: decision, transaction });
   }
 
-  private toOthers(all: readonly string[], letter: CommitLetter): void {
-    for (const name of all) if (name !== this.place.name) this.place.send(name, letter);
+  private broadcast(members: readonly string[], message: CommitMessage): void {
+    for (const name of members) if (name !== this.deps.name) this.deps.send(name, message);
   }
 }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import {
   COORDINATOR,
-  CommitTrial,
+  CommitCluster,
   type Outcome,
   type Protocol,
 } from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
@@ -13,14 +13,14 @@ const LONG_MS = 20_000;
 
 /** What becomes of a payout when its coordinator dies after so many steps, and when it has come back. */
 async function deathAfter(protocol: Protocol, steps: number): Promise<{ alone: Outcome[]; back: Outcome[] }> {
-  const trial = new CommitTrial(protocol);
-  const { parties } = trial;
-  parties.dieAfter(COORDINATOR, steps);
+  const trial = new CommitCluster(protocol);
+  const { nodes } = trial;
+  nodes.crashAfter(COORDINATOR, steps);
   await trial.begin();
-  await parties.simulation.runFor(LONG_MS);
+  await nodes.simulation.runFor(LONG_MS);
   const alone = trial.outcomes();
-  await parties.simulation.settle(parties.restart(COORDINATOR));
-  await parties.simulation.runFor(LONG_MS);
+  await nodes.simulation.settle(nodes.restart(COORDINATOR));
+  await nodes.simulation.runFor(LONG_MS);
   return { alone, back: trial.outcomes() };
 }
 
@@ -35,10 +35,10 @@ async function rowsOf(protocol: Protocol, deaths: Readonly<Record<string, number
 }
 
 test('the steps of one payout', async () => {
-  const trial = new CommitTrial('two phases');
+  const trial = new CommitCluster('two phases');
   await trial.begin();
-  await trial.parties.simulation.runFor(1000);
-  const told = trial.parties.entries.map((entry) =>
+  await trial.nodes.simulation.runFor(1000);
+  const told = trial.nodes.entries.map((entry) =>
     entry.kind === 'letter' ? `${entry.from} → ${entry.to}: ${entry.text}` : `${entry.machine} ${entry.text}`,
   );
   expect(TEXT.fenceAfter('This is the whole of it')).toEqual(told);
@@ -68,11 +68,11 @@ test('a cut at any moment', async () => {
   for (const protocol of ['two phases', 'three phases'] as const) {
     const ends = { same: 0, waits: 0, split: 0 };
     for (let tenth = 0; tenth < 100; tenth++) {
-      const trial = new CommitTrial(protocol);
+      const trial = new CommitCluster(protocol);
       await trial.begin();
-      await trial.parties.simulation.runFor(tenth / 10);
-      trial.parties.cutOff(COORDINATOR, 'bank1');
-      await trial.parties.simulation.runFor(LONG_MS);
+      await trial.nodes.simulation.runFor(tenth / 10);
+      trial.nodes.partition(COORDINATOR, 'bank1');
+      await trial.nodes.simulation.runFor(LONG_MS);
       const outcomes = new Set(trial.outcomes());
       // Who has never been asked has nothing to wait for.
       if (outcomes.delete('nothing')) outcomes.add('abort');

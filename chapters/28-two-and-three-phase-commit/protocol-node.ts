@@ -4,19 +4,19 @@
  */
 import type { Clock } from '#00-introduction/world.js';
 
-export interface Party<Letter> {
+export interface ProtocolNode<Message> {
   /** What it is about, for people who look on: `has promised, and waits`. */
-  readonly doing: string;
-  receive(from: string, letter: Letter): void;
+  readonly status: string;
+  receive(from: string, message: Message): void;
 }
 
-export interface Surroundings<Letter, Entry> {
+export interface NodeDependencies<Message, Entry> {
   readonly name: string;
   readonly clock: Clock;
   /** It arrives later, or never; nobody is told of that. What is sent to one machine arrives in its order. */
-  send(to: string, letter: Letter): void;
+  send(to: string, message: Message): void;
   /** Settles when a power cut can't take the entry away any more. */
-  keep(entry: Entry): Promise<void>;
+  persist(entry: Entry): Promise<void>;
   /** What it has kept in earlier lives, oldest first. */
-  readonly kept: readonly Entry[];
+  readonly recoveredEntries: readonly Entry[];
 }

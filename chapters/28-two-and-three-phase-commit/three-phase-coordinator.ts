@@ -6,14 +6,14 @@
  * So nobody commits before everybody knows that it will come to that, and whoever is left alone knows what the others will do.
  */
 import type { Timer } from '#00-introduction/world.js';
-import type { CommitLetter, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
-import { VOTE_WITHIN_MS } from '#28-two-and-three-phase-commit/coordinator.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { CommitMessage, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
+import { VOTE_TIMEOUT_MS } from '#28-two-and-three-phase-commit/coordinator.js';
+import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
-interface Ballot {
-  readonly others: readonly string[];
+interface VoteRound {
+  readonly participants: readonly string[];
   /** Who has answered in this phase. */
-  answered: Set<string>;
+  responded: Set<string>;
   phase: 'votes' | 'ready';
   timer: Timer;
 }
@@ -23,61 +23,61 @@ interface DecisionEntry {
   readonly transaction: string;
 }
 
-export class ThreePhaseCoordinator implements Party<CommitLetter> {
-  private readonly place: Surroundings<CommitLetter, DecisionEntry>;
-  private readonly ballots = new Map<string, Ballot>();
+export class ThreePhaseCoordinator implements ProtocolNode<CommitMessage> {
+  private readonly deps: NodeDependencies<CommitMessage, DecisionEntry>;
+  private readonly rounds = new Map<string, VoteRound>();
   private readonly decisions = new Map<string, Decision>();
-  private last = 'asks nobody';
+  private lastStatus = 'asks nobody';
 
-  constructor(place: Surroundings<CommitLetter, DecisionEntry>) {
-    this.place = place;
-    for (const { kind, transaction } of place.kept) this.decisions.set(transaction, kind);
+  constructor(deps: NodeDependencies<CommitMessage, DecisionEntry>) {
+    this.deps = deps;
+    for (const { kind, transaction } of deps.recoveredEntries) this.decisions.set(transaction, kind);
   }
 
-  get doing(): string {
-    return this.last;
+  get status(): string {
+    return this.lastStatus;
   }
 
-  begin(transaction: string, others: readonly string[]): void {
-    const timer = this.place.clock.schedule(VOTE_WITHIN_MS, () => void this.decide(transaction, 'abort'));
-    this.ballots.set(transaction, { others, answered: new Set(), phase: 'votes', timer });
-    this.last = `asks about ${transaction}`;
-    const all = [this.place.name, ...others];
-    for (const name of others) this.place.send(name, { kind: 'prepare', transaction, all });
+  begin(transaction: string, participants: readonly string[]): void {
+    const timer = this.deps.clock.schedule(VOTE_TIMEOUT_MS, () => void this.decide(transaction, 'abort'));
+    this.rounds.set(transaction, { participants, responded: new Set(), phase: 'votes', timer });
+    this.lastStatus = `asks about ${transaction}`;
+    const members = [this.deps.name, ...participants];
+    for (const name of participants) this.deps.send(name, { kind: 'prepare', transaction, members });
   }
 
-  receive(from: string, { kind, transaction }: CommitLetter): void {
-    const ballot = this.ballots.get(transaction);
+  receive(from: string, { kind, transaction }: CommitMessage): void {
+    const round = this.rounds.get(transaction);
     if (kind === 'ask') {
       const decision = this.decisions.get(transaction);
-      if (decision !== undefined) this.place.send(from, { kind: decision, transaction });
+      if (decision !== undefined) this.deps.send(from, { kind: decision, transaction });
     } else if (kind === 'no') void this.decide(transaction, 'abort');
-    else if (ballot !== undefined && kind === (ballot.phase === 'votes' ? 'yes' : 'heard')) {
-      ballot.answered.add(from);
-      if (ballot.answered.size < ballot.others.length) return;
-      if (ballot.phase === 'votes') this.makeReady(transaction, ballot);
+    else if (round !== undefined && kind === (round.phase === 'votes' ? 'yes' : 'heard')) {
+      round.responded.add(from);
+      if (round.responded.size < round.participants.length) return;
+      if (round.phase === 'votes') this.startPreCommit(transaction, round);
       else void this.decide(transaction, 'commit');
     }
   }
 
-  private makeReady(transaction: string, ballot: Ballot): void {
-    ballot.timer.cancel();
-    ballot.phase = 'ready';
-    ballot.answered = new Set();
-    this.last = `all can do ${transaction}`;
+  private startPreCommit(transaction: string, round: VoteRound): void {
+    round.timer.cancel();
+    round.phase = 'ready';
+    round.responded = new Set();
+    this.lastStatus = `all can do ${transaction}`;
     // Who does not answer any more has said yes, and will do it.
-    ballot.timer = this.place.clock.schedule(VOTE_WITHIN_MS, () => void this.decide(transaction, 'commit'));
-    for (const name of ballot.others) this.place.send(name, { kind: 'ready', transaction });
+    round.timer = this.deps.clock.schedule(VOTE_TIMEOUT_MS, () => void this.decide(transaction, 'commit'));
+    for (const name of round.participants) this.deps.send(name, { kind: 'ready', transaction });
   }
 
   private async decide(transaction: string, decision: Decision): Promise<void> {
-    const ballot = this.ballots.get(transaction);
-    if (ballot === undefined) return;
-    this.ballots.delete(transaction);
-    ballot.timer.cancel();
-    await this.place.keep({ kind: decision, transaction });
+    const round = this.rounds.get(transaction);
+    if (round === undefined) return;
+    this.rounds.delete(transaction);
+    round.timer.cancel();
+    await this.deps.persist({ kind: decision, transaction });
     this.decisions.set(transaction, decision);
-    this.last = `${transaction}: ${decision}`;
-    for (const name of ballot.others) this.place.send(name, { kind: decision, transaction });
+    this.lastStatus = `${transaction}: ${decision}`;
+    for (const name of round.participants) this.deps.send(name, { kind: decision, transaction });
   }
 }

@@ -2,18 +2,18 @@ import { expect, test } from 'vitest';
 import { Participant } from '#28-two-and-three-phase-commit/participant.js';
 import {
   COORDINATOR,
-  CommitTrial,
+  CommitCluster,
   PARTICIPANTS,
   type Protocol,
 } from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
-import { UnluckyNight } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
+import { CommitFaultRun } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
 
 test('whatever dies and whatever is cut, all of them do the same in the end', async () => {
   let committed = 0;
   for (let seed = 0; seed < 60; seed++) {
-    const night = new UnluckyNight(seed);
+    const night = new CommitFaultRun(seed);
     expect(await night.run(), `seed ${seed}`).toBeNull();
-    committed += night.trial.doneBy('ledger').length;
+    committed += night.cluster.appliedBy('ledger').length;
   }
   // Else the nights would be too unlucky to show anything.
   expect(committed).toBeGreaterThan(100);
@@ -24,7 +24,7 @@ test('one that forgets its promises is found', async () => {
   Participant.prototype.recover = () => {};
   try {
     const breaches: unknown[] = [];
-    for (let seed = 0; seed < 20; seed++) breaches.push(await new UnluckyNight(seed).run());
+    for (let seed = 0; seed < 20; seed++) breaches.push(await new CommitFaultRun(seed).run());
     expect(breaches.filter((breach) => breach !== null).length).toBeGreaterThan(0);
   } finally {
     Participant.prototype.recover = recover;
@@ -32,25 +32,25 @@ test('one that forgets its promises is found', async () => {
 });
 
 test.each<Protocol>(['two phases', 'three phases'])('in %s, one no is enough', async (protocol) => {
-  const trial = new CommitTrial(protocol, { canDo: (name) => name !== 'bank2' });
+  const trial = new CommitCluster(protocol, { canCommit: (name) => name !== 'bank2' });
   await trial.begin();
-  await trial.parties.simulation.runFor(5000);
+  await trial.nodes.simulation.runFor(5000);
   expect(trial.outcomes()).toEqual(['abort', 'abort', 'abort']);
 });
 
 test('three phases end without a coordinator, wherever it dies', async () => {
-  const whole = new CommitTrial('three phases');
+  const whole = new CommitCluster('three phases');
   await whole.begin();
-  await whole.parties.simulation.runFor(5000);
-  const actions = whole.parties.actionsOf(COORDINATOR);
+  await whole.nodes.simulation.runFor(5000);
+  const actions = whole.nodes.actionsOf(COORDINATOR);
   for (let count = 1; count <= actions.length; count++) {
-    const trial = new CommitTrial('three phases');
-    trial.parties.dieAfter(COORDINATOR, count);
+    const trial = new CommitCluster('three phases');
+    trial.nodes.crashAfter(COORDINATOR, count);
     await trial.begin();
-    await trial.parties.simulation.runFor(20_000);
+    await trial.nodes.simulation.runFor(20_000);
     const decisions = new Set(trial.outcomes().filter((outcome) => outcome !== 'nothing'));
     expect(decisions.size, `after it ${actions[count - 1]}`).toBeLessThanOrEqual(1);
     expect([...decisions]).not.toContain('waits');
-    expect(PARTICIPANTS.every((name) => trial.parties.isRunning(name))).toBe(true);
+    expect(PARTICIPANTS.every((name) => trial.nodes.isRunning(name))).toBe(true);
   }
 });

@@ -5,27 +5,28 @@ import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { watchedDisk } from '#testing/fixtures/intercepted-disk.js';
+import { interceptDisk } from '#testing/fixtures/intercepted-disk.js';
 import { proves } from '#testing/harness/proves.js';
 
-const FOLDER = '/data/version-2';
+const DIRECTORY = '/data/version-2';
 
 function machineWith(files: Record<string, string>, seed = 1): SimulatedMachine {
   const machine = new Simulation({ seed }).machine('server');
   const { disk } = machine.world;
-  disk.makeDirectories(FOLDER);
+  disk.makeDirectories(DIRECTORY);
   for (const [name, text] of Object.entries(files)) {
-    const file = disk.open(`${FOLDER}/${name}`, 'create');
+    const file = disk.open(`${DIRECTORY}/${name}`, 'create');
     file.writeNow(Buffer.from(text, 'latin1'), 0);
     file.syncNow();
     file.close();
   }
-  for (const folder of ['/', '/data', FOLDER]) disk.syncDirectory(folder);
+  for (const folder of ['/', '/data', DIRECTORY]) disk.syncDirectory(folder);
   return machine;
 }
 
-const load = (machine: SimulatedMachine, lastZxid: bigint) => Epochs.load(machine.world, FOLDER, zxid(lastZxid));
-const text = (machine: SimulatedMachine, name: string) => machine.world.disk.readFile(`${FOLDER}/${name}`).toString();
+const load = (machine: SimulatedMachine, lastZxid: bigint) => Epochs.load(machine.world, DIRECTORY, zxid(lastZxid));
+const text = (machine: SimulatedMachine, name: string) =>
+  machine.world.disk.readFile(`${DIRECTORY}/${name}`).toString();
 
 describe('the epochs of a server', () => {
   test('are two files with a number each', () => {
@@ -49,7 +50,7 @@ describe('the epochs of a server', () => {
     epochs.setAccepted(12n);
     epochs.setCurrent(12n);
     expect([text(machine, 'currentEpoch'), text(machine, 'acceptedEpoch')]).toEqual(['12', '12']);
-    expect(machine.world.disk.list(FOLDER)).toEqual(['acceptedEpoch', 'currentEpoch']);
+    expect(machine.world.disk.list(DIRECTORY)).toEqual(['acceptedEpoch', 'currentEpoch']);
     proves('ZB-01', 'FI-1', 'FI-3');
   });
 
@@ -65,9 +66,9 @@ describe('the epochs of a server', () => {
       'acceptedEpoch is 3, but must not be less than currentEpoch, which is 4',
     ],
     [{ currentEpoch: '4' }, 0x3_0000_0001n, 'acceptedEpoch is 3, but must not be less'],
-    [{ currentEpoch: '' }, 0n, `${FOLDER}/currentEpoch: "" is no epoch`],
+    [{ currentEpoch: '' }, 0n, `${DIRECTORY}/currentEpoch: "" is no epoch`],
     [{ currentEpoch: '-1' }, 0n, '"-1" is no epoch'],
-    [{ currentEpoch: '4', acceptedEpoch: 'abc' }, 0n, `${FOLDER}/acceptedEpoch: "abc" is no epoch`],
+    [{ currentEpoch: '4', acceptedEpoch: 'abc' }, 0n, `${DIRECTORY}/acceptedEpoch: "abc" is no epoch`],
     [{ currentEpoch: '4', acceptedEpoch: '4', 'currentEpoch.tmp': '4' }, 0x5_0000_0001n, 'currentEpoch is 4, but'],
   ])('%j with the last zxid %s is no data of one server', (files, lastZxid, message) => {
     expect(() => load(machineWith(files), lastZxid)).toThrow(EpochFileError);
@@ -98,10 +99,10 @@ test('a power cut leaves the old epoch or the new one, and the new one if it was
   for (let seed = 1; seed <= 60; seed++) {
     const machine = machineWith({ currentEpoch: '4', acceptedEpoch: '9' }, seed);
     let callsLeft = Number.POSITIVE_INFINITY;
-    const disk = watchedDisk(machine.world.disk, () => {
+    const disk = interceptDisk(machine.world.disk, () => {
       if (callsLeft-- <= 0) throw new Error('the power is cut');
     });
-    const epochs = Epochs.load({ disk, log: machine.world.log }, FOLDER, zxid(0n));
+    const epochs = Epochs.load({ disk, log: machine.world.log }, DIRECTORY, zxid(0n));
     callsLeft = seed % 7;
     let isDone = false;
     try {
@@ -124,7 +125,7 @@ test('a power cut never leaves a log that is ahead of both epochs', () => {
   for (let seed = 1; seed <= 40; seed++) {
     const machine = machineWith({ currentEpoch: '4', acceptedEpoch: '5' }, seed);
     const epochs = load(machine, 0x4_0000_0001n);
-    epochs.prepare(5n);
+    epochs.prepareCurrent(5n);
     // Now there are transactions of epoch 5 in the log.
     machine.disk.faults.failSyncs = 1;
     expect(() => epochs.setCurrent(5n)).toThrow('EIO');

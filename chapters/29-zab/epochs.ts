@@ -38,7 +38,7 @@ export class Epochs {
    * @throws {EpochFileError | DiskError}
    */
   static load({ disk, log }: { disk: Disk; log: Log }, directory: string, lastZxid: Zxid): Epochs {
-    const readOrMake = (name: string): bigint => {
+    const readOrCreate = (name: string): bigint => {
       const epoch = readEpochFile(disk, `${directory}/${name}`);
       if (epoch !== null) return epoch;
       log.info(`${directory}/${name} is not there yet; it becomes ${epochOf(lastZxid)}, by the last transaction`);
@@ -46,11 +46,11 @@ export class Epochs {
       return epochOf(lastZxid);
     };
     const currentPath = `${directory}/${CURRENT_EPOCH}`;
-    let current = readOrMake(CURRENT_EPOCH);
+    let current = readOrCreate(CURRENT_EPOCH);
     if (current < epochOf(lastZxid)) {
       // A crash after the history of a new leader was written, and before the file had its name.
-      const unfinished = readEpochFile(disk, `${currentPath}${TMP_EXTENSION}`);
-      if (unfinished === null || unfinished < epochOf(lastZxid)) {
+      const pendingEpoch = readEpochFile(disk, `${currentPath}${TMP_EXTENSION}`);
+      if (pendingEpoch === null || pendingEpoch < epochOf(lastZxid)) {
         throw new EpochFileError(
           `${currentPath} is ${current}, but the last transaction, 0x${hex(lastZxid)}, is of epoch ${epochOf(lastZxid)}: ` +
             'log and epochs are of different servers or days. Let this server begin with an empty data folder.',
@@ -60,7 +60,7 @@ export class Epochs {
       current = epochOf(lastZxid);
       writeEpochFile(disk, currentPath, current);
     }
-    const accepted = readOrMake(ACCEPTED_EPOCH);
+    const accepted = readOrCreate(ACCEPTED_EPOCH);
     if (accepted < current) {
       throw new EpochFileError(
         `${directory}/${ACCEPTED_EPOCH} is ${accepted}, but must not be less than ${CURRENT_EPOCH}, which is ${current}. ` +
@@ -91,7 +91,7 @@ export class Epochs {
    * then finds out here that the two belong together.
    * @throws {DiskError}
    */
-  prepare(epoch: bigint): void {
+  prepareCurrent(epoch: bigint): void {
     writeEpochFile(this.disk, `${this.directory}/${CURRENT_EPOCH}${TMP_EXTENSION}`, epoch);
   }
 
@@ -107,7 +107,7 @@ export class Epochs {
    * before that leader, even if it never came to `setCurrent`.
    * @throws {DiskError}
    */
-  reached(lastZxid: Zxid): void {
+  advanceToZxid(lastZxid: Zxid): void {
     if (epochOf(lastZxid) > this.currentEpoch) this.setCurrent(epochOf(lastZxid));
   }
 

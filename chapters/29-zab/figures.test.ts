@@ -1,11 +1,11 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { leaderDies } from '#29-zab/scenarios/leader-crash.js';
+import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
 import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
 import { SESSION_DEFECTS } from '#simulator/cluster/ensemble/session-defects.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { defectStory } from '#testing/fixtures/reproduce-defect.js';
+import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { reproduceDefect } from '#testing/fixtures/reproduce-defect.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -16,10 +16,10 @@ test('what a client is told, and what is there, when the leader dies', async () 
   const cases = ['"done", and it is there', '"done", and it is not', 'connection lost, and it is there'];
   cases.push('connection lost, and it is not');
   const rows: string[][] = [];
-  for (const after of [...(leaderDies.choices?.['dies after'] ?? [])].sort()) {
+  for (const after of [...(leaderCrash.choices?.['dies after'] ?? [])].sort()) {
     const outcomes: (string | null)[] = [];
     for (let seed = 0; seed < SEEDS; seed++) {
-      outcomes.push((await EnsembleRun.of(leaderDies, { seed, choices: { 'dies after': after } })).outcome);
+      outcomes.push((await EnsembleRun.of(leaderCrash, { seed, choices: { 'dies after': after } })).outcome);
     }
     const counts = cases.map((each) => outcomes.filter((outcome) => outcome === each).length);
     expect(counts.reduce((sum, count) => sum + count)).toBe(SEEDS);
@@ -31,7 +31,7 @@ test('what a client is told, and what is there, when the leader dies', async () 
 });
 
 test('a new epoch begins', async () => {
-  const serving = await ServingEnsemble.start();
+  const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   await serving.client('w1', 1);
   zoo.member(3).crash();
@@ -45,8 +45,8 @@ test('a new epoch begins', async () => {
 });
 
 test('the beliefs of servers that are wrong', () => {
-  const rows = [...ENSEMBLE_DEFECTS, ...SESSION_DEFECTS].map(({ belief, caughtBy: [first], apache }) => [
-    belief,
+  const rows = [...ENSEMBLE_DEFECTS, ...SESSION_DEFECTS].map(({ assumption, caughtBy: [first], apache }) => [
+    assumption,
     `\`${first}\``,
     apache ?? '',
   ]);
@@ -55,7 +55,7 @@ test('the beliefs of servers that are wrong', () => {
 });
 
 test('an epoch that is written down too early', async () => {
-  const { picture, story } = await defectStory('ZOOKEEPER-4643');
-  expect(TEXT.fenceAfter('### An epoch too early')).toEqual(picture);
-  expect(TEXT.prose).toContain(story);
+  const { diagram, explanation } = await reproduceDefect('ZOOKEEPER-4643');
+  expect(TEXT.fenceAfter('### An epoch too early')).toEqual(diagram);
+  expect(TEXT.prose).toContain(explanation);
 });

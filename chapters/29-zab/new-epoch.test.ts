@@ -3,7 +3,7 @@ import { zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { Epochs } from '#29-zab/epochs.js';
-import { type Knowledge, NewEpoch } from '#29-zab/new-epoch.js';
+import { NewEpoch, type StateSummary } from '#29-zab/new-epoch.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -27,8 +27,9 @@ beforeEach(() => {
   });
 });
 
-const join = (id: bigint, accepted: bigint): Promise<bigint> => newEpoch.join(serverId(id), accepted);
-const promise = (id: bigint, known: Knowledge | null): Promise<void> => newEpoch.promise(serverId(id), known);
+const join = (id: bigint, accepted: bigint): Promise<bigint> => newEpoch.getEpochToPropose(serverId(id), accepted);
+const promise = (id: bigint, known: StateSummary | null): Promise<void> =>
+  newEpoch.waitForEpochAck(serverId(id), known);
 
 /** @returns whether it is settled when everything that could happen has happened */
 async function isSettled(waiting: Promise<unknown>): Promise<boolean> {

@@ -40,7 +40,7 @@ test('bytes leave in order and unchanged, whenever the socket fills up and drain
       else if (step === 'drain') connection.drain();
       else if (step === 'move') {
         const next = new PacketQueue();
-        next.takeAll(queue);
+        next.moveFrom(queue);
         queue = next;
       } else {
         sent.push(Buffer.alloc(step, sent.length));

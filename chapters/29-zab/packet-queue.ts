@@ -16,12 +16,12 @@ const INITIAL_TAIL_BYTES = 0x1000;
 
 export class PacketQueue {
   private readonly chunks = new Fifo<Buffer>();
-  private chunksBytes = 0;
+  private sealedBytes = 0;
   /** The chunk that is being filled. It is reused for as long as the socket takes everything at once. */
   private tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
 
   get sizeBytes(): number {
-    return this.chunksBytes + this.tail.position;
+    return this.sealedBytes + this.tail.position;
   }
 
   /** @param bytes copied at once */
@@ -31,7 +31,7 @@ export class PacketQueue {
   }
 
   /** Moves the contents of another queue to the end of this one, without copying them. */
-  takeAll(other: PacketQueue): void {
+  moveFrom(other: PacketQueue): void {
     this.sealTail();
     other.sealTail();
     for (let chunk = other.shiftChunk(); chunk; chunk = other.shiftChunk()) this.pushChunk(chunk);
@@ -56,12 +56,12 @@ export class PacketQueue {
 
   private pushChunk(chunk: Buffer): void {
     this.chunks.push(chunk);
-    this.chunksBytes += chunk.length;
+    this.sealedBytes += chunk.length;
   }
 
   private shiftChunk(): Buffer | undefined {
     const chunk = this.chunks.shift();
-    this.chunksBytes -= chunk?.length ?? 0;
+    this.sealedBytes -= chunk?.length ?? 0;
     return chunk;
   }
 }

@@ -6,7 +6,7 @@ import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Simulation } from '#simulator/world/simulation.js';
-import { channelPair } from '#testing/fixtures/channel-pair.js';
+import { createChannelPair } from '#testing/fixtures/channel-pair.js';
 
 const MEGABYTE = 0x10_0000;
 
@@ -14,7 +14,7 @@ let simulation: Simulation;
 let leader: QuorumChannel;
 let learner: QuorumChannel;
 beforeEach(async () => {
-  ({ simulation, leader, learner } = await channelPair());
+  ({ simulation, leader, learner } = await createChannelPair());
 });
 
 const proposal = (number: number, dataBytes = 10): Buffer =>
@@ -23,7 +23,7 @@ const proposal = (number: number, dataBytes = 10): Buffer =>
 /** What was sent, as the learner reads it: the numbers of so many packets. */
 async function read(count: number): Promise<number[]> {
   const numbers: number[] = [];
-  const reading = learner.listen(
+  const reading = learner.readPackets(
     ({ zxid: number }) => numbers.push(Number(number)),
     () => {},
   );
@@ -34,11 +34,11 @@ async function read(count: number): Promise<number[]> {
 
 describe('what is sent', () => {
   test('arrives whole and in its turn, however it is cut up on the way', async () => {
-    learner.believe(MEGABYTE);
+    learner.setMaxPacketBytes(MEGABYTE);
     const sizes = [0, 1, 70_000, 3, 300_000, 5];
     for (const [i, size] of sizes.entries()) leader.send(proposal(i, size));
     for (const [i, size] of sizes.entries()) {
-      const { zxid: number, data } = await simulation.settle(learner.next());
+      const { zxid: number, data } = await simulation.settle(learner.readPacket());
       expect([number, data?.equals(Buffer.alloc(size, i))]).toEqual([BigInt(i), true]);
     }
   });
@@ -56,11 +56,11 @@ describe('what is sent', () => {
 
   test('to one that reads nothing waits, and does not fill its memory', async () => {
     const count = 80;
-    learner.believe(MEGABYTE);
+    learner.setMaxPacketBytes(MEGABYTE);
     for (let i = 1; i <= count; i++) leader.send(proposal(i, MEGABYTE / 8));
     await simulation.runUntilIdle();
     let isAllSent = false;
-    void leader.untilSent().then(() => {
+    void leader.waitForDrain().then(() => {
       isAllSent = true;
     });
     await simulation.runUntilIdle();
@@ -73,8 +73,8 @@ describe('what is sent', () => {
 
 describe('a channel ends', () => {
   test('when the other side is silent for too long', async () => {
-    learner.limitSilence(3000);
-    const next = learner.next();
+    learner.setReadTimeoutMs(3000);
+    const next = learner.readPacket();
     next.catch(() => {});
     await simulation.runFor(2000);
     leader.send(proposal(1).subarray(0, 5));
@@ -82,11 +82,11 @@ describe('a channel ends', () => {
     expect(learner.isClosed).toBe(false);
     await simulation.runFor(200);
     await expect(next).rejects.toThrow(new ChannelError('has not been heard for 3000 ms'));
-    await expect(leader.next()).rejects.toThrow(ChannelError);
+    await expect(leader.readPacket()).rejects.toThrow(ChannelError);
   });
 
   test('not when this side was paused and the packets are waiting in its socket', async () => {
-    learner.limitSilence(3000);
+    learner.setReadTimeoutMs(3000);
     simulation.machine('learner').freeze(5000);
     simulation.schedule(1000, () => leader.send(proposal(1)));
     await simulation.runFor(6000);
@@ -105,22 +105,22 @@ describe('a channel ends', () => {
     channel.attach(stuck);
     channel.send(proposal(1));
     await simulation.runUntilIdle();
-    await expect(channel.next()).rejects.toThrow('has left 536870943 bytes unread');
+    await expect(channel.readPacket()).rejects.toThrow('has left 536870943 bytes unread');
   });
 
   test('when one who is not known yet sends something long', async () => {
     leader.send(proposal(1, 5000));
-    await expect(simulation.settle(learner.next())).rejects.toThrow(
+    await expect(simulation.settle(learner.readPacket())).rejects.toThrow(
       'has sent what is no packet: Unreasonable length = 5000',
     );
   });
 
   test('for both, and leaves no timer behind', async () => {
-    learner.limitSilence(60_000);
+    learner.setReadTimeoutMs(60_000);
     learner.close('is not needed');
-    learner.limitSilence(60_000);
-    await expect(learner.next()).rejects.toThrow('is not needed');
-    await expect(simulation.settle(leader.next())).rejects.toThrow('has hung up');
+    learner.setReadTimeoutMs(60_000);
+    await expect(learner.readPacket()).rejects.toThrow('is not needed');
+    await expect(simulation.settle(leader.readPacket())).rejects.toThrow('has hung up');
     const { nowMs } = simulation;
     await simulation.runUntilIdle();
     expect(simulation.nowMs - nowMs).toBeLessThan(1000);
@@ -131,12 +131,12 @@ test('bytes of a stranger are packets or an error, never a hang', async () => {
   const random = new SeededRandom(1);
   const endings = new Set<string>();
   for (let seed = 1; seed <= 200; seed++) {
-    ({ simulation, leader, learner } = await channelPair(seed));
+    ({ simulation, leader, learner } = await createChannelPair(seed));
     const bytes = Buffer.concat(Array.from({ length: 5 }, (_, i) => proposal(i, random.integer(30))));
     for (let i = random.integer(4); i >= 0; i--) bytes[random.integer(bytes.length)] = random.integer(256);
     leader.send(bytes);
-    learner.limitSilence(5000);
-    const reading = learner.listen(
+    learner.setReadTimeoutMs(5000);
+    const reading = learner.readPackets(
       () => {},
       () => {},
     );

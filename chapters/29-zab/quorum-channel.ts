@@ -3,7 +3,7 @@
  * them a whole tree: what has arrived is read piece by piece, and a piece that is not all there is tried again when there
  * is more.
  *
- * Getting to know each other is a conversation, so `next` waits for one packet. Afterwards `listen` hands over each packet
+ * Getting to know each other is a conversation, so `readPacket` waits for one packet. Afterwards `readPackets` hands over each packet
  * as it comes, without a promise for each.
  *
  * What is sent in one turn leaves with one write.
@@ -13,7 +13,7 @@ import type { Address, Clock, Connection, ConnectionHandler, Network, Timer } fr
 import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/packet-queue.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 /** The connection has ended, or nothing more may come over it. The message says why, of the other side: "has hung up". */
 export class ChannelError extends Error {
@@ -24,34 +24,34 @@ export class ChannelError extends Error {
 interface Reader<T = unknown> {
   readonly read: (archive: BinaryInputArchive) => T;
   /** @returns true when it has enough */
-  readonly take: (value: T) => boolean;
-  readonly ended: (error: Error | null) => void;
+  readonly onValue: (value: T) => boolean;
+  readonly onEnd: (error: Error | null) => void;
   /** Everything that has arrived so far was taken. */
-  readonly caughtUp?: (() => void) | undefined;
+  readonly onBatchEnd?: (() => void) | undefined;
 }
 
-const FIRST_HELD_BYTES = 0x1_0000;
+const INITIAL_BUFFER_BYTES = 0x1_0000;
 /** So much is kept of what nobody reads at the moment. */
 const MAX_UNREAD_BYTES = 0x40_0000;
-/** The default of `limitGrowth`. */
-const MAX_UNSENT_BYTES = 0x2000_0000;
+/** The default of `setMaxBacklogBytes`. */
+const DEFAULT_MAX_BACKLOG_BYTES = 0x2000_0000;
 /** No string or buffer is longer in the first packets. */
-const FIRST_ELEMENT_BYTES = 0x1000;
+const HANDSHAKE_MAX_PACKET_BYTES = 0x1000;
 
 /** Thrown again and again: packets arrive in pieces all the time, and capturing a stack trace costs more than reading one. */
-const INCOMPLETE = new ArchiveError('end-of-data', 'the rest has not arrived yet');
+const INCOMPLETE_ERROR = new ArchiveError('end-of-data', 'the rest has not arrived yet');
 
 /** Reads the bytes that have arrived so far. */
-class ArrivedInput extends BinaryInputArchive {
-  protected override take(bytes: number): number {
-    if (bytes > this.end - this.position) throw INCOMPLETE;
-    return super.take(bytes);
+class PartialInputArchive extends BinaryInputArchive {
+  protected override consume(bytes: number): number {
+    if (bytes > this.end - this.position) throw INCOMPLETE_ERROR;
+    return super.consume(bytes);
   }
 }
 
 export class QuorumChannel implements ConnectionHandler {
   /** In monotonic milliseconds. */
-  lastHeardMs: number;
+  lastReceivedMs: number;
   /** When the peer last accepted part of a stream or of what `markTransfer` covers, or reported progress, in monotonic milliseconds. */
   lastTransferMs = Number.NEGATIVE_INFINITY;
   packetsSent = 0;
@@ -60,28 +60,28 @@ export class QuorumChannel implements ConnectionHandler {
   private reader: Reader | null = null;
   private isReading = false;
   private failure: ChannelError | null = null;
-  private silence: Timer | null = null;
+  private readTimer: Timer | null = null;
   private isPaused = false;
-  /** What has arrived and was not read: `memory` from `start` to `end`. */
-  private memory = Buffer.alloc(0);
+  /** What has arrived and was not read: `buffer` from `start` to `end`. */
+  private buffer = Buffer.alloc(0);
   private start = 0;
   private end = 0;
-  private input = new ArrivedInput(this.memory, 0, 0, FIRST_ELEMENT_BYTES);
+  private input = new PartialInputArchive(this.buffer, 0, 0, HANDSHAKE_MAX_PACKET_BYTES);
   private readonly output = new PacketQueue();
-  private behindStream: PacketQueue | null = null;
-  private transferBytesLeft = 0;
+  private queuedBehindStream: PacketQueue | null = null;
+  private remainingTransferBytes = 0;
   private isFlushScheduled = false;
-  /** From `limitGrowth`: how much may be added to what waited when least did. */
-  private maxGrowthBytes = (): number => MAX_UNSENT_BYTES;
-  private leastUnsentBytes = 0;
-  private whenDrained: (() => void)[] = [];
-  private isOpen: () => void = () => {};
+  /** From `setMaxBacklogBytes`: how much may be added to what waited when least did. */
+  private maxBacklogBytes = (): number => DEFAULT_MAX_BACKLOG_BYTES;
+  private minUnsentBytes = 0;
+  private drainWaiters: (() => void)[] = [];
+  private resolveConnect: () => void = () => {};
   private wasOpen = false;
-  private whenOver: (error: Error) => void = () => {};
+  private rejectConnect: (error: Error) => void = () => {};
 
   constructor(clock: Clock) {
     this.clock = clock;
-    this.lastHeardMs = clock.monotonicMs();
+    this.lastReceivedMs = clock.monotonicMs();
   }
 
   /** Takes over a connection that was accepted. */
@@ -94,25 +94,25 @@ export class QuorumChannel implements ConnectionHandler {
   /** @throws {ChannelError} (as a rejection) */
   connect(network: Network, address: Address): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.isOpen = resolve;
+      this.resolveConnect = resolve;
       if (this.failure) reject(this.failure);
       else this.connection = network.connect(address, this);
-      this.whenOver = reject;
+      this.rejectConnect = reject;
     });
   }
 
   opened(): void {
     this.wasOpen = true;
-    this.isOpen();
+    this.resolveConnect();
   }
 
   /** The other side is known now: from here on it may send larger things, up to this size. */
-  believe(maxElementBytes: number): void {
-    this.input = new ArrivedInput(this.memory, 0, 0, maxElementBytes);
+  setMaxPacketBytes(maxPacketBytes: number): void {
+    this.input = new PartialInputArchive(this.buffer, 0, 0, maxPacketBytes);
   }
 
   get remoteText(): string {
-    return this.connection === null ? 'nowhere' : addressText(this.connection.remote);
+    return this.connection === null ? 'nowhere' : formatAddress(this.connection.remote);
   }
 
   get unsentBytes(): number {
@@ -129,9 +129,9 @@ export class QuorumChannel implements ConnectionHandler {
   send(packet: Uint8Array): void {
     if (this.failure) return;
     this.packetsSent++;
-    if (this.behindStream) {
-      this.behindStream.push(packet);
-      this.limitUnsent();
+    if (this.queuedBehindStream) {
+      this.queuedBehindStream.push(packet);
+      this.enforceBacklogLimit();
       return;
     }
     this.output.push(packet);
@@ -141,7 +141,7 @@ export class QuorumChannel implements ConnectionHandler {
 
   /** A stream is on its way. */
   get isStreaming(): boolean {
-    return this.behindStream !== null;
+    return this.queuedBehindStream !== null;
   }
 
   /**
@@ -149,35 +149,35 @@ export class QuorumChannel implements ConnectionHandler {
    * @param write is handed what sends a piece, and settles when the other side has taken it
    * @throws {ChannelError} (as a rejection)
    */
-  async sendStream(write: (send: (piece: Uint8Array) => Promise<void>) => Promise<void>): Promise<void> {
-    const behind = new PacketQueue();
+  async sendStream(write: (send: (chunk: Uint8Array) => Promise<void>) => Promise<void>): Promise<void> {
+    const queued = new PacketQueue();
     this.flush();
-    this.behindStream = behind;
-    await write(async (piece) => {
-      this.output.push(piece);
-      await this.untilSent();
+    this.queuedBehindStream = queued;
+    await write(async (chunk) => {
+      this.output.push(chunk);
+      await this.waitForDrain();
       // A fast receiver never makes the socket wait, and the stream would occupy the event loop until its end.
       await new Promise<void>((resolve) => this.clock.atEndOfTurn(resolve));
     });
-    this.behindStream = null;
-    this.output.takeAll(behind);
+    this.queuedBehindStream = null;
+    this.output.moveFrom(queued);
     this.flushAtEndOfTurn();
   }
 
   /**
    * Declares that the peer will not answer before it has read everything sent so far. Until then, as during a stream,
-   * each chunk that it accepts resets the timeout of `limitSilence`.
+   * each chunk that it accepts resets the timeout of `setReadTimeoutMs`.
    */
   markTransfer(): void {
-    this.transferBytesLeft = this.output.sizeBytes;
+    this.remainingTransferBytes = this.output.sizeBytes;
   }
 
   /** Settles when all has left that was sent. @throws {ChannelError} (as a rejection) */
-  async untilSent(): Promise<void> {
+  async waitForDrain(): Promise<void> {
     this.flush();
     if (this.failure) throw this.failure;
     if (this.connection === null || this.unsentBytes === 0) return;
-    await new Promise<void>((resolve) => this.whenDrained.push(resolve));
+    await new Promise<void>((resolve) => this.drainWaiters.push(resolve));
     if (this.failure) throw this.failure;
   }
 
@@ -196,32 +196,32 @@ export class QuorumChannel implements ConnectionHandler {
     if (connection === null || this.failure || queuedBytes === 0) return;
     output.writeTo(connection);
     const writtenBytes = queuedBytes - output.sizeBytes;
-    if (writtenBytes > 0 && (this.isStreaming || this.transferBytesLeft > 0)) {
-      this.transferBytesLeft -= writtenBytes;
+    if (writtenBytes > 0 && (this.isStreaming || this.remainingTransferBytes > 0)) {
+      this.remainingTransferBytes -= writtenBytes;
       this.lastTransferMs = this.clock.monotonicMs();
     }
-    this.limitUnsent();
+    this.enforceBacklogLimit();
   }
 
   /**
    * Closes the connection when the backlog grows by more than the limit, measured from its lowest point since this call.
    * A backlog that is already long is tolerated as long as it does not keep growing.
    */
-  limitGrowth(maxGrowthBytes: () => number): void {
-    this.maxGrowthBytes = maxGrowthBytes;
-    this.leastUnsentBytes = this.unsentBytes;
+  setMaxBacklogBytes(maxBacklogBytes: () => number): void {
+    this.maxBacklogBytes = maxBacklogBytes;
+    this.minUnsentBytes = this.unsentBytes;
   }
 
-  private limitUnsent(): void {
-    const unsentBytes = this.unsentBytes + (this.behindStream?.sizeBytes ?? 0);
-    this.leastUnsentBytes = Math.min(this.leastUnsentBytes, unsentBytes);
-    if (unsentBytes > this.leastUnsentBytes + this.maxGrowthBytes()) this.close(`has left ${unsentBytes} bytes unread`);
+  private enforceBacklogLimit(): void {
+    const unsentBytes = this.unsentBytes + (this.queuedBehindStream?.sizeBytes ?? 0);
+    this.minUnsentBytes = Math.min(this.minUnsentBytes, unsentBytes);
+    if (unsentBytes > this.minUnsentBytes + this.maxBacklogBytes()) this.close(`has left ${unsentBytes} bytes unread`);
   }
 
   // ------------------------------------------------------------------------------------------- reading
 
   /** The next packet. @throws {ChannelError} (as a rejection) */
-  async next(): Promise<QuorumPacket> {
+  async readPacket(): Promise<QuorumPacket> {
     let packet: QuorumPacket | null = null;
     await this.readUntil(QuorumPacket.read, (value) => {
       packet = value;
@@ -237,62 +237,63 @@ export class QuorumChannel implements ConnectionHandler {
    */
   readUntil<T>(
     read: (archive: BinaryInputArchive) => T,
-    take: (value: T) => boolean,
-    caughtUp?: () => void,
+    onValue: (value: T) => boolean,
+    onBatchEnd?: () => void,
   ): Promise<void> {
     return new Promise((resolve, reject) => {
-      const ended = (error: Error | null): void => {
+      const onEnd = (error: Error | null): void => {
         if (error) reject(error);
         else resolve();
       };
-      this.startReading({ read, take: take as (value: unknown) => boolean, ended, caughtUp });
+      this.startReading({ read, onValue: onValue as (value: unknown) => boolean, onEnd, onBatchEnd });
     });
   }
 
   /**
    * Hands over each packet from now on.
-   * @param caughtUp is called when all that has come in this turn was handed over
+   * @param onBatchEnd is called when all that has come in this turn was handed over
    * @returns settles never; rejects when the connection has ended, or one of both throws
    */
-  listen(take: (packet: QuorumPacket) => void, caughtUp: () => void): Promise<void> {
-    const takeAll = (packet: QuorumPacket): boolean => {
-      take(packet);
+  readPackets(onPacket: (packet: QuorumPacket) => void, onBatchEnd: () => void): Promise<void> {
+    const dispatch = (packet: QuorumPacket): boolean => {
+      onPacket(packet);
       return false;
     };
-    return this.readUntil(QuorumPacket.read, takeAll, caughtUp);
+    return this.readUntil(QuorumPacket.read, dispatch, onBatchEnd);
   }
 
   /** From now on the other side is given up when nothing comes for this long. */
-  limitSilence(limitMs: number): void {
+  setReadTimeoutMs(timeoutMs: number): void {
     if (this.failure) return;
-    this.silence?.cancel();
-    const leftMs = (): number => Math.max(this.lastHeardMs, this.lastTransferMs) + limitMs - this.clock.monotonicMs();
-    const wait = (): void => {
-      const timer = this.clock.schedule(leftMs(), () => {
+    this.readTimer?.cancel();
+    const remainingMs = (): number =>
+      Math.max(this.lastReceivedMs, this.lastTransferMs) + timeoutMs - this.clock.monotonicMs();
+    const scheduleTimeout = (): void => {
+      const timer = this.clock.schedule(remainingMs(), () => {
         // Nothing can be heard where nobody listens.
-        if (this.isPaused) this.lastHeardMs = this.clock.monotonicMs();
-        if (leftMs() > 0) wait();
+        if (this.isPaused) this.lastReceivedMs = this.clock.monotonicMs();
+        if (remainingMs() > 0) scheduleTimeout();
         // If it was this server that stalled, the peer's packets are waiting in the socket: read them first.
-        else this.clock.atEndOfTurn(() => timeOut(timer));
+        else this.clock.atEndOfTurn(() => onTimeout(timer));
       });
-      this.silence = timer;
+      this.readTimer = timer;
     };
-    const timeOut = (timer: Timer): void => {
-      if (this.failure || this.silence !== timer) return;
-      if (leftMs() > 0) wait();
-      else this.close(`has not been heard for ${limitMs} ms`);
+    const onTimeout = (timer: Timer): void => {
+      if (this.failure || this.readTimer !== timer) return;
+      if (remainingMs() > 0) scheduleTimeout();
+      else this.close(`has not been heard for ${timeoutMs} ms`);
     };
-    this.lastHeardMs = this.clock.monotonicMs();
-    wait();
+    this.lastReceivedMs = this.clock.monotonicMs();
+    scheduleTimeout();
   }
 
   private startReading(reader: Reader): void {
     if (this.failure) {
-      reader.ended(this.failure);
+      reader.onEnd(this.failure);
       return;
     }
     this.reader = reader;
-    this.readOn();
+    this.readBuffered();
     if (this.isPaused && this.end - this.start < MAX_UNREAD_BYTES) {
       this.isPaused = false;
       this.connection?.resume();
@@ -301,45 +302,45 @@ export class QuorumChannel implements ConnectionHandler {
 
   data(chunk: Buffer): void {
     if (this.failure) return;
-    this.lastHeardMs = this.clock.monotonicMs();
+    this.lastReceivedMs = this.clock.monotonicMs();
     // During a stream the peer sends nothing but progress reports, which are read afterward.
-    if (this.isStreaming) this.lastTransferMs = this.lastHeardMs;
+    if (this.isStreaming) this.lastTransferMs = this.lastReceivedMs;
     if (this.start === this.end) {
       // What is read at once need not be copied.
-      const left = this.readFrom(chunk, 0, chunk.length);
-      if (left < chunk.length) this.hold(chunk.subarray(left));
+      const consumedBytes = this.readFrom(chunk, 0, chunk.length);
+      if (consumedBytes < chunk.length) this.appendToBuffer(chunk.subarray(consumedBytes));
     } else {
-      this.hold(chunk);
-      this.readOn();
+      this.appendToBuffer(chunk);
+      this.readBuffered();
     }
     if (this.reader !== null || this.isPaused || this.end - this.start < MAX_UNREAD_BYTES) return;
     this.isPaused = true;
     this.connection?.pause();
   }
 
-  private readOn(): void {
+  private readBuffered(): void {
     if (this.isReading || this.start === this.end) return;
-    this.start = this.readFrom(this.memory, this.start, this.end);
+    this.start = this.readFrom(this.buffer, this.start, this.end);
     if (this.start < this.end) return;
     this.start = 0;
     this.end = 0;
   }
 
   /** @returns up to where it was read */
-  private readFrom(memory: Buffer, start: number, end: number): number {
+  private readFrom(buffer: Buffer, start: number, end: number): number {
     let position = start;
     this.isReading = true;
     try {
-      this.input.reset(memory, start, end);
+      this.input.reset(buffer, start, end);
       while (this.reader !== null && position < end) {
         const { reader } = this;
         this.input.position = position;
-        const value = this.tryToRead(reader);
-        if (value === CUT) break;
+        const value = this.tryRead(reader);
+        if (value === NEEDS_MORE_DATA) break;
         position = this.input.position;
-        if (reader.take(value)) this.endReader(null);
+        if (reader.onValue(value)) this.endReader(null);
       }
-      this.reader?.caughtUp?.();
+      this.reader?.onBatchEnd?.();
     } catch (error) {
       this.fail(error);
     } finally {
@@ -348,11 +349,11 @@ export class QuorumChannel implements ConnectionHandler {
     return position;
   }
 
-  private tryToRead(reader: Reader): unknown {
+  private tryRead(reader: Reader): unknown {
     try {
       return reader.read(this.input);
     } catch (error) {
-      if (error instanceof ArchiveError && error.reason === 'end-of-data') return CUT;
+      if (error instanceof ArchiveError && error.reason === 'end-of-data') return NEEDS_MORE_DATA;
       throw error;
     }
   }
@@ -360,38 +361,38 @@ export class QuorumChannel implements ConnectionHandler {
   private endReader(error: Error | null): void {
     const { reader } = this;
     this.reader = null;
-    reader?.ended(error);
+    reader?.onEnd(error);
   }
 
-  private hold(bytes: Buffer): void {
-    const heldBytes = this.end - this.start;
-    if (this.end + bytes.length > this.memory.length) {
-      const neededBytes = heldBytes + bytes.length;
-      const memory =
-        neededBytes * 2 > this.memory.length
-          ? Buffer.allocUnsafe(Math.max(FIRST_HELD_BYTES, neededBytes * 2))
-          : this.memory;
-      this.memory.copy(memory, 0, this.start, this.end);
-      this.memory = memory;
+  private appendToBuffer(bytes: Buffer): void {
+    const bufferedBytes = this.end - this.start;
+    if (this.end + bytes.length > this.buffer.length) {
+      const neededBytes = bufferedBytes + bytes.length;
+      const buffer =
+        neededBytes * 2 > this.buffer.length
+          ? Buffer.allocUnsafe(Math.max(INITIAL_BUFFER_BYTES, neededBytes * 2))
+          : this.buffer;
+      this.buffer.copy(buffer, 0, this.start, this.end);
+      this.buffer = buffer;
       this.start = 0;
-      this.end = heldBytes;
+      this.end = bufferedBytes;
     }
-    bytes.copy(this.memory, this.end);
+    bytes.copy(this.buffer, this.end);
     this.end += bytes.length;
   }
 
   // -------------------------------------------------------------------------------------------- the end
 
-  /** @param why what has become of the other side; told to whoever reads */
-  close(why = 'is not needed any more'): void {
-    this.endWith(new ChannelError(why), new ChannelError(why));
+  /** @param reason what has become of the other side; told to whoever reads */
+  close(reason = 'is not needed any more'): void {
+    this.terminate(new ChannelError(reason), new ChannelError(reason));
     this.connection?.destroy();
   }
 
   closed(error: Error | null): void {
-    const why = this.wasOpen ? `is gone (${error?.message})` : error?.message;
-    const failure = new ChannelError(error === null ? 'has hung up' : why);
-    this.endWith(failure, failure);
+    const reason = this.wasOpen ? `is gone (${error?.message})` : error?.message;
+    const failure = new ChannelError(error === null ? 'has hung up' : reason);
+    this.terminate(failure, failure);
   }
 
   /** This side can't go on. Whoever reads is told why. */
@@ -399,25 +400,25 @@ export class QuorumChannel implements ConnectionHandler {
     const cause = error instanceof Error ? error : new Error(String(error));
     const failure =
       error instanceof ArchiveError ? new ChannelError(`has sent what is no packet: ${error.message}`) : cause;
-    this.endWith(new ChannelError(cause.message), failure);
+    this.terminate(new ChannelError(cause.message), failure);
     this.connection?.destroy();
   }
 
-  private endWith(failure: ChannelError, told: Error): void {
+  private terminate(failure: ChannelError, reportedError: Error): void {
     if (this.failure) return;
     this.failure = failure;
-    this.silence?.cancel();
-    this.endReader(told);
-    this.whenOver(told);
-    for (const resolve of this.whenDrained.splice(0)) resolve();
+    this.readTimer?.cancel();
+    this.endReader(reportedError);
+    this.rejectConnect(reportedError);
+    for (const resolve of this.drainWaiters.splice(0)) resolve();
   }
 
   drained(): void {
     this.flush();
     if (this.unsentBytes > 0) return;
-    for (const resolve of this.whenDrained.splice(0)) resolve();
+    for (const resolve of this.drainWaiters.splice(0)) resolve();
   }
 }
 
 /** There is more of it to come. */
-const CUT = Symbol('cut');
+const NEEDS_MORE_DATA = Symbol('cut');

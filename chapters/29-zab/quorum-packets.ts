@@ -54,37 +54,40 @@ export const PacketType = {
 export const PROTOCOL_VERSION = 0x1_0000;
 
 /** What is sent in place of an epoch by a learner that has promised to take part in it before: it does not count again. */
-export const EPOCH_KNOWN = -1;
+export const EPOCH_ALREADY_ACCEPTED = -1;
 
 export const epochZxid = (epoch: bigint): Zxid => zxid(epoch << 32n);
 
 /** The number of a packet that is about no transaction. */
-const NO_TXN = zxid(-1n);
+const NO_PACKET_ZXID = zxid(-1n);
 
 /** In the form in which it goes over the wire. */
 export function encodePacket(
   type: number,
-  number: Zxid = NO_TXN,
+  packetZxid: Zxid = NO_PACKET_ZXID,
   data: Uint8Array | null = null,
   authinfo: Id[] | null = null,
 ): Buffer {
   const archive = new BinaryOutputArchive(PACKET_OVERHEAD_BYTES + (data?.length ?? 0));
-  QuorumPacket.write(archive, { type, zxid: number, data: data as Buffer | null, authinfo });
+  QuorumPacket.write(archive, { type, zxid: packetZxid, data: data as Buffer | null, authinfo });
   return archive.bytes();
 }
 
 /** What an encoded packet says, without its identities. */
-export function headOf(packet: Buffer): { readonly type: number; readonly zxid: Zxid; readonly data: Buffer } {
-  const lengthBytes = Math.max(0, packet.readInt32BE(DATA_POSITION));
-  const data = packet.subarray(DATA_POSITION + 4, DATA_POSITION + 4 + lengthBytes);
+export function peekPacket(packet: Buffer): { readonly type: number; readonly zxid: Zxid; readonly data: Buffer } {
+  const lengthBytes = Math.max(0, packet.readInt32BE(DATA_OFFSET));
+  const data = packet.subarray(DATA_OFFSET + 4, DATA_OFFSET + 4 + lengthBytes);
   return { type: packet.readInt32BE(0), zxid: zxid(packet.readBigInt64BE(4)), data };
 }
 
 /** Behind type and number. */
-const DATA_POSITION = 12;
+const DATA_OFFSET = 12;
 
 /** What PROPOSAL and INFORM bring. */
-export const txnOf = ({ zxid: number, data }: QuorumPacket): LoggedTxn => ({ zxid: number, bytes: data ?? NO_BYTES });
+export const txnOf = ({ zxid: packetZxid, data }: QuorumPacket): LoggedTxn => ({
+  zxid: packetZxid,
+  bytes: data ?? NO_BYTES,
+});
 
 const NO_BYTES = Buffer.alloc(0);
 

@@ -1,39 +1,39 @@
 /** The figures of this chapter's text, from the runs that it tells of. */
 import { expect, test } from 'vitest';
-import { LogTrial } from '#30-zab-and-paxos/simulation/multi-paxos-cluster.js';
-import { PaxosTrial } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
+import { MultiPaxosCluster } from '#30-zab-and-paxos/simulation/multi-paxos-cluster.js';
+import { PaxosCluster } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-const told = (trial: PaxosTrial | LogTrial, from = 0): string[] =>
-  trial.parties.entries
+const told = (trial: PaxosCluster | MultiPaxosCluster, from = 0): string[] =>
+  trial.nodes.entries
     .slice(from)
     .map((entry) =>
       entry.kind === 'letter' ? `${entry.from} → ${entry.to}: ${entry.text}` : `${entry.machine} ${entry.text}`,
     );
 
 test('one decision', async () => {
-  const trial = new PaxosTrial();
-  await trial.parties.start();
+  const trial = new PaxosCluster();
+  await trial.nodes.start();
   trial.server('zoo1')?.propose('w1 leads');
-  await trial.parties.simulation.runFor(200);
+  await trial.nodes.simulation.runFor(200);
   expect(TEXT.fenceAfter('Nobody else wants anything')).toEqual(told(trial));
 });
 
 test('a value that may have been chosen', async () => {
-  const trial = new PaxosTrial();
-  const { parties } = trial;
-  await parties.start();
+  const trial = new PaxosCluster();
+  const { nodes } = trial;
+  await nodes.start();
   // It dies when it has asked the others to accept, and has accepted itself.
   trial.server('zoo1')?.propose('w1 leads');
-  parties.dieAfter('zoo1', 7);
-  await parties.simulation.runFor(200);
-  const from = parties.entries.length;
+  nodes.crashAfter('zoo1', 7);
+  await nodes.simulation.runFor(200);
+  const from = nodes.entries.length;
   trial.server('zoo3')?.propose('w3 leads');
-  await parties.simulation.runFor(200);
+  await nodes.simulation.runFor(200);
   expect(TEXT.fenceAfter('`zoo3` begins with its own wish')).toEqual(told(trial, from));
 });
 
@@ -43,15 +43,15 @@ test('who disturbs whom', async () => {
     let attempts = 0;
     let longestMs = 0;
     for (let seed = 0; seed < 100; seed++) {
-      const trial = new PaxosTrial({ seed, servers: 5, network: { latencyMs: [0.1, 5] } });
-      const { parties } = trial;
-      await parties.start();
-      const startMs = parties.simulation.nowMs;
+      const trial = new PaxosCluster({ seed, servers: 5, network: { latencyMs: [0.1, 5] } });
+      const { nodes } = trial;
+      await nodes.start();
+      const startMs = nodes.simulation.nowMs;
       for (const name of trial.servers.slice(0, count)) {
-        parties.simulation.schedule(parties.simulation.random.integer(20), () => trial.server(name)?.propose(name));
+        nodes.simulation.schedule(nodes.simulation.random.integer(20), () => trial.server(name)?.propose(name));
       }
-      await parties.simulation.run({ until: () => trial.chosen.size > 0 });
-      longestMs = Math.max(longestMs, parties.simulation.nowMs - startMs);
+      await nodes.simulation.run({ until: () => trial.chosen.size > 0 });
+      longestMs = Math.max(longestMs, nodes.simulation.nowMs - startMs);
       const asked = told(trial).filter((line) => line.includes('PREPARE'));
       attempts += new Set(asked.map((line) => line.split(' ').at(-1))).size;
     }
@@ -78,14 +78,14 @@ async function sentByZab(participants: number): Promise<Map<string, number>> {
 }
 
 async function sentByPaxos(servers: number): Promise<Map<string, number>> {
-  const trial = new LogTrial(servers);
-  await trial.parties.start();
-  await trial.lead('zoo1');
-  const from = trial.parties.entries.length;
+  const trial = new MultiPaxosCluster(servers);
+  await trial.nodes.start();
+  await trial.elect('zoo1');
+  const from = trial.nodes.entries.length;
   trial.propose('zoo1', 'batch=7');
-  await trial.moment();
+  await trial.settle();
   return counted(
-    trial.parties.entries
+    trial.nodes.entries
       .slice(from)
       .filter(({ kind }) => kind === 'letter')
       .map(({ text }) => text),
@@ -119,19 +119,19 @@ test('what one write costs', async () => {
 });
 
 test('a gap', async () => {
-  const trial = new LogTrial();
-  const { parties } = trial;
-  await parties.start();
-  await trial.lead('zoo1');
-  for (const other of ['zoo2', 'zoo3']) parties.crash(other);
+  const trial = new MultiPaxosCluster();
+  const { nodes } = trial;
+  await nodes.start();
+  await trial.elect('zoo1');
+  for (const other of ['zoo2', 'zoo3']) nodes.crash(other);
   trial.propose('zoo1', 'create /payout');
-  await trial.moment();
-  for (const other of ['zoo2', 'zoo3']) await parties.simulation.settle(parties.restart(other));
+  await trial.settle();
+  for (const other of ['zoo2', 'zoo3']) await nodes.simulation.settle(nodes.restart(other));
   trial.propose('zoo1', 'create /payout/w1');
-  await trial.moment();
-  parties.crash('zoo1');
-  await trial.lead('zoo2');
+  await trial.settle();
+  nodes.crash('zoo1');
+  await trial.elect('zoo2');
   expect(TEXT.fenceAfter('has this log')).toEqual(trial.server('zoo2').log);
-  const { promise, story } = trial.breachIn('zoo2') ?? {};
-  expect(TEXT.fenceAfter('asked about this log')).toEqual([`${promise}: ${story}`]);
+  const { invariant, details } = trial.findViolation('zoo2') ?? {};
+  expect(TEXT.fenceAfter('asked about this log')).toEqual([`${invariant}: ${details}`]);
 });

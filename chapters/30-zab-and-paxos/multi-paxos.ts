@@ -3,50 +3,54 @@
  * asks for promises once, for all slots from some point on, and then needs one way to a majority and back for each value.
  *
  * Several slots are decided at the same time, in any order. What takes effect is what stands in the log without a gap. Where a new leader
- * finds a gap, it may put there whatever it likes, as nobody can have chosen anything: it puts `NOTHING`.
+ * finds a gap, it may put there whatever it likes, as nobody can have chosen anything: it puts `NO_OP`.
  */
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
-import type { Accepted } from '#30-zab-and-paxos/paxos-messages.js';
+import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { AcceptedProposal } from '#30-zab-and-paxos/paxos-messages.js';
 
-export type SlotLetter =
+export type MultiPaxosMessage =
   | { readonly kind: 'prepare'; readonly ballot: number }
   /** What was accepted in each slot. */
-  | { readonly kind: 'promise'; readonly ballot: number; readonly accepted: readonly (readonly [number, Accepted])[] }
+  | {
+      readonly kind: 'promise';
+      readonly ballot: number;
+      readonly accepted: readonly (readonly [number, AcceptedProposal])[];
+    }
   | { readonly kind: 'accept'; readonly ballot: number; readonly slot: number; readonly value: string }
   | { readonly kind: 'accepted'; readonly ballot: number; readonly slot: number }
   | { readonly kind: 'chosen'; readonly slot: number; readonly value: string };
 
-export type SlotEntry =
+export type MultiPaxosEntry =
   | { readonly kind: 'promise'; readonly ballot: number }
   | { readonly kind: 'accept'; readonly ballot: number; readonly slot: number; readonly value: string };
 
 /** In a slot that has to be filled. */
-export const NOTHING = 'nothing';
+export const NO_OP = 'nothing';
 
-export class MultiPaxos implements Party<SlotLetter> {
-  private readonly place: Surroundings<SlotLetter, SlotEntry>;
+export class MultiPaxos implements ProtocolNode<MultiPaxosMessage> {
+  private readonly deps: NodeDependencies<MultiPaxosMessage, MultiPaxosEntry>;
   private readonly servers: readonly string[];
   private promised = 0;
-  private readonly accepted = new Map<number, Accepted>();
+  private readonly accepted = new Map<number, AcceptedProposal>();
   private readonly chosen = new Map<number, string>();
   /** Its own ballot; 0 when it does not lead. */
   private ballot = 0;
-  private promises = new Map<string, readonly (readonly [number, Accepted])[]>();
+  private promises = new Map<string, readonly (readonly [number, AcceptedProposal])[]>();
   private isLeading = false;
   private nextSlot = 1;
   private readonly votes = new Map<number, Set<string>>();
 
   /** @param servers the names of all, this one included */
-  constructor(place: Surroundings<SlotLetter, SlotEntry>, servers: readonly string[]) {
-    this.place = place;
+  constructor(deps: NodeDependencies<MultiPaxosMessage, MultiPaxosEntry>, servers: readonly string[]) {
+    this.deps = deps;
     this.servers = servers;
-    for (const entry of place.kept) {
+    for (const entry of deps.recoveredEntries) {
       this.promised = Math.max(this.promised, entry.ballot);
       if (entry.kind === 'accept') this.accepted.set(entry.slot, { ballot: entry.ballot, value: entry.value });
     }
   }
 
-  get doing(): string {
+  get status(): string {
     return `${this.isLeading ? 'leads, and has' : 'has'} ${this.log.length} in its log`;
   }
 
@@ -57,78 +61,78 @@ export class MultiPaxos implements Party<SlotLetter> {
     return log;
   }
 
-  receive(from: string, letter: SlotLetter): void {
-    if (letter.kind === 'prepare') void this.prepare(from, letter.ballot);
-    else if (letter.kind === 'accept') void this.accept(from, letter);
-    else if (letter.kind === 'promise') this.hearPromise(from, letter.ballot, letter.accepted);
-    else if (letter.kind === 'accepted') this.hearAccepted(from, letter.ballot, letter.slot);
-    else this.chosen.set(letter.slot, letter.value);
+  receive(from: string, message: MultiPaxosMessage): void {
+    if (message.kind === 'prepare') void this.onPrepare(from, message.ballot);
+    else if (message.kind === 'accept') void this.onAccept(from, message);
+    else if (message.kind === 'promise') this.onPromise(from, message.ballot, message.accepted);
+    else if (message.kind === 'accepted') this.onAccepted(from, message.ballot, message.slot);
+    else this.chosen.set(message.slot, message.value);
   }
 
   /** Wants to lead, with a ballot that is later than all others. */
-  lead(ballot: number): void {
+  campaign(ballot: number): void {
     this.ballot = ballot;
     this.isLeading = false;
     this.promises = new Map();
-    this.toAll({ kind: 'prepare', ballot });
+    this.broadcast({ kind: 'prepare', ballot });
   }
 
   /** A client wants this in the log. It does not wait for what was proposed before. */
   propose(value: string): void {
-    if (!this.isLeading) throw new Error(`${this.place.name} does not lead`);
-    this.fill(this.nextSlot++, value);
+    if (!this.isLeading) throw new Error(`${this.deps.name} does not lead`);
+    this.proposeInSlot(this.nextSlot++, value);
   }
 
-  private async prepare(from: string, ballot: number): Promise<void> {
+  private async onPrepare(from: string, ballot: number): Promise<void> {
     if (ballot <= this.promised) return;
     this.promised = ballot;
-    await this.place.keep({ kind: 'promise', ballot });
-    this.place.send(from, { kind: 'promise', ballot, accepted: [...this.accepted] });
+    await this.deps.persist({ kind: 'promise', ballot });
+    this.deps.send(from, { kind: 'promise', ballot, accepted: [...this.accepted] });
   }
 
-  private async accept(from: string, { ballot, slot, value }: SlotLetter & { kind: 'accept' }): Promise<void> {
+  private async onAccept(from: string, { ballot, slot, value }: MultiPaxosMessage & { kind: 'accept' }): Promise<void> {
     if (ballot < this.promised) return;
     this.promised = ballot;
     this.accepted.set(slot, { ballot, value });
-    await this.place.keep({ kind: 'accept', ballot, slot, value });
-    this.place.send(from, { kind: 'accepted', ballot, slot });
+    await this.deps.persist({ kind: 'accept', ballot, slot, value });
+    this.deps.send(from, { kind: 'accepted', ballot, slot });
   }
 
-  private hearPromise(from: string, ballot: number, accepted: readonly (readonly [number, Accepted])[]): void {
+  private onPromise(from: string, ballot: number, accepted: readonly (readonly [number, AcceptedProposal])[]): void {
     if (ballot !== this.ballot || this.isLeading) return;
     this.promises.set(from, accepted);
     if (!this.isMajority(this.promises.size)) return;
     this.isLeading = true;
-    const latest = new Map<number, Accepted>();
-    for (const [slot, each] of [...this.promises.values()].flat()) {
-      const known = latest.get(slot);
-      if (known === undefined || each.ballot > known.ballot) latest.set(slot, each);
+    const latest = new Map<number, AcceptedProposal>();
+    for (const [slot, proposal] of [...this.promises.values()].flat()) {
+      const current = latest.get(slot);
+      if (current === undefined || proposal.ballot > current.ballot) latest.set(slot, proposal);
     }
     const last = Math.max(0, ...latest.keys());
     this.nextSlot = last + 1;
-    for (let slot = 1; slot <= last; slot++) this.fill(slot, latest.get(slot)?.value ?? NOTHING);
+    for (let slot = 1; slot <= last; slot++) this.proposeInSlot(slot, latest.get(slot)?.value ?? NO_OP);
   }
 
-  private fill(slot: number, value: string): void {
+  private proposeInSlot(slot: number, value: string): void {
     this.votes.set(slot, new Set());
-    this.toAll({ kind: 'accept', ballot: this.ballot, slot, value });
+    this.broadcast({ kind: 'accept', ballot: this.ballot, slot, value });
   }
 
-  private hearAccepted(from: string, ballot: number, slot: number): void {
+  private onAccepted(from: string, ballot: number, slot: number): void {
     const votes = this.votes.get(slot);
     if (ballot !== this.ballot || votes === undefined) return;
     votes.add(from);
     const value = this.accepted.get(slot)?.value;
     if (!this.isMajority(votes.size) || value === undefined) return;
     this.votes.delete(slot);
-    this.toAll({ kind: 'chosen', slot, value });
+    this.broadcast({ kind: 'chosen', slot, value });
   }
 
   private isMajority(count: number): boolean {
     return count > this.servers.length / 2;
   }
 
-  private toAll(letter: SlotLetter): void {
-    for (const server of this.servers) this.place.send(server, letter);
+  private broadcast(message: MultiPaxosMessage): void {
+    for (const server of this.servers) this.deps.send(server, message);
   }
 }

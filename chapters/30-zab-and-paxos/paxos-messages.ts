@@ -1,15 +1,15 @@
 /** What is said in Paxos. A *ballot* is the number of an attempt; no two servers use the same one. */
 
-export interface Accepted {
+export interface AcceptedProposal {
   readonly ballot: number;
   readonly value: string;
 }
 
-export type PaxosLetter =
+export type PaxosMessage =
   /** Will you listen to me, and to nobody who has begun before me? */
   | { readonly kind: 'prepare'; readonly ballot: number }
   /** I will. This is what I have accepted last, if anything. */
-  | { readonly kind: 'promise'; readonly ballot: number; readonly accepted: Accepted | null }
+  | { readonly kind: 'promise'; readonly ballot: number; readonly accepted: AcceptedProposal | null }
   /** Then accept this. */
   | { readonly kind: 'accept'; readonly ballot: number; readonly value: string }
   | { readonly kind: 'accepted'; readonly ballot: number }

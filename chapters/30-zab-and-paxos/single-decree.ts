@@ -8,34 +8,34 @@
  * propose just that.
  */
 import type { Timer } from '#00-introduction/world.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
-import type { Accepted, PaxosEntry, PaxosLetter } from '#30-zab-and-paxos/paxos-messages.js';
+import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { AcceptedProposal, PaxosEntry, PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';
 
 /** Of several servers in a ballot: more than any ensemble has. */
-const BALLOTS_APART = 100;
+const BALLOT_STRIDE = 100;
 /** Who has chosen nothing by then begins again, a random time of up to as much later. */
-const TRY_AGAIN_MS = 50;
+const RETRY_DELAY_MS = 50;
 
 interface Attempt {
   readonly ballot: number;
-  readonly promises: Map<string, Accepted | null>;
+  readonly promises: Map<string, AcceptedProposal | null>;
   readonly accepted: Set<string>;
   /** What it asks everybody to accept; null before it knows. */
   value: string | null;
 }
 
-export class SingleDecree implements Party<PaxosLetter> {
-  private readonly place: Surroundings<PaxosLetter, PaxosEntry>;
+export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
+  private readonly deps: NodeDependencies<PaxosMessage, PaxosEntry>;
   private readonly servers: readonly string[];
   private readonly random: { integer(below: number): number };
   /** As an acceptor: it listens to no ballot before this one. */
   private promised = 0;
   /** As an acceptor: what it has accepted last. */
-  private accepted: Accepted | null = null;
+  private accepted: AcceptedProposal | null = null;
   /** The latest ballot that it has heard of. */
-  private highest = 0;
+  private highestBallot = 0;
   /** As a proposer: what it would like to be chosen. */
-  private wish: string | null = null;
+  private preferredValue: string | null = null;
   private attempt: Attempt | null = null;
   private timer: Timer | null = null;
   /** What was chosen; null while it does not know. */
@@ -43,32 +43,32 @@ export class SingleDecree implements Party<PaxosLetter> {
 
   /** @param servers the names of all, this one included */
   constructor(
-    place: Surroundings<PaxosLetter, PaxosEntry>,
+    deps: NodeDependencies<PaxosMessage, PaxosEntry>,
     servers: readonly string[],
     random: { integer(below: number): number },
   ) {
-    this.place = place;
+    this.deps = deps;
     this.servers = servers;
     this.random = random;
-    for (const { ballot, ...entry } of place.kept) {
+    for (const { ballot, ...entry } of deps.recoveredEntries) {
       this.promised = Math.max(this.promised, ballot);
       if (entry.kind === 'accept') this.accepted = { ballot, value: entry.value };
     }
   }
 
-  get doing(): string {
+  get status(): string {
     if (this.chosen !== null) return `knows: ${this.chosen}`;
     if (this.accepted !== null) return `has accepted ${this.accepted.value}`;
     return this.promised === 0 ? 'has heard nothing' : `listens to ${this.promised}`;
   }
 
-  receive(from: string, letter: PaxosLetter): void {
-    if (letter.kind === 'prepare') void this.prepare(from, letter.ballot);
-    else if (letter.kind === 'accept') void this.accept(from, letter.ballot, letter.value);
-    else if (letter.kind === 'promise') this.hearPromise(from, letter.ballot, letter.accepted);
-    else if (letter.kind === 'accepted') this.hearAccepted(from, letter.ballot);
-    else if (letter.kind === 'refuse') this.highest = Math.max(this.highest, letter.promised);
-    else this.learn(letter.value);
+  receive(from: string, message: PaxosMessage): void {
+    if (message.kind === 'prepare') void this.onPrepare(from, message.ballot);
+    else if (message.kind === 'accept') void this.onAccept(from, message.ballot, message.value);
+    else if (message.kind === 'promise') this.onPromise(from, message.ballot, message.accepted);
+    else if (message.kind === 'accepted') this.onAccepted(from, message.ballot);
+    else if (message.kind === 'refuse') this.highestBallot = Math.max(this.highestBallot, message.promised);
+    else this.learn(message.value);
   }
 
   // ------------------------------------------------------------------------------------- as an acceptor
@@ -78,14 +78,14 @@ export class SingleDecree implements Party<PaxosLetter> {
    * sends it, with what it has accepted last. Otherwise it refuses, and says to which ballot it listens.
    * @lab 30.1
    */
-  async prepare(from: string, ballot: number): Promise<void> {
+  async onPrepare(from: string, ballot: number): Promise<void> {
     if (ballot <= this.promised) {
-      this.place.send(from, { kind: 'refuse', ballot, promised: this.promised });
+      this.deps.send(from, { kind: 'refuse', ballot, promised: this.promised });
       return;
     }
     this.promised = ballot;
-    await this.place.keep({ kind: 'promise', ballot });
-    this.place.send(from, { kind: 'promise', ballot, accepted: this.accepted });
+    await this.deps.persist({ kind: 'promise', ballot });
+    this.deps.send(from, { kind: 'promise', ballot, accepted: this.accepted });
   }
 
   /**
@@ -93,23 +93,23 @@ export class SingleDecree implements Party<PaxosLetter> {
    * Otherwise it keeps the value, and then says so. From then on it listens to no earlier ballot than this.
    * @lab 30.2
    */
-  async accept(from: string, ballot: number, value: string): Promise<void> {
+  async onAccept(from: string, ballot: number, value: string): Promise<void> {
     if (ballot < this.promised) {
-      this.place.send(from, { kind: 'refuse', ballot, promised: this.promised });
+      this.deps.send(from, { kind: 'refuse', ballot, promised: this.promised });
       return;
     }
     this.promised = ballot;
     this.accepted = { ballot, value };
-    await this.place.keep({ kind: 'accept', ballot, value });
-    this.place.send(from, { kind: 'accepted', ballot });
+    await this.deps.persist({ kind: 'accept', ballot, value });
+    this.deps.send(from, { kind: 'accepted', ballot });
   }
 
   // -------------------------------------------------------------------------------------- as a proposer
 
   /** Would like this to be chosen, and goes on until something is. */
   propose(value: string): void {
-    this.wish = value;
-    this.begin();
+    this.preferredValue = value;
+    this.startBallot();
   }
 
   /**
@@ -117,16 +117,16 @@ export class SingleDecree implements Party<PaxosLetter> {
    * the hundreds is the place of this server in the list. Asks all servers for a promise, itself included.
    * @lab 30.3
    */
-  begin(): void {
+  startBallot(): void {
     this.timer?.cancel();
     if (this.chosen !== null) return;
-    const round = Math.floor(Math.max(this.highest, this.promised) / BALLOTS_APART) + 1;
-    const ballot = round * BALLOTS_APART + this.servers.indexOf(this.place.name) + 1;
-    this.highest = ballot;
+    const round = Math.floor(Math.max(this.highestBallot, this.promised) / BALLOT_STRIDE) + 1;
+    const ballot = round * BALLOT_STRIDE + this.servers.indexOf(this.deps.name) + 1;
+    this.highestBallot = ballot;
     this.attempt = { ballot, promises: new Map(), accepted: new Set(), value: null };
-    this.toAll({ kind: 'prepare', ballot });
-    const delayMs = TRY_AGAIN_MS + this.random.integer(TRY_AGAIN_MS);
-    this.timer = this.place.clock.schedule(delayMs, () => this.begin());
+    this.broadcast({ kind: 'prepare', ballot });
+    const delayMs = RETRY_DELAY_MS + this.random.integer(RETRY_DELAY_MS);
+    this.timer = this.deps.clock.schedule(delayMs, () => this.startBallot());
   }
 
   /**
@@ -135,29 +135,29 @@ export class SingleDecree implements Party<PaxosLetter> {
    * accept that, once in each attempt. Promises for an earlier attempt mean nothing.
    * @lab 30.4
    */
-  hearPromise(from: string, ballot: number, accepted: Accepted | null): void {
+  onPromise(from: string, ballot: number, accepted: AcceptedProposal | null): void {
     const { attempt } = this;
     if (attempt === null || attempt.ballot !== ballot || attempt.value !== null) return;
     attempt.promises.set(from, accepted);
     if (!this.isMajority(attempt.promises.size)) return;
-    let latest: Accepted | null = null;
-    for (const each of attempt.promises.values()) {
-      if (each !== null && (latest === null || each.ballot > latest.ballot)) latest = each;
+    let latest: AcceptedProposal | null = null;
+    for (const proposal of attempt.promises.values()) {
+      if (proposal !== null && (latest === null || proposal.ballot > latest.ballot)) latest = proposal;
     }
-    const value = latest?.value ?? this.wish ?? '';
+    const value = latest?.value ?? this.preferredValue ?? '';
     attempt.value = value;
-    this.toAll({ kind: 'accept', ballot, value });
+    this.broadcast({ kind: 'accept', ballot, value });
   }
 
   /**
    * A server has accepted. When a majority has, in this attempt, the value is chosen, and everybody is told.
    * @lab 30.5
    */
-  hearAccepted(from: string, ballot: number): void {
+  onAccepted(from: string, ballot: number): void {
     const { attempt } = this;
     if (attempt === null || attempt.ballot !== ballot || attempt.value === null) return;
     attempt.accepted.add(from);
-    if (this.isMajority(attempt.accepted.size)) this.toAll({ kind: 'chosen', value: attempt.value });
+    if (this.isMajority(attempt.accepted.size)) this.broadcast({ kind: 'chosen', value: attempt.value });
   }
 
   private learn(value: string): void {
@@ -171,7 +171,7 @@ export class SingleDecree implements Party<PaxosLetter> {
     return count > this.servers.length / 2;
   }
 
-  private toAll(letter: PaxosLetter): void {
-    for (const server of this.servers) this.place.send(server, letter);
+  private broadcast(message: PaxosMessage): void {
+    for (const server of this.servers) this.deps.send(server, message);
   }
 }

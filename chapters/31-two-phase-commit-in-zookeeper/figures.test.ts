@@ -2,14 +2,14 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
-import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
+import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { Proposals } from '#17-leader/proposals.js';
-import { allThreeAgree } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
+import { unanimousRoles } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
 import { SimulationError } from '#simulator/world/simulation.js';
-import { median, ServingEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -17,13 +17,13 @@ const TEXT = chapterText(import.meta.dirname);
 test('where two phases block', async () => {
   const rows: string[][] = [];
   for (const [who, roles] of [
-    ['a quorum', rolesOfServer],
-    ['all three', allThreeAgree],
+    ['a quorum', createServerRoles],
+    ['all three', unanimousRoles],
   ] as const) {
-    const serving = await ServingEnsemble.start({ roles });
+    const serving = await RecordedEnsemble.start({ roles });
     const { zoo } = serving;
     const w1 = await serving.client('w1', 3);
-    const write = (): Promise<number> => serving.timeOf(() => w1.setData('/payout', 'batch=8'));
+    const write = (): Promise<number> => serving.measureMs(() => w1.setData('/payout', 'batch=8'));
     const times: number[] = [];
     for (let i = 0; i < 50; i++) times.push(await write());
     zoo.member(2).machine.freeze(5000);
@@ -31,7 +31,7 @@ test('where two phases block', async () => {
     await zoo.simulation.runFor(10_000);
     zoo.member(1).crash();
     const withDead = await serving
-      .timeOf(() => untilWritten(serving, w1))
+      .measureMs(() => untilWritten(serving, w1))
       .then(
         (ms) => `${Math.round(ms)} ms`,
         (error: unknown) => {
@@ -47,7 +47,7 @@ test('where two phases block', async () => {
 });
 
 /** Tries again as long as the connection is lost. */
-async function untilWritten({ zoo }: ServingEnsemble, client: ZooKeeper): Promise<void> {
+async function untilWritten({ zoo }: RecordedEnsemble, client: ZooKeeper): Promise<void> {
   const tryIt = (): Promise<boolean> =>
     client.setData('/payout', 'batch=9').then(
       () => true,
@@ -61,7 +61,7 @@ test('three writes under way', () => {
   const committed: string[] = [];
   const leader = { id: serverId(3n), verifier: parseQuorum(servers.join('\n'), 'the text') };
   const proposals = new Proposals(leader, 0n, {
-    ...{ toFollowers: () => {}, toObservers: () => {}, log: () => {} },
+    ...{ sendToFollowers: () => {}, sendToObservers: () => {}, log: () => {} },
     apply: (txn) => committed.push(`${txn.zxid}`),
   });
   for (const number of [1n, 2n, 3n]) proposals.propose({ zxid: zxid(number), bytes: Buffer.alloc(0) });
@@ -73,7 +73,7 @@ test('three writes under way', () => {
     [1, 3],
     [2, 3],
   ].map(([server = 0, number = 0]) => {
-    proposals.acknowledged(serverId(BigInt(server)), zxid(BigInt(number)));
+    proposals.processAck(serverId(BigInt(server)), zxid(BigInt(number)));
     return [`\`zoo${server}\` has ${number} on disk`, committed.splice(0).join(' and ') || 'nothing'];
   });
   expect(TEXT.table('| the leader hears | and commits |')).toEqual(rows);

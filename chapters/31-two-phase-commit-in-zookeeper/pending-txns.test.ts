@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
-import { OutOfOrderError, ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import { OutOfOrderError, PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -9,34 +9,34 @@ const LAST = 0x1_0000_0005n;
 const txn = (number: bigint): LoggedTxn => ({ zxid: zxid(number), bytes: Buffer.from(`${number}`) });
 
 /** @returns what a learner holds that has applied everything up to `LAST`, and was told of these since */
-function told(...proposed: bigint[]): ProposedTxns {
-  const txns = new ProposedTxns(zxid(LAST));
+function withProposals(...proposed: bigint[]): PendingTxns {
+  const txns = new PendingTxns(zxid(LAST));
   for (const number of proposed) expect(txns.propose(txn(number))).toBe(true);
   return txns;
 }
 
 describe('what a learner was told of', () => {
   test('is committed in its order, and handed over for that', () => {
-    const txns = told(LAST + 1n, LAST + 2n);
+    const txns = withProposals(LAST + 1n, LAST + 2n);
     expect(txns.commit(zxid(LAST + 1n))).toEqual(txn(LAST + 1n));
-    expect(txns.pending).toEqual([txn(LAST + 2n)]);
+    expect(txns.uncommitted).toEqual([txn(LAST + 2n)]);
     expect(txns.commit(zxid(LAST + 2n))).toEqual(txn(LAST + 2n));
   });
 
   test('is passed over when it is there already, with its commit: a tree may hold more than it is named after', () => {
-    const txns = told();
+    const txns = withProposals();
     expect(txns.propose(txn(LAST))).toBe(false);
     expect(txns.commit(zxid(LAST))).toBeNull();
-    expect(txns.pending).toEqual([]);
+    expect(txns.uncommitted).toEqual([]);
     proves('SY-11');
   });
 
   test('may begin anywhere in a later epoch', () => {
-    expect(told(LAST + 1n, 0x2_0000_0001n, 0x2_0000_0002n).pending).toHaveLength(3);
+    expect(withProposals(LAST + 1n, 0x2_0000_0001n, 0x2_0000_0002n).uncommitted).toHaveLength(3);
   });
 
   test('has no gap within an epoch', () => {
-    const txns = told(LAST + 1n);
+    const txns = withProposals(LAST + 1n);
     expect(() => txns.propose(txn(LAST + 3n))).toThrow(
       new OutOfOrderError('has proposed 0x100000008 after 0x100000006'),
     );
@@ -47,7 +47,7 @@ describe('what a learner was told of', () => {
     ['the next one', [LAST + 1n, LAST + 2n], 'has committed 0x100000007, but 0x100000006 is next'],
     ['any', [], 'has committed 0x100000007, but nothing was proposed'],
   ])('ends it all when a commit is not of %s', (_what, proposed, message) => {
-    expect(() => told(...proposed).commit(zxid(LAST + 2n))).toThrow(new OutOfOrderError(message));
+    expect(() => withProposals(...proposed).commit(zxid(LAST + 2n))).toThrow(new OutOfOrderError(message));
     proves('ZB-13');
   });
 });

@@ -14,22 +14,22 @@ export class OutOfOrderError extends Error {
   override readonly name = 'OutOfOrderError';
 }
 
-export class ProposedTxns {
-  /** The size of the transactions in `pending`. */
-  pendingBytes = 0;
-  private readonly uncommitted = new Fifo<LoggedTxn>();
-  private lastProposed: Zxid;
-  private lastCommitted: Zxid;
+export class PendingTxns {
+  /** The size of the transactions in `uncommitted`. */
+  sizeBytes = 0;
+  private readonly queue = new Fifo<LoggedTxn>();
+  private lastProposedZxid: Zxid;
+  private lastCommittedZxid: Zxid;
 
-  /** @param last the last transaction that this server has applied */
-  constructor(last: Zxid) {
-    this.lastProposed = last;
-    this.lastCommitted = last;
+  /** @param lastAppliedZxid the last transaction that this server has applied */
+  constructor(lastAppliedZxid: Zxid) {
+    this.lastProposedZxid = lastAppliedZxid;
+    this.lastCommittedZxid = lastAppliedZxid;
   }
 
   /** Those that are not committed yet, the oldest first. */
-  get pending(): readonly LoggedTxn[] {
-    return this.uncommitted.toArray();
+  get uncommitted(): readonly LoggedTxn[] {
+    return this.queue.toArray();
   }
 
   /**
@@ -37,14 +37,14 @@ export class ProposedTxns {
    * @throws {OutOfOrderError} something is missing before it
    */
   propose(txn: LoggedTxn): boolean {
-    if (txn.zxid <= this.lastProposed) return false;
-    const isNextEpoch = txn.zxid >> 32n !== this.lastProposed >> 32n;
-    if (txn.zxid !== this.lastProposed + 1n && !isNextEpoch) {
-      throw new OutOfOrderError(`has proposed 0x${hex(txn.zxid)} after 0x${hex(this.lastProposed)}`);
+    if (txn.zxid <= this.lastProposedZxid) return false;
+    const isNextEpoch = txn.zxid >> 32n !== this.lastProposedZxid >> 32n;
+    if (txn.zxid !== this.lastProposedZxid + 1n && !isNextEpoch) {
+      throw new OutOfOrderError(`has proposed 0x${hex(txn.zxid)} after 0x${hex(this.lastProposedZxid)}`);
     }
-    this.lastProposed = txn.zxid;
-    this.uncommitted.push(txn);
-    this.pendingBytes += txn.bytes.length;
+    this.lastProposedZxid = txn.zxid;
+    this.queue.push(txn);
+    this.sizeBytes += txn.bytes.length;
     return true;
   }
 
@@ -53,14 +53,14 @@ export class ProposedTxns {
    * @throws {OutOfOrderError} it is not the oldest one that waits for this
    */
   commit(zxid: Zxid): LoggedTxn | null {
-    if (zxid <= this.lastCommitted) return null;
-    const first = this.uncommitted.shift();
-    if (first?.zxid !== zxid) {
-      const expected = first === undefined ? 'nothing was proposed' : `0x${hex(first.zxid)} is next`;
+    if (zxid <= this.lastCommittedZxid) return null;
+    const oldest = this.queue.shift();
+    if (oldest?.zxid !== zxid) {
+      const expected = oldest === undefined ? 'nothing was proposed' : `0x${hex(oldest.zxid)} is next`;
       throw new OutOfOrderError(`has committed 0x${hex(zxid)}, but ${expected}`);
     }
-    this.lastCommitted = zxid;
-    this.pendingBytes -= first.bytes.length;
-    return first;
+    this.lastCommittedZxid = zxid;
+    this.sizeBytes -= oldest.bytes.length;
+    return oldest;
   }
 }

@@ -10,7 +10,7 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { recover } from '#32-storage/recovery.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode, exists } from '#testing/clients/requests.js';
 import { readTree } from '#testing/clients/tree-image.js';
@@ -20,16 +20,16 @@ import { proves } from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import {
-  filesOf,
-  type Name,
+  dataFilesOf,
   NO_SNAPSHOTS,
+  readVisibleState,
+  type ServerName,
   SNAP_COUNT,
-  show,
-  start,
-  untilSnapshotIsWritten,
+  startOnDataDir,
+  waitForSnapshot,
 } from '#testing/processes/server-on-data-dir.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
-import { writeEveryTxn } from '#testing/workloads/all-txn-types.js';
+import { writeAllTxnTypes } from '#testing/workloads/all-txn-types.js';
 
 /**
  * Reads the data as a start does, and cuts off what was half written. What the server has written since its last snapshot
@@ -54,12 +54,12 @@ function expectDigestsToMatch(dataDir: string, harmless = /cutting/): number {
 }
 
 describeWithPeers([peers.apacheServer], 'a data folder', () => {
-  test.each<[writer: Name, other: Name, signal: NodeJS.Signals]>([
+  test.each<[writer: ServerName, other: ServerName, signal: NodeJS.Signals]>([
     ['zoowalk', 'apache', 'SIGTERM'],
     ['zoowalk', 'apache', 'SIGKILL'],
     ['apache', 'zoowalk', 'SIGKILL'],
   ])('of %s goes to %s, back, and there again, each ended by %s', async (writer, other, signal) => {
-    const first = await start(writer, null, SNAP_COUNT);
+    const first = await startOnDataDir(writer, null, SNAP_COUNT);
     const { dataDir } = first;
     onTestFinished(() => first[Symbol.asyncDispose]());
     const lives: RawSession[] = [];
@@ -72,26 +72,26 @@ describeWithPeers([peers.apacheServer], 'a data folder', () => {
     let server = first;
     let digests = 0;
     for (const [round, next] of ([other, writer, other] as const).entries()) {
-      lives.push(await writeEveryTxn(server.port, `/round-${round}`, 150));
+      lives.push(await writeAllTxnTypes(server.port, `/round-${round}`, 150));
       using session = await openSession(server.port);
       expect(await sequential(session)).toBe(`/queue/n-000000000${round}`);
-      const before = await show(server.port);
-      await untilSnapshotIsWritten(server);
+      const before = await readVisibleState(server.port);
+      await waitForSnapshot(server);
       await server.kill(signal);
       digests += expectDigestsToMatch(dataDir);
 
-      server = await start(next, dataDir, SNAP_COUNT);
+      server = await startOnDataDir(next, dataDir, SNAP_COUNT);
       const { port, [Symbol.asyncDispose]: dispose } = server;
       onTestFinished(() => dispose());
-      const after = await show(port);
-      if (next === 'apache') expect(await fourLetterWord(port, 'mntr')).toMatch(/digest_mismatches_count\s+0$/m);
+      const after = await readVisibleState(port);
+      if (next === 'apache') expect(await sendFourLetterWord(port, 'mntr')).toMatch(/digest_mismatches_count\s+0$/m);
       if (next === 'zoowalk') expect(server.logText()).not.toContain(' ERROR ');
       expect(after.tree).toEqual(before.tree);
       expect(after.zxids[0]).toBe(before.zxids[1]);
       expect(Object.keys(after.tree).length).toBeGreaterThan(140 * (round + 1));
     }
-    expect(filesOf(dataDir, parseLogName).length).toBeGreaterThan(6);
-    expect(filesOf(dataDir, parseSnapshotName).length).toBeGreaterThan(5);
+    expect(dataFilesOf(dataDir, parseLogName).length).toBeGreaterThan(6);
+    expect(dataFilesOf(dataDir, parseSnapshotName).length).toBeGreaterThan(5);
     // How many stand behind the last snapshot is chance: Apache's server rolls its log after a random number.
     expect(digests).toBeGreaterThan(0);
     proves('TL-01', 'SN-01', 'SN-11', 'AC-2', 'SE-20', 'DG-1', 'DG-2', 'DG-3', 'DG-4', 'DG-7');
@@ -100,17 +100,17 @@ describeWithPeers([peers.apacheServer], 'a data folder', () => {
   const sequential = (session: RawSession) =>
     createNode(session, '/queue/n-', { flags: CreateMode.persistentSequential });
 
-  test.each<[from: Name, to: Name]>([
+  test.each<[from: ServerName, to: ServerName]>([
     ['zoowalk', 'apache'],
     ['apache', 'zoowalk'],
   ])('takes open sessions with it, from %s to %s', async (from, to) => {
-    await using first = await start(from, null, SNAP_COUNT);
+    await using first = await startOnDataDir(from, null, SNAP_COUNT);
     using before = await openSession(first.port, { timeoutMs: 40_000 });
     await createNode(before, '/mine', { flags: CreateMode.ephemeral });
     using idle = await openSession(first.port, { timeoutMs: 40_000 });
     await first.kill('SIGKILL');
 
-    await using second = await start(to, first.dataDir, SNAP_COUNT);
+    await using second = await startOnDataDir(to, first.dataDir, SNAP_COUNT);
     using after = await openSession(second.port, { sessionId: before.id, password: before.password });
     expect(after.id).toBe(before.id);
     expect((await exists(after, '/mine'))?.ephemeralOwner).toBe(before.id);
@@ -140,7 +140,7 @@ async function killUnderLoad(server: ServerProcess): Promise<string[]> {
   const writers = ['w1', 'w2', 'w3'].map(async (name) => {
     for (let round = 0; ; round++) {
       const root = `/${name}-${round}`;
-      (await writeEveryTxn(server.port, root, 40))[Symbol.dispose]();
+      (await writeAllTxnTypes(server.port, root, 40))[Symbol.dispose]();
       whole.push(root);
       if (whole.length === WHOLE_LOADS) reach();
     }
@@ -155,26 +155,26 @@ describeWithPeers([peers.apacheServer], 'a server that is killed under load', ()
   // Apache's server gives a snapshot its name before it is whole, and a log its name before anything is in it.
   const harmless = /cutting|passing over a snapshot|nothing was written/;
 
-  test.each<[writer: Name, other: Name]>([
+  test.each<[writer: ServerName, other: ServerName]>([
     ['apache', 'zoowalk'],
     ['zoowalk', 'apache'],
   ])('%s leaves a snapshot and a log that %s makes the same tree of as all logs', async (writer, other) => {
-    await using killed = await start(writer, null, SNAP_COUNT);
+    await using killed = await startOnDataDir(writer, null, SNAP_COUNT);
     const { dataDir } = killed;
     const whole = await killUnderLoad(killed);
     expectDigestsToMatch(dataDir, harmless);
     const history = mkdtempSync(join(tmpdir(), 'zoowalk-history-'));
     onTestFinished(() => rmSync(history, { recursive: true, force: true }));
     cpSync(dataDir, history, { recursive: true });
-    const snapshots = filesOf(history, parseSnapshotName).filter((path) => !path.endsWith('snapshot.0'));
+    const snapshots = dataFilesOf(history, parseSnapshotName).filter((path) => !path.endsWith('snapshot.0'));
     expect(snapshots.length).toBeGreaterThan(3);
     for (const path of snapshots) rmSync(path);
 
-    await using reader = await start(other, dataDir, NO_SNAPSHOTS);
-    const found = await show(reader.port);
+    await using reader = await startOnDataDir(other, dataDir, NO_SNAPSHOTS);
+    const found = await readVisibleState(reader.port);
     await reader.kill();
-    await using repeated = await start(writer, history, NO_SNAPSHOTS);
-    expect(await show(repeated.port)).toEqual(found);
+    await using repeated = await startOnDataDir(writer, history, NO_SNAPSHOTS);
+    expect(await readVisibleState(repeated.port)).toEqual(found);
     const counts = whole.map((root) => Object.keys(found.tree).filter((path) => path.startsWith(`${root}/`)).length);
     expect(new Set(counts)).toEqual(new Set([counts[0]]));
     expect(counts[0]).toBeGreaterThan(50);
@@ -182,24 +182,26 @@ describeWithPeers([peers.apacheServer], 'a server that is killed under load', ()
 });
 
 describeWithPeers([peers.apacheServer], 'a packed snapshot', () => {
-  test.each<[writer: Name, method: string, reader: Name]>([
+  test.each<[writer: ServerName, method: string, reader: ServerName]>([
     ['zoowalk', 'gz', 'apache'],
     ['zoowalk', 'snappy', 'apache'],
     ['apache', 'gz', 'zoowalk'],
     ['apache', 'snappy', 'zoowalk'],
   ])('of %s (%s) is all that %s needs', async (writer, method, reader) => {
-    await using first = await start(writer, null, NO_SNAPSHOTS);
-    (await writeEveryTxn(first.port, '/packed', 100))[Symbol.dispose]();
+    await using first = await startOnDataDir(writer, null, NO_SNAPSHOTS);
+    (await writeAllTxnTypes(first.port, '/packed', 100))[Symbol.dispose]();
     await first.kill('SIGTERM');
     // A start takes a snapshot of all that it has found.
-    await using second = await start(writer, first.dataDir, NO_SNAPSHOTS, { 'snapshot.compression.method': method });
-    const before = await show(second.port);
+    await using second = await startOnDataDir(writer, first.dataDir, NO_SNAPSHOTS, {
+      'snapshot.compression.method': method,
+    });
+    const before = await readVisibleState(second.port);
     await second.kill('SIGTERM');
     const isPacked = (name: string) => name.endsWith(`.${method}`);
-    expect(filesOf(first.dataDir, isPacked)).toHaveLength(1);
-    for (const path of filesOf(first.dataDir, (name) => parseSnapshotName(name) && !isPacked(name))) rmSync(path);
-    await using third = await start(reader, first.dataDir, NO_SNAPSHOTS);
-    expect((await show(third.port)).tree).toEqual(before.tree);
+    expect(dataFilesOf(first.dataDir, isPacked)).toHaveLength(1);
+    for (const path of dataFilesOf(first.dataDir, (name) => parseSnapshotName(name) && !isPacked(name))) rmSync(path);
+    await using third = await startOnDataDir(reader, first.dataDir, NO_SNAPSHOTS);
+    expect((await readVisibleState(third.port)).tree).toEqual(before.tree);
     proves('SN-01', 'SN-07');
   });
 });

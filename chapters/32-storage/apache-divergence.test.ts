@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
-import { EnsembleUnderTest, type Maker } from '#testing/processes/ensemble-under-test.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
+import { EnsembleUnderTest, type Implementation } from '#testing/processes/ensemble-under-test.node.js';
 
 const SETTINGS = { initLimit: '40', syncLimit: '20' };
 
 async function mismatchesOf(zoo: EnsembleUnderTest, id: number): Promise<number> {
-  const metrics = await fourLetterWord(zoo.member(id).clientPort, 'mntr');
+  const metrics = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
   return Number(/^zk_digest_mismatches_count\s+(\d+)/m.exec(metrics)?.[1]);
 }
 
@@ -42,61 +42,64 @@ const wipe = (zoo: EnsembleUnderTest, id: number): void =>
   rmSync(join(zoo.member(id).dataDir, 'version-2'), { recursive: true });
 
 describeWithPeers([peers.apacheServer], 'a member whose two peers lose their disks', () => {
-  test.each<Maker>(['ours', 'apache'])('reports that it has diverged, and only then (leader: %s)', async (maker) => {
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
-    const others = zoo.connectStringOf(2, 3);
-    const startOthers = async (): Promise<void> => {
-      await Promise.all([zoo.start(2, maker), zoo.start(3, maker)]);
-      await zoo.allServe();
-    };
-    await startOthers();
-    await writeEveryKind(others, '/old');
-    await zoo.startOurs(1);
-    await zoo.allServe();
-    await writeEveryKind(zoo.connectStringOf(1), '/served');
-    expect(await mismatchesOf(zoo, 1)).toBe(0);
+  test.each<Implementation>(['ours', 'apache'])(
+    'reports that it has diverged, and only then (leader: %s)',
+    async (maker) => {
+      await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
+      const others = zoo.connectStringOf(2, 3);
+      const startOthers = async (): Promise<void> => {
+        await Promise.all([zoo.start(2, maker), zoo.start(3, maker)]);
+        await zoo.waitUntilServing();
+      };
+      await startOthers();
+      await writeEveryKind(others, '/old');
+      await zoo.startZoowalk(1);
+      await zoo.waitUntilServing();
+      await writeEveryKind(zoo.connectStringOf(1), '/served');
+      expect(await mismatchesOf(zoo, 1)).toBe(0);
 
-    for (const id of [1, 2, 3]) await zoo.kill(id);
-    for (const id of [2, 3]) wipe(zoo, id);
-    await startOthers();
-    for (const path of ['/new1', '/new2', '/new3']) await writeEveryKind(others, path);
-    const diverged = await zoo.startOurs(1);
-    await diverged.logged(/ERROR.*digest mismatch at zxid 0x1000000/i);
-    await zoo.allServe();
-    expect(await mismatchesOf(zoo, 1)).toBeGreaterThan(0);
+      for (const id of [1, 2, 3]) await zoo.kill(id);
+      for (const id of [2, 3]) wipe(zoo, id);
+      await startOthers();
+      for (const path of ['/new1', '/new2', '/new3']) await writeEveryKind(others, path);
+      const diverged = await zoo.startZoowalk(1);
+      await diverged.waitForLog(/ERROR.*digest mismatch at zxid 0x1000000/i);
+      await zoo.waitUntilServing();
+      expect(await mismatchesOf(zoo, 1)).toBeGreaterThan(0);
 
-    // The remedy that the error names. The snapshot is sent while a client writes, so it is fuzzy.
-    await zoo.kill(1);
-    wipe(zoo, 1);
-    let isServing = false;
-    const serving = zoo.startOurs(1).then(async () => {
-      await zoo.allServe();
-      isServing = true;
-    });
-    for (let round = 0; !isServing; round++) await writeEveryKind(others, `/during${round}`);
-    await serving;
-    await treeOfAll(zoo);
-    expect(await mismatchesOf(zoo, 1)).toBe(0);
-  });
+      // The remedy that the error names. The snapshot is sent while a client writes, so it is fuzzy.
+      await zoo.kill(1);
+      wipe(zoo, 1);
+      let isServing = false;
+      const serving = zoo.startZoowalk(1).then(async () => {
+        await zoo.waitUntilServing();
+        isServing = true;
+      });
+      for (let round = 0; !isServing; round++) await writeEveryKind(others, `/during${round}`);
+      await serving;
+      await readConvergedTree(zoo);
+      expect(await mismatchesOf(zoo, 1)).toBe(0);
+    },
+  );
 
   test("leaves a directory with discarded history that Apache's server starts on", async () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
-    await Promise.all([1, 2].map((id) => zoo.startOurs(id)));
-    await zoo.allServe();
+    await Promise.all([1, 2].map((id) => zoo.startZoowalk(id)));
+    await zoo.waitUntilServing();
     for (const path of ['/old1', '/old2']) await writeEveryKind(zoo.connectStringOf(1), path);
     for (const id of [1, 2]) await zoo.kill(id);
     wipe(zoo, 2);
-    await Promise.all([2, 3].map((id) => zoo.startOurs(id)));
-    await zoo.allServe();
-    await (await zoo.startOurs(1)).logged(/set aside as/);
-    await zoo.allServe();
+    await Promise.all([2, 3].map((id) => zoo.startZoowalk(id)));
+    await zoo.waitUntilServing();
+    await (await zoo.startZoowalk(1)).waitForLog(/set aside as/);
+    await zoo.waitUntilServing();
     await zoo.kill(1);
     const discarded = (): string[] =>
       readdirSync(join(zoo.member(1).dataDir, 'version-2')).filter((name) => name.startsWith('discarded.'));
     const before = discarded();
     await zoo.startApache(1);
-    await zoo.allServe();
-    await treeOfAll(zoo);
+    await zoo.waitUntilServing();
+    await readConvergedTree(zoo);
     expect([discarded(), before.length > 0]).toEqual([before, true]);
   });
 });

@@ -1,7 +1,7 @@
 /** The tools of Apache's and ours read the logs and snapshots of both servers, and see the same in them. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
-import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
 import type { ServerProcess } from '#testing/harness/describe-server-processes.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
@@ -9,33 +9,33 @@ import { jvmOptions } from '#testing/peers/java.node.js';
 import { javaBinary, peers } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import {
-  filesOf,
-  type Name,
+  dataFilesOf,
   NO_SNAPSHOTS,
-  type Shown,
-  show,
-  start,
-  untilSnapshotIsWritten,
+  readVisibleState,
+  type ServerName,
+  startOnDataDir,
+  type VisibleState,
+  waitForSnapshot,
 } from '#testing/processes/server-on-data-dir.node.js';
-import { writeEveryTxn } from '#testing/workloads/all-txn-types.js';
+import { writeAllTxnTypes } from '#testing/workloads/all-txn-types.js';
 
 describeWithPeers([peers.apacheServer], 'the tools of both', () => {
-  describe.each<Name>(['zoowalk', 'apache'])('with files of %s', (writer) => {
+  describe.each<ServerName>(['zoowalk', 'apache'])('with files of %s', (writer) => {
     let logs: string[];
     let snapshots: string[];
     let folder: ServerProcess;
-    let shown: Shown;
+    let shown: VisibleState;
     beforeAll(async () => {
-      folder = await start(writer, null, NO_SNAPSHOTS);
-      (await writeEveryTxn(folder.port, '/first', 40))[Symbol.dispose]();
-      shown = await show(folder.port);
+      folder = await startOnDataDir(writer, null, NO_SNAPSHOTS);
+      (await writeAllTxnTypes(folder.port, '/first', 40))[Symbol.dispose]();
+      shown = await readVisibleState(folder.port);
       await folder.kill('SIGKILL');
-      await using again = await start(writer, folder.dataDir, 150);
-      (await writeEveryTxn(again.port, '/second', 40))[Symbol.dispose]();
-      await untilSnapshotIsWritten(again);
+      await using again = await startOnDataDir(writer, folder.dataDir, 150);
+      (await writeAllTxnTypes(again.port, '/second', 40))[Symbol.dispose]();
+      await waitForSnapshot(again);
       await again.kill('SIGTERM');
-      logs = filesOf(folder.dataDir, parseLogName);
-      snapshots = filesOf(folder.dataDir, parseSnapshotName);
+      logs = dataFilesOf(folder.dataDir, parseLogName);
+      snapshots = dataFilesOf(folder.dataDir, parseSnapshotName);
       return () => folder[Symbol.asyncDispose]();
     });
 
@@ -76,7 +76,7 @@ describeWithPeers([peers.apacheServer], 'the tools of both', () => {
 
 /** @throws {Error} (as a rejection) when it complained */
 async function runOurs(kind: 'log' | 'snapshot', file: string): Promise<readonly string[]> {
-  const { status, out, errors } = await runFiles([kind, file]);
+  const { status, out, errors } = await runFilesCommand([kind, file]);
   if (status !== 0) throw new Error(errors.join('\n'));
   return out;
 }

@@ -9,33 +9,39 @@ import type { ACL } from '#05-jute/records/data.js';
 import { NO_SESSION, NO_ZXID, zxid } from '#06-network-protocol/ids.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { DATABASE_SETTINGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
-import { anyChoice, type Choice, describeTree, ModelTree } from '#testing/fixtures/model-tree.js';
+import { DATABASE_SETTINGS, DataDirFixture, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
+import { describeTree, type ModelOperation, ModelTree, operationArbitrary } from '#testing/fixtures/model-tree.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 
 const SLICE_BYTES = 0x4_0000;
 const DENY_ALL: ACL[] = [{ perms: 0, id: { scheme: 'world', id: 'anyone' } }];
 
-let stored: StoredData;
+let stored: DataDirFixture;
 beforeEach(() => {
-  stored = new StoredData();
+  stored = new DataDirFixture();
 });
 
 const open = (): Promise<Database> => stored.simulation.settle(openDatabase(stored.machine.world, DATABASE_SETTINGS));
 
 test('a backup holds exactly the state at its zxid, whatever is written while it is taken', async () => {
-  const before = fc.array(anyChoice, { minLength: 20, maxLength: 40 });
-  const during = fc.array(fc.tuple(anyChoice, fc.nat(1)), { minLength: 10, maxLength: 40 });
+  const before = fc.array(operationArbitrary, { minLength: 20, maxLength: 40 });
+  const during = fc.array(fc.tuple(operationArbitrary, fc.nat(1)), { minLength: 10, maxLength: 40 });
   // The first node fills a slice, so that transactions are applied before the walk reaches the others.
-  const filler: Choice = { does: 'create', path: '/f', kind: 'persistent', data: '.'.repeat(SLICE_BYTES), acl: 1 };
+  const filler: ModelOperation = {
+    does: 'create',
+    path: '/f',
+    kind: 'persistent',
+    data: '.'.repeat(SLICE_BYTES),
+    acl: 1,
+  };
   await fc.assert(
     fc.asyncProperty(before, during, async (earlier, later) => {
-      stored = new StoredData();
+      stored = new DataDirFixture();
       const database = await open();
       const model = new ModelTree();
       for (const choice of [filler, ...earlier]) database.apply(model.next(choice));
       const expected = { tree: describeTree(database.tree), sessions: new Map(database.sessionTimeoutsMs) };
-      const taken = database.takeSnapshotInTurn();
+      const taken = database.takePointInTimeSnapshot();
       for (const [choice, steps] of later) {
         database.apply(model.next(choice));
         if (steps > 0) await stored.simulation.step();
@@ -43,7 +49,7 @@ test('a backup holds exactly the state at its zxid, whatever is written while it
       await stored.simulation.settle(taken);
       const restored = stored.recover();
       expect({ tree: describeTree(restored.tree), sessions: restored.sessionTimeoutsMs }).toEqual(expected);
-      expect(restored).toMatchObject({ replayed: 0, isWhole: true, digestsCompared: 1, digestMismatches: 0 });
+      expect(restored).toMatchObject({ replayed: 0, isComplete: true, digestsCompared: 1, digestMismatches: 0 });
       expect(database.tree.observers.size).toBe(0);
     }),
     { numRuns: 30 },
@@ -62,7 +68,7 @@ test('a truncation does not use a fuzzy snapshot that holds effects of the disca
   const taken = database.takeSnapshot();
   write(2);
   await stored.simulation.settle(taken);
-  expect(await stored.simulation.settle(database.cutBackTo(zxid(1n)))).toBe(false);
+  expect(await stored.simulation.settle(database.truncateTo(zxid(1n)))).toBe(false);
 });
 
 describe.each([
@@ -75,7 +81,7 @@ describe.each([
     writer.writeNode('/', null, -1n, newStat(NO_ZXID, 0, NO_SESSION));
     writer.writeNode('/secret', Buffer.from('pin'), aclId, { ...newStat(zxid(1n), 0, NO_SESSION), aversion: 1 });
     writer.finish(hasDigest ? { digest: { zxid: zxid(2n), version: DIGEST_VERSION, digest: 1n } } : {});
-    const file = stored.disk.open(`${SNAPSHOTS}/${name}`, 'create');
+    const file = stored.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create');
     file.writeNow(writer.drain(), 0);
     file.close();
   }
@@ -86,7 +92,7 @@ describe.each([
     const database = await open();
     writeFuzzySnapshot('uploaded');
     const data = database.readReplacement({ name: 'uploaded', zxid: NO_ZXID, compression: 'none' });
-    await stored.simulation.settle(database.replaceBy(data));
+    await stored.simulation.settle(database.replaceWith(data));
     expect(aclsIn(database.tree)).toEqual([null, DENY_ALL]);
     expect(aclsIn(stored.recoverAfterCrash().tree)).toEqual([null, DENY_ALL]);
   });

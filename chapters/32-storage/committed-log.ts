@@ -8,7 +8,7 @@
  * @apache server.ZKDatabase#committedLog
  */
 import { Buffer } from 'node:buffer';
-import { unshared } from '#01-data-model/memory/slab.js';
+import { toUnpooledBuffer } from '#01-data-model/memory/slab.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { Fifo } from '#runtime/fifo.js';
 
@@ -29,7 +29,7 @@ export class CommittedLog {
   private txns = new Fifo<LoggedTxn>();
   private sizeBytes = 0;
   private readonly maxCount: number;
-  private watcher: ((txn: LoggedTxn) => void) | null = null;
+  private listener: ((txn: LoggedTxn) => void) | null = null;
   private chunk = Buffer.alloc(0);
   private chunkUsedBytes = 0;
 
@@ -38,18 +38,18 @@ export class CommittedLog {
   }
 
   add({ zxid, bytes }: LoggedTxn): void {
-    const txn = { zxid, bytes: bytes.length > MAX_CHUNKED_BYTES ? unshared(bytes) : this.copyToChunk(bytes) };
+    const txn = { zxid, bytes: bytes.length > MAX_CHUNKED_BYTES ? toUnpooledBuffer(bytes) : this.copyToChunk(bytes) };
     this.txns.push(txn);
-    this.watcher?.(txn);
+    this.listener?.(txn);
     this.sizeBytes += bytes.length;
-    while (this.length > this.maxCount || (this.sizeBytes > MAX_BYTES && this.length > 1)) this.drop();
+    while (this.length > this.maxCount || (this.sizeBytes > MAX_BYTES && this.length > 1)) this.evictOldest();
   }
 
   /** Passes on each transaction that is added from now on, to one watcher at a time. @returns stops that */
-  watch(watcher: (txn: LoggedTxn) => void): () => void {
-    this.watcher = watcher;
+  subscribe(listener: (txn: LoggedTxn) => void): () => void {
+    this.listener = listener;
     return () => {
-      this.watcher = null;
+      this.listener = null;
     };
   }
 
@@ -71,11 +71,11 @@ export class CommittedLog {
   }
 
   /** From the oldest one on. */
-  all(): LoggedTxn[] {
+  toArray(): LoggedTxn[] {
     return this.txns.toArray();
   }
 
-  private drop(): void {
+  private evictOldest(): void {
     this.sizeBytes -= (this.txns.shift() as LoggedTxn).bytes.length;
   }
 

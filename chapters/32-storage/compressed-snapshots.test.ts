@@ -3,17 +3,17 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
-import { DataFolders } from '#27-log-purging/data-dirs.js';
-import { newestWhole } from '#27-log-purging/purge.js';
+import { DataDirs } from '#27-log-purging/data-dirs.js';
+import { findNewestValidSnapshots } from '#27-log-purging/purge.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { DATABASE_SETTINGS, LOGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 
-const open = (stored: StoredData, snapshotCompression: SnapshotCompression): Promise<Database> =>
+const open = (stored: DataDirFixture, snapshotCompression: SnapshotCompression): Promise<Database> =>
   stored.simulation.settle(openDatabase(stored.machine.world, { ...DATABASE_SETTINGS, snapshotCompression }));
 
 /** Writes nodes, and takes a snapshot of them. */
-async function write(stored: StoredData, database: Database, first: number, last: number): Promise<void> {
+async function write(stored: DataDirFixture, database: Database, first: number, last: number): Promise<void> {
   for (let number = first; number <= last; number++) {
     const transaction = createNode(number, Buffer.alloc(50_000, `${number} `), null);
     database.append(transaction);
@@ -23,21 +23,22 @@ async function write(stored: StoredData, database: Database, first: number, last
   await stored.simulation.settle(database.takeSnapshot());
 }
 
-function restart(stored: StoredData): void {
+function restart(stored: DataDirFixture): void {
   stored.machine.crash();
   stored.machine.restart();
 }
 
-const names = (stored: StoredData): string[] => stored.disk.list(SNAPSHOTS).filter((name) => name.startsWith('s'));
+const names = (stored: DataDirFixture): string[] =>
+  stored.disk.list(SNAPSHOT_DIR).filter((name) => name.startsWith('s'));
 
 describe.each(['gz', 'snappy'] as const)('snapshots with %s', (compression) => {
   test('are taken, found whole, and started from', async () => {
-    const stored = new StoredData();
+    const stored = new DataDirFixture();
     const database = await open(stored, compression);
     await write(stored, database, 1, 30);
     expect(names(stored)).toEqual([`snapshot.0.${compression}`, `snapshot.1e.${compression}`]);
-    const folders = new DataFolders(stored.machine.world, { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS });
-    const whole = await stored.simulation.settle(newestWhole(folders, 9));
+    const folders = new DataDirs(stored.machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR });
+    const whole = await stored.simulation.settle(findNewestValidSnapshots(folders, 9));
     expect(whole.map(({ name }) => name)).toEqual(names(stored).reverse());
     restart(stored);
     const again = await open(stored, 'none');
@@ -47,15 +48,15 @@ describe.each(['gz', 'snappy'] as const)('snapshots with %s', (compression) => {
   });
 
   test('are passed over when they are torn, with a word about it', async () => {
-    const stored = new StoredData();
+    const stored = new DataDirFixture();
     const database = await open(stored, 'none');
     await write(stored, database, 1, 5);
     restart(stored);
     await write(stored, await open(stored, compression), 6, 9);
-    const newest = `${SNAPSHOTS}/snapshot.9.${compression}`;
-    stored.damage(newest, (bytes) => bytes.subarray(0, bytes.length - 20));
-    const folders = new DataFolders(stored.machine.world, { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS });
-    const whole = await stored.simulation.settle(newestWhole(folders, 9));
+    const newest = `${SNAPSHOT_DIR}/snapshot.9.${compression}`;
+    stored.corrupt(newest, (bytes) => bytes.subarray(0, bytes.length - 20));
+    const folders = new DataDirs(stored.machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR });
+    const whole = await stored.simulation.settle(findNewestValidSnapshots(folders, 9));
     expect(whole.map(({ name }) => name)).toEqual(['snapshot.5', 'snapshot.0']);
     restart(stored);
     const { tree } = await open(stored, compression);
@@ -65,7 +66,7 @@ describe.each(['gz', 'snappy'] as const)('snapshots with %s', (compression) => {
 });
 
 test('one that is to take the place of all data is told of when others wrote meanwhile', async () => {
-  const stored = new StoredData();
+  const stored = new DataDirFixture();
   const database = await open(stored, 'none');
   await write(stored, database, 1, 30);
   const exact = { name: 'snapshot.1e', zxid: zxid(30n), compression: 'none' } as const;

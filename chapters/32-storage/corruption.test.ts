@@ -9,14 +9,14 @@ import { logsFrom, sortLogNames } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { recover } from '#32-storage/recovery.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import { ReadOnlyDisk } from '#runtime/dry-run-disk.js';
+import { DryRunDisk } from '#runtime/dry-run-disk.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { DATABASE_SETTINGS, LOGS, SNAPSHOTS } from '#testing/fixtures/data-dir-fixture.js';
-import { StoredWork } from '#testing/fixtures/database-workload.js';
-import { KnownHistory } from '#testing/fixtures/model-history.js';
+import { DATABASE_SETTINGS, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
+import { DatabaseWorkload } from '#testing/fixtures/database-workload.js';
+import { ModelHistory } from '#testing/fixtures/model-history.js';
 
-const HISTORY = KnownHistory.drawn(3, 40);
+const HISTORY = ModelHistory.random(3, 40);
 const IN_SNAPSHOT = 10;
 const LENGTH = 30;
 
@@ -31,16 +31,16 @@ beforeAll(async () => {
   const simulation = new Simulation({ seed: 1 });
   machine = simulation.machine('server');
   const settings = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 400, preAllocSizeBytes: 512 };
-  const work = new StoredWork(machine.world, { settings, isMember: false }, [{ history: HISTORY, least: 0 }]);
+  const work = new DatabaseWorkload(machine.world, { settings, isMember: false }, [{ history: HISTORY, minLength: 0 }]);
   const write = (count: number): Promise<void> => work.write(Array.from({ length: count }, () => 1));
   await simulation.settle(work.start().then(() => write(IN_SNAPSHOT)));
   await simulation.settle(work.database.takeSnapshot());
   await simulation.settle(write(LENGTH - IN_SNAPSHOT));
   await simulation.settle(work.database.close());
   const { disk } = machine.world;
-  snapshots = disk.list(SNAPSHOTS).map((name) => `${SNAPSHOTS}/${name}`);
-  const needed = logsFrom(sortLogNames(disk.list(LOGS)), zxid(BigInt(IN_SNAPSHOT + 1)));
-  logs = needed.map(({ name }) => `${LOGS}/${name}`);
+  snapshots = disk.list(SNAPSHOT_DIR).map((name) => `${SNAPSHOT_DIR}/${name}`);
+  const needed = logsFrom(sortLogNames(disk.list(LOG_DIR)), zxid(BigInt(IN_SNAPSHOT + 1)));
+  logs = needed.map(({ name }) => `${LOG_DIR}/${name}`);
   files = new Map([...snapshots, ...logs].map((path) => [path, disk.readFile(path)]));
 });
 
@@ -50,16 +50,16 @@ function startWith(path: string, bytes: Uint8Array | null): string {
   const warnings: string[] = [];
   const log = { info() {}, warn: (message: string) => void warnings.push(message), error() {} };
   const settings = {
-    ...{ snapshotDirectory: SNAPSHOTS, logDirectory: LOGS, extendedTypes: true, digest: true },
+    ...{ snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR, extendedTypes: true, digest: true },
     ...{ maxElementBytes: 2_097_150, trustEmptySnapshot: false },
   };
   write(path, bytes);
   try {
-    const found = recover(new ReadOnlyDisk(disk), log, settings);
-    if (!HISTORY.makes(found)) return found.isWhole ? 'WRONG DATA' : 'refused';
+    const found = recover(new DryRunDisk(disk), log, settings);
+    if (!HISTORY.matches(found)) return found.isComplete ? 'WRONG DATA' : 'refused';
     const missing = LENGTH - HISTORY.lengthAt(found.tree.lastProcessedZxid);
     if (missing === 0) return 'all data';
-    if (!found.isWhole) return 'refused';
+    if (!found.isComplete) return 'refused';
     return warnings.some((warning) => warning.includes(path)) ? `warned: ${missing} less` : `SILENT: ${missing} less`;
   } catch (error) {
     if (!(error instanceof RecoveryError || error instanceof TxnLogError)) throw error;

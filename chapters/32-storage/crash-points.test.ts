@@ -4,24 +4,24 @@
  */
 import { expect, test } from 'vitest';
 import { Epochs } from '#29-zab/epochs.js';
-import type { UnsyncedFate } from '#simulator/world/disk/power-loss.js';
-import { SOUND_DISK } from '#simulator/world/disk/simulated-disk.js';
+import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
+import { HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { DATABASE_SETTINGS, SNAPSHOTS } from '#testing/fixtures/data-dir-fixture.js';
-import { LostData, StoredWork } from '#testing/fixtures/database-workload.js';
-import { CHANGING_CALLS, type DiskCall, READING_CALLS, watchedDisk } from '#testing/fixtures/intercepted-disk.js';
-import { KnownHistory } from '#testing/fixtures/model-history.js';
+import { DATABASE_SETTINGS, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
+import { DatabaseWorkload, DataLossError } from '#testing/fixtures/database-workload.js';
+import { type DiskCall, interceptDisk, MUTATING_CALLS, READ_CALLS } from '#testing/fixtures/intercepted-disk.js';
+import { ModelHistory } from '#testing/fixtures/model-history.js';
 
 /** Short files, so that there are several, and a snapshot now and then. */
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 8, txnLogSizeLimitBytes: 900, preAllocSizeBytes: 512 };
 
-const OURS = KnownHistory.drawn(1, 60);
-const OTHERS = KnownHistory.drawn(2, 60);
-const TWO_EPOCHS = OURS.goingOnLike(OTHERS, 10, true);
+const OURS = ModelHistory.random(1, 60);
+const OTHERS = ModelHistory.random(2, 60);
+const TWO_EPOCHS = OURS.continueWith(OTHERS, 10, true);
 /** More than a slice of a snapshot, so that others come in between. */
 const LARGE = ''.padEnd(270_000, '.');
-const LARGE_NODES = new KnownHistory([
+const LARGE_NODES = new ModelHistory([
   ...['/a', '/b', '/c'].map((path) => ({ does: 'create', path, kind: 'persistent', data: LARGE, acl: 1 }) as const),
   ...(['/a/a', '/b/a', '/c/a'] as const).map(
     (path) => ({ does: 'create', path, kind: 'persistent', data: '', acl: 2 }) as const,
@@ -39,17 +39,17 @@ const LARGE_NODES = new KnownHistory([
 
 interface Scenario {
   /** Default: `OURS`. */
-  readonly history?: KnownHistory;
+  readonly history?: ModelHistory;
   /** Whether the server belongs to an ensemble. Default: it is alone. */
   readonly isMember?: boolean;
   /** Nothing goes wrong in it. */
-  readonly before?: (work: StoredWork) => Promise<void>;
+  readonly before?: (work: DatabaseWorkload) => Promise<void>;
   /** What then becomes of what was not synced; the next thing is a start. Default: the power stays, and the work goes on. */
-  readonly thenPowerCut?: UnsyncedFate;
-  readonly run: (work: StoredWork) => Promise<void>;
+  readonly thenPowerCut?: PowerLossMode;
+  readonly run: (work: DatabaseWorkload) => Promise<void>;
 }
 
-const writeSome = async (work: StoredWork): Promise<void> => {
+const writeSome = async (work: DatabaseWorkload): Promise<void> => {
   await work.start();
   await work.write([4, 4, 4, 4, 4, 4]);
 };
@@ -97,14 +97,14 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     isMember: true,
     run: async (work) => {
       await work.start();
-      await work.writeAfterOthers([1, 3, 2, 4, 4, 1, 3, 2, 4, 4, 2, 6]);
+      await work.writeAsSlowFollower([1, 3, 2, 4, 4, 1, 3, 2, 4, 4, 2, 6]);
     },
   },
   'going back to what the leader has': {
     isMember: true,
     before: writeSome,
     run: async (work) => {
-      await work.cutBackTo(5, OTHERS);
+      await work.truncateTo(5, OTHERS);
       await work.write([2, 1]);
     },
   },
@@ -115,7 +115,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
         isMember: true,
         before: writeSome,
         run: async (work) => {
-          await work.replaceBy(OTHERS, length);
+          await work.replaceWith(OTHERS, length);
           await work.write([2, 1]);
         },
       },
@@ -136,10 +136,10 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
  * A member does this with the leader of an epoch, whose transactions come next.
  * @throws {EpochFileError} (as a rejection) its log is ahead of its epochs
  */
-async function takePart(work: StoredWork): Promise<void> {
-  const epochs = Epochs.load(work.world, SNAPSHOTS, work.database.lastLoggedZxid);
+async function takePart(work: DatabaseWorkload): Promise<void> {
+  const epochs = Epochs.load(work.world, SNAPSHOT_DIR, work.database.lastLoggedZxid);
   epochs.setAccepted(1n);
-  epochs.prepare(1n);
+  epochs.prepareCurrent(1n);
   await work.write([2, 1]);
   epochs.setCurrent(1n);
   await work.write([1]);
@@ -150,13 +150,13 @@ interface Trouble {
   readonly at: ReadonlySet<DiskCall>;
   strike(machine: SimulatedMachine, call: DiskCall): void;
   /** What becomes of the machine when its server has stopped because of it. Default: it goes on. */
-  readonly thenPowerCut?: UnsyncedFate;
+  readonly thenPowerCut?: PowerLossMode;
 }
 
-const powerCut = (fate: UnsyncedFate): Trouble => ({ at: CHANGING_CALLS, strike: (machine) => machine.crash(fate) });
+const powerCut = (fate: PowerLossMode): Trouble => ({ at: MUTATING_CALLS, strike: (machine) => machine.crash(fate) });
 
-const failure = (thenPowerCut?: UnsyncedFate): Trouble => ({
-  at: CHANGING_CALLS,
+const failure = (thenPowerCut?: PowerLossMode): Trouble => ({
+  at: MUTATING_CALLS,
   strike: ({ disk: { faults } }, call) => {
     if (call === 'sync' || call === 'syncNow') faults.failSyncs = 1;
     else if (call === 'syncDirectory') faults.failDirectorySyncs = 1;
@@ -172,17 +172,17 @@ const TROUBLES: Readonly<Record<string, Trouble>> = {
   'a power cut in the middle of the last write': powerCut('torn'),
   'a power cut that has kept only the latest': powerCut('reordered'),
   'a power cut with any outcome': powerCut('any'),
-  'the end of the process': { at: CHANGING_CALLS, strike: (machine) => machine.kill() },
+  'the end of the process': { at: MUTATING_CALLS, strike: (machine) => machine.kill() },
   'a step that fails': failure(),
   'a step that fails, and then a power cut': failure('any'),
   'a full disk': {
-    at: CHANGING_CALLS,
+    at: MUTATING_CALLS,
     strike: ({ disk }) => {
       disk.faults.limitBytes = disk.usedBytes;
     },
   },
   'a read that fails': {
-    at: READING_CALLS,
+    at: READ_CALLS,
     strike: ({ disk }) => {
       disk.faults.failReads = 1;
     },
@@ -196,20 +196,20 @@ async function play(scenario: Scenario, trouble: Trouble, step: number): Promise
   const { history = OURS, isMember = false, before, thenPowerCut, run } = scenario;
   const options = { settings: SETTINGS, isMember };
   let stepsLeft = Number.POSITIVE_INFINITY;
-  const begin = (possible: StoredWork['possible']): StoredWork => {
+  const begin = (possible: DatabaseWorkload['allowedStates']): DatabaseWorkload => {
     const { world } = machine;
-    const disk = watchedDisk(world.disk, (call) => {
+    const disk = interceptDisk(world.disk, (call) => {
       if (trouble.at.has(call) && stepsLeft-- === 0) trouble.strike(machine, call);
     });
-    return new StoredWork({ ...world, disk }, options, possible);
+    return new DatabaseWorkload({ ...world, disk }, options, possible);
   };
 
-  let work = begin([{ history, least: 0 }]);
+  let work = begin([{ history, minLength: 0 }]);
   if (before) await simulation.settle(before(work));
   if (thenPowerCut) {
     machine.crash(thenPowerCut);
     machine.restart();
-    work = begin(work.possible);
+    work = begin(work.allowedStates);
   }
   stepsLeft = step;
   await untilOver(simulation, machine, run(work));
@@ -217,12 +217,12 @@ async function play(scenario: Scenario, trouble: Trouble, step: number): Promise
   stepsLeft = Number.POSITIVE_INFINITY;
   if (trouble.thenPowerCut) machine.crash(trouble.thenPowerCut);
   else machine.kill();
-  Object.assign(machine.disk.faults, SOUND_DISK);
+  Object.assign(machine.disk.faults, HEALTHY_DISK);
 
   // What one start has found and mended, the next one finds as well, with all that came in between.
   for (let starts = 0; starts < 2; starts++) {
     machine.restart();
-    work = begin(work.possible);
+    work = begin(work.allowedStates);
     await simulation.settle(work.start().then(() => (isMember ? takePart(work) : work.write([1, 2]))));
     machine.crash('lost');
   }
@@ -243,7 +243,7 @@ async function untilOver(simulation: Simulation, machine: SimulatedMachine, runn
     },
   );
   await simulation.run({ until: () => isOver || !machine.isRunning });
-  if (failure instanceof LostData) throw failure;
+  if (failure instanceof DataLossError) throw failure;
 }
 
 test.each(Object.entries(SCENARIOS))('%s, whatever goes wrong at whichever step', async (_, scenario) => {

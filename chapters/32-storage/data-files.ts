@@ -12,15 +12,15 @@ import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { PrefetchedFile, type ReadableFile } from '#20-data-files/io/prefetched-file.js';
-import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { isPlausibleSnapshot } from '#20-data-files/snapshot-format.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
-import { lacksFirstSector } from '#20-data-files/torn-tail.js';
-import { TxnLogError, unreadableTransaction } from '#20-data-files/txn-log-error.js';
+import { isFirstSectorUnwritten } from '#20-data-files/torn-tail.js';
+import { TxnLogError, toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogOptions } from '#20-data-files/txn-log-reader.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import type { StartProgress } from '#32-storage/startup/startup-progress.js';
+import type { StartupProgress } from '#32-storage/startup/startup-progress.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 export interface RecoverySettings {
@@ -34,7 +34,7 @@ export interface RecoverySettings {
   /** What comes after this transaction is passed over, in logs and snapshots. Default: nothing. */
   readonly upTo?: Zxid;
   /** Is told how far it is. Default: nobody is. */
-  readonly progress?: StartProgress;
+  readonly progress?: StartupProgress;
 }
 
 export const maxStoredBytes = ({ maxElementBytes }: Pick<RecoverySettings, 'maxElementBytes'>): number =>
@@ -48,7 +48,7 @@ export interface LoadedSnapshot extends TreeAndSessions {
   readonly lastTimeMs: number;
 }
 
-export class StoredFiles {
+export class DataFiles {
   private readonly disk: Disk;
   private readonly log: Log;
   private readonly settings: RecoverySettings;
@@ -76,7 +76,7 @@ export class StoredFiles {
       file = this.disk.open(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
       return loadSnapshot(file, snapshot, this.settings);
     } catch (error) {
-      throw asRecoveryError(error);
+      throw toRecoveryError(error);
     } finally {
       file?.close();
     }
@@ -91,7 +91,7 @@ export class StoredFiles {
       await prefetched.prefetch(Number.POSITIVE_INFINITY);
       return loadSnapshot(prefetched, snapshot, this.settings);
     } catch (error) {
-      throw asRecoveryError(error);
+      throw toRecoveryError(error);
     } finally {
       file?.close();
     }
@@ -100,25 +100,29 @@ export class StoredFiles {
   /**
    * Gives out the transactions of a log, in their order.
    * @param isLastLog only such a one may end in the middle of a transaction; it is cut behind the last whole one
-   * @param take is told the path, too, for messages
+   * @param onTransaction is told the path, too, for messages
    * @throws {TxnLogError} the log is damaged
    */
-  replay({ name }: LogFileName, isLastLog: boolean, take: (transaction: Transaction, path: string) => void): void {
+  replay(
+    { name }: LogFileName,
+    isLastLog: boolean,
+    onTransaction: (transaction: Transaction, path: string) => void,
+  ): void {
     const path = `${this.settings.logDirectory}/${name}`;
     const file = this.disk.open(path, isLastLog ? 'write' : 'read');
     try {
-      const reader = readTxnLog(this.settings.progress?.watch(file) ?? file, this.readingOptions(isLastLog));
+      const reader = readTxnLog(this.settings.progress?.track(file) ?? file, this.readerOptions(isLastLog));
       for (const { transaction, startBytes } of reader) {
         try {
-          take(transaction, path);
+          onTransaction(transaction, path);
         } catch (error) {
-          throw unreadableTransaction(error, path, startBytes);
+          throw toUnreadableTxnError(error, path, startBytes);
         }
       }
-      if (isLastLog && reader.end.needsCut) {
+      if (isLastLog && reader.end.needsTruncation) {
         const { endBytes, reason } = reader.end;
         this.log.warn(`${path}: cutting what follows the last whole transaction, at ${endBytes} bytes`);
-        if (reason === 'torn-batch') keepCopy(this.disk, this.log, file, endBytes);
+        if (reason === 'torn-batch') backUpTail(this.disk, this.log, file, endBytes);
         file.truncate(endBytes);
         file.syncNow();
       }
@@ -142,25 +146,25 @@ export class StoredFiles {
   private isWritten(path: string): boolean {
     const file = this.disk.open(path, 'read');
     try {
-      const reader = readTxnLog(file, this.readingOptions(true));
+      const reader = readTxnLog(file, this.readerOptions(true));
       return reader.next() !== null || reader.end.reason !== 'no-header';
     } catch (error) {
-      if (!(error instanceof TxnLogError && lacksFirstSector(file))) throw error;
-      keepCopy(this.disk, this.log, file, 0);
+      if (!(error instanceof TxnLogError && isFirstSectorUnwritten(file))) throw error;
+      backUpTail(this.disk, this.log, file, 0);
       return false;
     } finally {
       file.close();
     }
   }
 
-  private readingOptions(isLastLog: boolean): TxnLogOptions {
+  private readerOptions(isLastLog: boolean): TxnLogOptions {
     return { maxEntryBytes: maxStoredBytes(this.settings), isLastLog, onTornTail: 'cut' };
   }
 }
 
-function asRecoveryError(error: unknown): unknown {
-  const isDamaged = error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO');
-  return isDamaged ? new RecoveryError(error.message) : error;
+function toRecoveryError(error: unknown): unknown {
+  const isCorrupt = error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO');
+  return isCorrupt ? new RecoveryError(error.message) : error;
 }
 
 /** @throws {RecoveryError | SnapshotError | DiskError} */
@@ -176,7 +180,7 @@ function loadSnapshot(
   if (!isPlausibleSnapshot(file, compression))
     throw new RecoveryError(`${path}: the file is not whole; it is left where it is`);
   const sections = readSnapshot(
-    unpacked(settings.progress?.watch(file) ?? file, compression),
+    decompress(settings.progress?.track(file) ?? file, compression),
     {
       session: (id, timeoutMs) => sessionTimeoutsMs.set(id, timeoutMs),
       acl: (aclId, acl) => tree.acls.restore(Number(aclId), acl),
@@ -201,21 +205,21 @@ function restoreNode(tree: DataTree, path: string, nodePath: string, node: DataN
     tree.restoreNode(nodePath, node);
   } catch (error) {
     if (!(error instanceof KeeperException)) throw error;
-    const what = error.code === ErrorCode.NodeExists ? 'is there twice' : 'stands before its parent';
-    throw new RecoveryError(`${path}: the node ${nodePath} ${what}; the file is left where it is`);
+    const problem = error.code === ErrorCode.NodeExists ? 'is there twice' : 'stands before its parent';
+    throw new RecoveryError(`${path}: the node ${nodePath} ${problem}; the file is left where it is`);
   }
 }
 
 /** To be on the safe side: whole transactions are among what is cut. */
-function keepCopy(disk: Disk, log: Log, file: DiskFile, fromBytes: number): void {
+function backUpTail(disk: Disk, log: Log, file: DiskFile, fromBytes: number): void {
   const directory = file.path.slice(0, file.path.lastIndexOf('/'));
   // Apache's servers take whatever begins with `log.` for a log.
   const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
   const copy = disk.open(path, 'create');
   try {
-    const piece = Buffer.alloc(0x4_0000);
-    for (let at = fromBytes, read = file.read(piece, at); read > 0; read = file.read(piece, at)) {
-      copy.writeNow(piece.subarray(0, read), at - fromBytes);
+    const chunk = Buffer.alloc(0x4_0000);
+    for (let at = fromBytes, read = file.read(chunk, at); read > 0; read = file.read(chunk, at)) {
+      copy.writeNow(chunk.subarray(0, read), at - fromBytes);
       at += read;
     }
     copy.syncNow();

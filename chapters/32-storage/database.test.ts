@@ -10,7 +10,7 @@ import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
-import { anyChoice, type Choice, describeTree, ModelTree } from '#testing/fixtures/model-tree.js';
+import { describeTree, type ModelOperation, ModelTree, operationArbitrary } from '#testing/fixtures/model-tree.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -38,7 +38,7 @@ const open = (settings: Partial<DatabaseSettings> = {}): Promise<Database> =>
 /** As a server does that is alone. */
 async function openAndSnapshot(settings: Partial<DatabaseSettings>): Promise<Database> {
   const database = await openDatabase(machine.world, { ...DATABASE_SETTINGS, ...settings });
-  if (!database.isNew) await database.keepRecovered();
+  if (!database.isNew) await database.persistRecoveredState();
   return database;
 }
 
@@ -302,24 +302,24 @@ describe('a snapshot', () => {
 class ServerLife {
   /** All up to this zxid were acknowledged. */
   acknowledged: bigint;
-  readonly history: readonly Choice[];
+  readonly history: readonly ModelOperation[];
   private readonly model: ModelTree;
 
-  constructor(history: readonly Choice[]) {
+  constructor(history: readonly ModelOperation[]) {
     this.history = history;
     this.model = modelOf(history);
     this.acknowledged = this.model.lastZxid;
   }
 
-  async run(choices: readonly Choice[]): Promise<void> {
+  async run(choices: readonly ModelOperation[]): Promise<void> {
     const database = await openAndSnapshot({ snapCount: 6 });
     expect(describeTree(database.tree)).toEqual(this.model.describe());
     expect(database.sessionTimeoutsMs).toEqual(this.model.sessionTimeoutsMs);
     for (const choice of choices) {
       const transaction = this.model.next(choice);
       database.append(transaction);
-      (this.history as Choice[]).push(choice);
-      if (simulation.random.chance(0.5)) await database.commit();
+      (this.history as ModelOperation[]).push(choice);
+      if (simulation.random.withProbability(0.5)) await database.commit();
       else database.commitNow();
       this.acknowledged = transaction.header.zxid;
       database.apply(transaction);
@@ -328,18 +328,18 @@ class ServerLife {
   }
 }
 
-function modelOf(history: readonly Choice[]): ModelTree {
+function modelOf(history: readonly ModelOperation[]): ModelTree {
   const model = new ModelTree();
   for (const choice of history) model.next(choice);
   return model;
 }
 
 test('over many starts and power cuts, what was acknowledged stays, and the tree is exactly what its history makes', async () => {
-  const life = fc.tuple(fc.array(anyChoice, { maxLength: 40 }), fc.nat(60));
+  const life = fc.tuple(fc.array(operationArbitrary, { maxLength: 40 }), fc.nat(60));
   await fc.assert(
     fc.asyncProperty(fc.array(life, { minLength: 1, maxLength: 5 }), fc.nat(), async (lives, seed) => {
       begin(seed);
-      let history: Choice[] = [];
+      let history: ModelOperation[] = [];
       for (const [choices, crashAfter] of lives) {
         const server = new ServerLife(history);
         let failure: unknown = null;

@@ -17,40 +17,40 @@ import {
   type SnapshotFileName,
   sortLogNames,
   sortSnapshotNames,
-  VERSION_FOLDER,
+  VERSION_DIR,
 } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import { BackgroundFolders } from '#27-log-purging/async-data-dirs.js';
+import { AsyncDataDirs } from '#27-log-purging/async-data-dirs.js';
 import { Autopurge, type AutopurgeSettings } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
-import { type LoadedSnapshot, maxStoredBytes, type RecoverySettings, StoredFiles } from '#32-storage/data-files.js';
-import { relateHistories } from '#32-storage/discarded/history-relation.js';
+import { DataFiles, type LoadedSnapshot, maxStoredBytes, type RecoverySettings } from '#32-storage/data-files.js';
+import { compareHistories } from '#32-storage/discarded/history-relation.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
-import { type Recovered, recover } from '#32-storage/recovery.js';
+import { type RecoveryResult, recover } from '#32-storage/recovery.js';
 import {
   approximateSnapshotBytes,
   removeUnfinishedSnapshots,
   type SnapshotSettings,
   takeSnapshot,
 } from '#32-storage/snapshot-task.js';
-import { SnapshotPace } from '#32-storage/snapshot-throttle.js';
+import { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import { StartProgress } from '#32-storage/startup/startup-progress.js';
-import { applyTo, noteSession, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import { StartupProgress } from '#32-storage/startup/startup-progress.js';
+import { applyTransaction, recordSessionId, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import {
   beginReplacement,
   type DataDirectories,
   finishReplacement,
-  REPLACEMENT,
-  removeAfter,
+  REPLACEMENT_PREFIX,
+  truncateLog,
 } from '#32-storage/truncate-log.js';
-import { History, type HistorySources } from '#32-storage/txn-log/txn-history.js';
-import { TxnLog, type TxnLogSettings, writeNewestLogAgain } from '#32-storage/txn-log.js';
+import { type HistorySources, TxnHistory } from '#32-storage/txn-log/txn-history.js';
+import { rewriteNewestLog, TxnLog, type TxnLogSettings } from '#32-storage/txn-log.js';
 import { parentDirectory } from '#runtime/disk-path.js';
 import { Summary } from '#runtime/summary.js';
 
-export { applyTo, type TreeAndSessions };
+export { applyTransaction, type TreeAndSessions };
 
 export interface DatabaseSettings
   extends TxnLogSettings,
@@ -88,7 +88,7 @@ const SMALL_SNAPSHOT_BYTES = 0x100_0000;
 const MIN_HISTORY_BYTES = 0x10_0000;
 const MAX_HISTORY_BYTES = 0x400_0000;
 const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
-const SILENT: Log = { info() {}, warn() {}, error() {} };
+const SILENT_LOG: Log = { info() {}, warn() {}, error() {} };
 
 /**
  * Brings the data back from the disk.
@@ -99,10 +99,11 @@ export async function openDatabase(
   settings: DatabaseSettings,
 ): Promise<Database> {
   const { disk, log } = world;
-  const snapshotDirectory = `${settings.dataDir}/${VERSION_FOLDER}`;
-  const logDirectory = `${settings.dataLogDir}/${VERSION_FOLDER}`;
-  for (const directory of [snapshotDirectory, logDirectory]) makeDirectory(disk, directory, settings.autocreateDataDir);
-  prepareFolders(disk, { snapshotDirectory, logDirectory }, log);
+  const snapshotDirectory = `${settings.dataDir}/${VERSION_DIR}`;
+  const logDirectory = `${settings.dataLogDir}/${VERSION_DIR}`;
+  for (const directory of [snapshotDirectory, logDirectory])
+    ensureDirectory(disk, directory, settings.autocreateDataDir);
+  prepareDirectories(disk, { snapshotDirectory, logDirectory }, log);
   const recovery: RecoverySettings = {
     ...settings,
     snapshotDirectory,
@@ -111,12 +112,12 @@ export async function openDatabase(
     digest: settings.digestEnabled,
   };
   const startMs = world.clock.monotonicMs();
-  const progress = new StartProgress(world.clock, log);
+  const progress = new StartupProgress(world.clock, log);
   const recovered = recover(disk, log, { ...recovery, progress });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
   if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
   const database = new Database(world, settings, recovery, recovered);
-  database.startTimes.add(world.clock.monotonicMs() - startMs);
+  database.loadTimes.add(world.clock.monotonicMs() - startMs);
   // Logs without any snapshot would mean that one is missing.
   if (database.isNew) await database.takeSnapshot();
   database.autopurge.start();
@@ -124,27 +125,27 @@ export async function openDatabase(
 }
 
 /** A snapshot without a digest does not say how much log it needs, so it is suspect when no log follows it. */
-function mayLackLog({ isWhole, replayed, tree }: Recovered): boolean {
+function mayLackLog({ isComplete, replayed, tree }: RecoveryResult): boolean {
   const hasDigest = tree.digest !== null && tree.digest.fuzzyUntilZxid !== NO_ZXID;
-  return !isWhole || (replayed === 0 && !hasDigest);
+  return !isComplete || (replayed === 0 && !hasDigest);
 }
 
 /**
  * A folder's name has to be durable before anything is in it.
  * @throws {DiskError} it is missing, and must not be made
  */
-export function makeDirectory(disk: Disk, directory: string, isAllowed: boolean): void {
+export function ensureDirectory(disk: Disk, directory: string, mayCreate: boolean): void {
   const parent = parentDirectory(directory);
   if (disk.exists(directory)) {
     // An empty one may be left from a start that failed before the name was durable.
-    if (disk.list(directory).length === 0) syncIfAllowed(disk, parent);
+    if (disk.list(directory).length === 0) syncDirectoryIfPermitted(disk, parent);
     return;
   }
-  if (!isAllowed) {
+  if (!mayCreate) {
     const message = `${directory} does not exist, and zookeeper.datadir.autocreate=false forbids to make it`;
     throw new DiskError('ENOENT', directory, `${message}; make it, or allow it`);
   }
-  if (parent !== directory) makeDirectory(disk, parent, isAllowed);
+  if (parent !== directory) ensureDirectory(disk, parent, mayCreate);
   disk.makeDirectories(directory);
   disk.syncDirectory(parent);
 }
@@ -153,8 +154,8 @@ export function makeDirectory(disk: Disk, directory: string, isAllowed: boolean)
  * What a start does before it reads: it ends what a crash has left half done.
  * @throws {DiskError | RecoveryError}
  */
-export function prepareFolders(disk: Disk, directories: DataDirectories, log: Log = SILENT): void {
-  refuseMixedFolders(disk, directories);
+export function prepareDirectories(disk: Disk, directories: DataDirectories, log: Log = SILENT_LOG): void {
+  rejectMisplacedFiles(disk, directories);
   removeUnfinishedSnapshots(disk, directories.snapshotDirectory);
   finishReplacement(disk, log, directories);
 }
@@ -163,22 +164,22 @@ export function prepareFolders(disk: Disk, directories: DataDirectories, log: Lo
  * When `dataLogDir` is set for data that are there already, the logs are still where they were: a start without them would
  * lose what is in them.
  */
-export function refuseMixedFolders(disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): void {
+export function rejectMisplacedFiles(disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): void {
   if (snapshotDirectory === logDirectory) return;
   const [log] = sortLogNames(disk.list(snapshotDirectory));
   const [snapshot] = sortSnapshotNames(disk.list(logDirectory));
   if (!log && !snapshot) return;
-  const [what, name, from, to] = log
+  const [fileKind, name, from, to] = log
     ? ['a transaction log', log.name, snapshotDirectory, logDirectory]
     : ['a snapshot', snapshot?.name, logDirectory, snapshotDirectory];
   throw new RecoveryError(
-    `${from} has ${what} (${name}), which belongs into ${to} as dataDir and dataLogDir are set. Was dataLogDir changed? ` +
+    `${from} has ${fileKind} (${name}), which belongs into ${to} as dataDir and dataLogDir are set. Was dataLogDir changed? ` +
       `Move all ${name?.split('.')[0]}.* there, or set it as it was.`,
   );
 }
 
 /** A folder that we may not read was not made by us, nor what is in it. */
-function syncIfAllowed(disk: Disk, directory: string): void {
+function syncDirectoryIfPermitted(disk: Disk, directory: string): void {
   try {
     disk.syncDirectory(directory);
   } catch (error) {
@@ -190,14 +191,14 @@ export class Database {
   /** There was nothing in the folders. */
   readonly isNew: boolean;
   /** False: only a leader can complete them. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
   /** What the last transactions were, in an ensemble: its leader keeps them for those that were away. */
-  readonly committed: CommittedLog;
-  readonly history: History;
+  readonly committedLog: CommittedLog;
+  readonly history: TxnHistory;
   /** Runs from `openDatabase` to `close`. */
   readonly autopurge: Autopurge;
 
-  private data: TreeAndSessions & Pick<Recovered, 'lastTimeMs' | 'lastSessions'>;
+  private data: TreeAndSessions & Pick<RecoveryResult, 'lastTimeMs' | 'lastSessions'>;
 
   /** How long commits took, in milliseconds; and of how many transactions they were. */
   readonly commitTimes = Summary.spread();
@@ -205,8 +206,8 @@ export class Database {
   /** How long snapshots took, in milliseconds. */
   readonly snapshotTimes = Summary.spread();
   /** How long it took to read the data, in milliseconds; and how many transactions were replayed. */
-  readonly startTimes = new Summary();
-  readonly startTxns = new Summary();
+  readonly loadTimes = new Summary();
+  readonly replayedTxns = new Summary();
 
   private readonly divergence: DivergenceCheck;
   private readonly clock: Clock;
@@ -224,15 +225,15 @@ export class Database {
   private snapshotAfterBytes = 0;
   private snapshot: Promise<unknown> | null = null;
   /** Of the last snapshot that was begun beside other work. */
-  private pace: SnapshotPace | null = null;
-  private committing: Promise<void> = Promise.resolve();
+  private throttle: SnapshotThrottle | null = null;
+  private pendingCommit: Promise<void> = Promise.resolve();
   private isClosed = false;
 
   constructor(
     world: Pick<World, 'clock' | 'disk' | 'log' | 'random'>,
     settings: DatabaseSettings,
     recovery: RecoverySettings,
-    recovered: Recovered,
+    recovered: RecoveryResult,
   ) {
     const { clock, disk, log, random } = world;
     this.clock = clock;
@@ -241,20 +242,20 @@ export class Database {
     this.random = random;
     this.settings = settings;
     this.recovery = recovery;
-    this.committed = new CommittedLog(settings.commitLogCount);
-    this.history = new History(this.committed, () => this.historySources());
+    this.committedLog = new CommittedLog(settings.commitLogCount);
+    this.history = new TxnHistory(this.committedLog, () => this.historySources());
     this.isNew = recovered.isNew;
-    this.isWhole = recovered.isWhole;
+    this.isComplete = recovered.isComplete;
     this.hasReplayed = recovered.replayed > 0;
     this.divergence = new DivergenceCheck(clock, log);
     this.divergence.mismatches = recovered.digestMismatches;
-    this.startTxns.add(recovered.replayed);
+    this.replayedTxns.add(recovered.replayed);
     this.data = recovered;
     this.lastLogged = recovered.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(disk, recovery.logDirectory, settings);
-    const folders = new BackgroundFolders(world, recovery);
-    this.autopurge = new Autopurge({ clock: folders.purgeClock, log }, folders, settings);
-    this.drawSnapshotThresholds();
+    const dirs = new AsyncDataDirs(world, recovery);
+    this.autopurge = new Autopurge({ clock: dirs.purgeClock, log }, dirs, settings);
+    this.resetSnapshotThresholds();
   }
 
   get tree(): DataTree {
@@ -318,14 +319,14 @@ export class Database {
   }
 
   commit(): Promise<void> {
-    this.committing = this.commitAndWatch();
-    return this.committing;
+    this.pendingCommit = this.commitAndRecord();
+    return this.pendingCommit;
   }
 
-  private async commitAndWatch(): Promise<void> {
+  private async commitAndRecord(): Promise<void> {
     const startMs = this.beginCommit();
     await this.txnLog.commit();
-    this.countCommit(startMs);
+    this.recordCommit(startMs);
   }
 
   /** Blocks until the commit is done. While the write barrier is up, it leaves everything to the next commit instead. */
@@ -333,22 +334,22 @@ export class Database {
     if (this.settings.barrier?.pending) return;
     const startMs = this.beginCommit();
     this.txnLog.commitNow();
-    this.countCommit(startMs);
+    this.recordCommit(startMs);
   }
 
   /** Does what a transaction says. */
   apply(transaction: Transaction): TxnResult {
     // Whoever gives numbers to sessions next over these data must not give one again.
     if (transaction.body.type === OpCode.createSession)
-      noteSession(this.data.lastSessions, transaction.header.clientId);
-    return applyTo(this.data, transaction);
+      recordSessionId(this.data.lastSessions, transaction.header.clientId);
+    return applyTransaction(this.data, transaction);
   }
 
   /** Applies a transaction from the leader, checks its digest, and keeps it for learners that have fallen behind. */
   applyCommitted(txn: LoggedTxn, transaction: Transaction): TxnResult {
-    this.committed.add(txn);
+    this.committedLog.add(txn);
     const result = this.apply(transaction);
-    this.divergence.applied(this.tree, transaction);
+    this.divergence.onApplied(this.tree, transaction);
     return result;
   }
 
@@ -363,7 +364,7 @@ export class Database {
    * nobody waits for that.
    * @throws {DiskError} (as a rejection)
    */
-  async keepRecovered(): Promise<void> {
+  async persistRecoveredState(): Promise<void> {
     if (approximateSnapshotBytes(this.tree) <= SMALL_SNAPSHOT_BYTES) {
       await this.takeSnapshot();
       return;
@@ -373,9 +374,9 @@ export class Database {
   }
 
   private beginSnapshot(): void {
-    this.drawSnapshotThresholds();
+    this.resetSnapshotThresholds();
     this.txnLog.roll();
-    this.snapshot = this.takeSnapshotSlowly()
+    this.snapshot = this.takeThrottledSnapshot()
       .catch((error) => this.log.error('the snapshot failed; the log keeps everything, and another one follows', error))
       .finally(() => {
         this.snapshot = null;
@@ -391,32 +392,32 @@ export class Database {
   }
 
   /** Takes a point-in-time snapshot, which is a backup without any log. It waits for a snapshot in progress. */
-  async takeSnapshotInTurn(): Promise<string> {
+  async takePointInTimeSnapshot(): Promise<string> {
     while (this.snapshot) await this.snapshot;
-    const taken = this.takeSnapshotSlowly({ isPointInTime: true });
-    this.snapshot = taken
+    const result = this.takeThrottledSnapshot({ isPointInTime: true });
+    this.snapshot = result
       .catch(() => {})
       .finally(() => {
         this.snapshot = null;
       });
-    return taken;
+    return result;
   }
 
   /** Clients come first. */
-  private takeSnapshotSlowly(how: Pick<SnapshotSettings, 'isPointInTime'> = {}): Promise<string> {
-    this.pace = new SnapshotPace(this.clock);
-    return this.writeSnapshot(this.data, { ...how, pace: this.pace });
+  private takeThrottledSnapshot(options: Pick<SnapshotSettings, 'isPointInTime'> = {}): Promise<string> {
+    this.throttle = new SnapshotThrottle(this.clock);
+    return this.writeSnapshot(this.data, { ...options, throttle: this.throttle });
   }
 
   private async writeSnapshot(
     { tree, sessionTimeoutsMs }: TreeAndSessions,
-    how: Pick<SnapshotSettings, 'pace' | 'isPointInTime'> & { readonly prefix?: string } = {},
+    options: Pick<SnapshotSettings, 'throttle' | 'isPointInTime'> & { readonly prefix?: string } = {},
   ): Promise<string> {
     const { clock, disk, recovery, settings } = this;
     while (settings.barrier?.pending) await settings.barrier.pending;
     const startMs = clock.monotonicMs();
     const { serializeLastProcessedZxid: lastZxid, snapshotCompression: compression = 'none' } = settings;
-    const snapshot = { lastZxid, compression, ...how };
+    const snapshot = { lastZxid, compression, ...options };
     const path = await takeSnapshot(disk, recovery.snapshotDirectory, tree, sessionTimeoutsMs, snapshot);
     const nowMs = clock.monotonicMs();
     this.snapshotTimes.add(nowMs - startMs, nowMs);
@@ -432,7 +433,7 @@ export class Database {
   async makeDurable(): Promise<void> {
     const { disk, recovery } = this;
     disk.syncDirectory(recovery.snapshotDirectory);
-    await writeNewestLogAgain(disk, recovery.logDirectory);
+    await rewriteNewestLog(disk, recovery.logDirectory);
   }
 
   /**
@@ -455,8 +456,8 @@ export class Database {
   private maxHistoryBytes(): number {
     const { snapshotSizeFactor: factor = DEFAULT_SNAPSHOT_SIZE_FACTOR } = this.settings;
     if (factor < 0) return -1;
-    const wantedBytes = factor === 0 ? MAX_HISTORY_BYTES : approximateSnapshotBytes(this.tree) * factor;
-    return Math.min(Math.max(MIN_HISTORY_BYTES, wantedBytes), MAX_HISTORY_BYTES);
+    const targetBytes = factor === 0 ? MAX_HISTORY_BYTES : approximateSnapshotBytes(this.tree) * factor;
+    return Math.min(Math.max(MIN_HISTORY_BYTES, targetBytes), MAX_HISTORY_BYTES);
   }
 
   /**
@@ -465,8 +466,8 @@ export class Database {
    * @param uncommitted the oldest first; those that are not in the log are passed over
    * @throws {DiskError} (as a rejection)
    */
-  async bringForward(uncommitted: readonly LoggedTxn[]): Promise<void> {
-    await this.atRest();
+  async applyUncommitted(uncommitted: readonly LoggedTxn[]): Promise<void> {
+    await this.quiesce();
     await this.commit();
     for (const txn of uncommitted) {
       if (txn.zxid <= this.lastLogged) this.applyCommitted(txn, decodeTransaction(txn.bytes));
@@ -479,18 +480,18 @@ export class Database {
    *   changed, and only another server's data help
    * @throws {DiskError} (as a rejection)
    */
-  async cutBackTo(last: Zxid): Promise<boolean> {
-    await this.atRest();
-    const earlier = this.readUpTo(last);
+  async truncateTo(last: Zxid): Promise<boolean> {
+    await this.quiesce();
+    const earlier = this.recoverUpTo(last);
     // A fuzzy snapshot that was finished after `last` may hold effects of the transactions that have to go.
-    if (earlier?.tree.lastProcessedZxid !== last || !earlier.isWhole) return false;
+    if (earlier?.tree.lastProcessedZxid !== last || !earlier.isComplete) return false;
     this.txnLog.close();
-    removeAfter(this.disk, this.log, this.recovery, last, maxStoredBytes(this.recovery));
-    this.takeOver(earlier);
+    truncateLog(this.disk, this.log, this.recovery, last, maxStoredBytes(this.recovery));
+    this.installData(earlier);
     return true;
   }
 
-  private readUpTo(last: Zxid): Recovered | null {
+  private recoverUpTo(last: Zxid): RecoveryResult | null {
     try {
       return recover(this.disk, this.log, { ...this.recovery, upTo: last, trustEmptySnapshot: false });
     } catch (error) {
@@ -505,14 +506,14 @@ export class Database {
    * member of a quorum must not forget what it has said it knows.
    * @throws {DiskError} (as a rejection)
    */
-  async replaceBy(data: TreeAndSessions): Promise<void> {
-    await this.atRest();
+  async replaceWith(data: TreeAndSessions): Promise<void> {
+    await this.quiesce();
     const pause = (): Promise<void> => new Promise((resolve) => this.clock.schedule(0, resolve));
-    beginReplacement(this.disk, this.log, this.recovery, await relateHistories(this.tree, data.tree, pause));
-    await this.writeSnapshot(data, { prefix: REPLACEMENT });
+    beginReplacement(this.disk, this.log, this.recovery, await compareHistories(this.tree, data.tree, pause));
+    await this.writeSnapshot(data, { prefix: REPLACEMENT_PREFIX });
     this.txnLog.close();
     finishReplacement(this.disk, this.log, this.recovery);
-    this.takeOver({ ...this.data, ...data });
+    this.installData({ ...this.data, ...data });
   }
 
   /**
@@ -522,15 +523,15 @@ export class Database {
    * @throws {RecoveryError} it is damaged
    */
   readReplacement(file: SnapshotFileName): TreeAndSessions {
-    return this.asReplacement(file, new StoredFiles(this.disk, this.log, this.recovery).load(file));
+    return this.prepareReplacement(file, new DataFiles(this.disk, this.log, this.recovery).load(file));
   }
 
   /** The same, without blocking on the disk. The file is held in memory until it has been parsed. */
   async readReplacementAsync(file: SnapshotFileName): Promise<TreeAndSessions> {
-    return this.asReplacement(file, await new StoredFiles(this.disk, this.log, this.recovery).loadAsync(file));
+    return this.prepareReplacement(file, await new DataFiles(this.disk, this.log, this.recovery).loadAsync(file));
   }
 
-  private asReplacement(file: SnapshotFileName, data: LoadedSnapshot): TreeAndSessions {
+  private prepareReplacement(file: SnapshotFileName, data: LoadedSnapshot): TreeAndSessions {
     const { digest, tree } = data;
     if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
       this.log.warn(
@@ -551,23 +552,23 @@ export class Database {
   }
 
   /** What a snapshot holds is taken to be committed, and a file that is being synced can't be closed. */
-  private async atRest(): Promise<void> {
-    this.pace?.hurry();
-    await Promise.allSettled([this.snapshot, this.committing]);
+  private async quiesce(): Promise<void> {
+    this.throttle?.disable();
+    await Promise.allSettled([this.snapshot, this.pendingCommit]);
   }
 
-  private takeOver(data: Database['data']): void {
+  private installData(data: Database['data']): void {
     this.data = data;
     this.lastLogged = data.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(this.disk, this.recovery.logDirectory, this.settings);
-    this.committed.clear();
-    this.drawSnapshotThresholds();
+    this.committedLog.clear();
+    this.resetSnapshotThresholds();
   }
 
   async close(): Promise<void> {
     this.isClosed = true;
     this.autopurge.stop();
-    this.pace?.hurry();
+    this.throttle?.disable();
     await this.snapshot;
     this.txnLog.close();
   }
@@ -579,13 +580,13 @@ export class Database {
     return this.clock.monotonicMs();
   }
 
-  private countCommit(startMs: number): void {
+  private recordCommit(startMs: number): void {
     const nowMs = this.clock.monotonicMs();
-    const tookMs = nowMs - startMs;
-    this.commitTimes.add(tookMs, nowMs);
-    if (tookMs <= this.settings.fsyncWarningThresholdMs) return;
+    const elapsedMs = nowMs - startMs;
+    this.commitTimes.add(elapsedMs, nowMs);
+    if (elapsedMs <= this.settings.fsyncWarningThresholdMs) return;
     this.log.warn(
-      `fsync of the transaction log took ${Math.round(tookMs)} ms, which can delay writes: is the disk busy with other work?`,
+      `fsync of the transaction log took ${Math.round(elapsedMs)} ms, which can delay writes: is the disk busy with other work?`,
     );
   }
 
@@ -603,14 +604,14 @@ export class Database {
   }
 
   /** Random, so that the servers of an ensemble don't all write at once. */
-  private drawSnapshotThresholds(): void {
+  private resetSnapshotThresholds(): void {
     const { snapCount, snapSizeLimitBytes } = this.settings;
     this.txnsSinceSnapshot = 0;
-    this.snapshotAfterTxns = this.fromHalfTo(snapCount);
-    this.snapshotAfterBytes = this.fromHalfTo(snapSizeLimitBytes);
+    this.snapshotAfterTxns = this.randomThreshold(snapCount);
+    this.snapshotAfterBytes = this.randomThreshold(snapSizeLimitBytes);
   }
 
-  private fromHalfTo(limit: number): number {
+  private randomThreshold(limit: number): number {
     const half = Math.max(1, Math.floor(limit / 2));
     return half + this.random.integer(Math.min(half, 2 ** 32));
   }

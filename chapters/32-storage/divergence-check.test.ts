@@ -6,7 +6,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { applyAll, DATABASE_SETTINGS, newTree, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { applyAll, DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -49,7 +49,7 @@ test.each([
 });
 
 test('a member whose fuzzy snapshot is ahead of its log compares only after the end of the snapshot', async () => {
-  const stored = new StoredData();
+  const stored = new DataDirFixture();
   const open = (): Promise<Database> => stored.simulation.settle(openDatabase(stored.machine.world, DATABASE_SETTINGS));
   const leader = newTree();
   const decide = (transaction: Transaction): Transaction => {
@@ -76,7 +76,7 @@ test('a member whose fuzzy snapshot is ahead of its log compares only after the 
   await stored.simulation.settle(taken);
 
   const second = await open();
-  expect(second.isWhole).toBe(false);
+  expect(second.isComplete).toBe(false);
   commit(second, [...unlogged, decide(update(5))]);
   expect(second.digestMismatches).toBe(0);
   commit(second, [{ ...update(6), digest: { version: 2, treeDigest: 1n } }]);

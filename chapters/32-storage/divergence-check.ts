@@ -26,7 +26,7 @@ export class DivergenceCheck {
   }
 
   /** To be called right after the transaction is applied to the tree. */
-  applied({ digest: actual }: DataTree, { header, digest: expected }: Transaction): void {
+  onApplied({ digest: actual }: DataTree, { header, digest: expected }: Transaction): void {
     if (actual === null || expected?.version !== DIGEST_VERSION || header.zxid <= actual.fuzzyUntilZxid) return;
     if (actual.value === expected.treeDigest) return;
     this.mismatches++;

@@ -8,7 +8,7 @@ import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { applyAll, newTree, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { applyAll, DataDirFixture, newTree, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -44,7 +44,7 @@ test('one sync for many', async () => {
 });
 
 test('a snapshot of no moment', async () => {
-  const stored = new StoredData();
+  const stored = new DataDirFixture();
   let last = 0n;
   const txn = (body: TxnBody): Transaction => {
     const header = { clientId: NO_SESSION, cxid: 0, zxid: zxid(++last), time: 0, type: body.type };
@@ -79,7 +79,7 @@ test('a snapshot of no moment', async () => {
   stored.writeLog(...before, move);
   note('after a start, with the log', stored.recover().tree);
   expect(TEXT.table('| | `/payout/w1` | `/payout/w2` |')).toEqual(rows);
-  expect(stored.disk.list(SNAPSHOTS)).toEqual(['snapshot.4']);
+  expect(stored.disk.list(SNAPSHOT_DIR)).toEqual(['snapshot.4']);
 });
 
 const FOLDER = '/data/version-2';

@@ -6,7 +6,7 @@ import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import {
-  applyTo,
+  applyTransaction,
   type Database,
   type DatabaseSettings,
   openDatabase,
@@ -93,7 +93,7 @@ describe('what a server that was away lacks', () => {
   test('is in memory: the last 500 transactions', async () => {
     const database = await open();
     write(database, 1, 510);
-    expect(database.committed.length).toBe(500);
+    expect(database.committedLog.length).toBe(500);
     expect(await history(database, 508)).toEqual([508, 509, 510]);
     expect(await history(database, 600)).toEqual([510]);
     proves('SY-4', 'SY-13');
@@ -126,7 +126,7 @@ describe('what a server that was away lacks', () => {
 
   test('is not to be had when the log begins later, lacks some, or would take longer than the tree', async () => {
     const database = await open();
-    await simulation.settle(database.replaceBy(otherData(4)));
+    await simulation.settle(database.replaceWith(otherData(4)));
     write(database, 5, 9);
     expect(await history(await reopen(), 4)).toBeUndefined();
     // Committed by others, and in the snapshot, before this server's own log was synced: a power cut takes them from the log.
@@ -156,7 +156,7 @@ describe('how much is kept for a server that was away', () => {
   test('in memory, is as many transactions as commitLogCount says', async () => {
     const database = await open({ commitLogCount: 700 });
     write(database, 1, 1500);
-    expect([database.committed.length, database.committed.first?.zxid]).toEqual([700, 801n]);
+    expect([database.committedLog.length, database.committedLog.first?.zxid]).toEqual([700, 801n]);
   });
 
   test('in the log, is what snapshotSizeFactor allows', async () => {
@@ -174,7 +174,7 @@ describe('when a role ends', () => {
     write(database, 1, 3);
     for (const id of [4, 5]) database.appendSerialized(logged(id));
     // 6 was proposed when the log could take nothing any more.
-    await simulation.settle(database.bringForward([4, 5, 6].map((id) => logged(id))));
+    await simulation.settle(database.applyUncommitted([4, 5, 6].map((id) => logged(id))));
     expect([nodesOf(database), database.lastLoggedZxid]).toEqual([[1, 2, 3, 4, 5], 5n]);
     expect(nodesOf(await reopen())).toEqual([1, 2, 3, 4, 5]);
     proves('ZB-25');
@@ -183,13 +183,13 @@ describe('when a role ends', () => {
 
 describe('going back to an earlier transaction', () => {
   const cutBackTo = (database: Database, id: number): Promise<boolean> =>
-    simulation.settle(database.cutBackTo(zxid(BigInt(id))));
+    simulation.settle(database.truncateTo(zxid(BigInt(id))));
 
   test('forgets what came after it, on the disk and in memory, and goes on from there', async () => {
     const database = await open();
     write(database, 1, 20);
     expect(await cutBackTo(database, 8)).toBe(true);
-    expect([nodesOf(database), database.lastLoggedZxid, database.committed.length]).toEqual([numbers(1, 8), 8n, 0]);
+    expect([nodesOf(database), database.lastLoggedZxid, database.committedLog.length]).toEqual([numbers(1, 8), 8n, 0]);
     write(database, 9, 10, 50);
     expect(nodesOf(await reopen())).toEqual(numbers(1, 10));
     proves('LS-1');
@@ -209,7 +209,7 @@ describe('going back to an earlier transaction', () => {
     ['that transaction is not here', 4, 15],
   ])('changes nothing when %s', async (_what, first, last) => {
     const database = await open();
-    await simulation.settle(database.replaceBy(otherData(first)));
+    await simulation.settle(database.replaceWith(otherData(first)));
     write(database, first + 1, 10);
     const before = nodesOf(database);
     expect(await cutBackTo(database, last)).toBe(false);
@@ -224,7 +224,7 @@ function otherData(last: number): TreeAndSessions {
   const data = { tree: DataTree.fresh({ extendedTypes: true }), sessionTimeoutsMs: new Map([[sessionId(7n), 4000]]) };
   for (const id of numbers(1, 4)) {
     const { header, ...rest } = transaction(100 + id);
-    applyTo(data, { ...rest, header: { ...header, zxid: zxid(BigInt(id)) } });
+    applyTransaction(data, { ...rest, header: { ...header, zxid: zxid(BigInt(id)) } });
   }
   data.tree.lastProcessedZxid = zxid(BigInt(last));
   return data;
@@ -234,8 +234,12 @@ describe("another server's data", () => {
   test('take the place of the old ones, which leave nothing behind', async () => {
     const database = await open();
     write(database, 1, 9);
-    await simulation.settle(database.replaceBy(otherData(5)));
-    expect([nodesOf(database), database.lastLoggedZxid, database.committed.length]).toEqual([numbers(101, 104), 5n, 0]);
+    await simulation.settle(database.replaceWith(otherData(5)));
+    expect([nodesOf(database), database.lastLoggedZxid, database.committedLog.length]).toEqual([
+      numbers(101, 104),
+      5n,
+      0,
+    ]);
     write(database, 6, 7);
     const again = await reopen();
     expect(nodesOf(again)).toEqual([6, 7, ...numbers(101, 104)]);

@@ -17,7 +17,7 @@ import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { testSeed } from '#testing/harness/test-seed.node.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { type Ending, startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { type ExitStatus, startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 import { PipelinedWriter, type WrittenNode } from '#testing/workloads/pipelined-writer.js';
 
 /** A hundred kills, on four folders. */
@@ -53,7 +53,7 @@ async function settle(server: ServerProcess, writers: readonly PipelinedWriter[]
     found.set(path, { data: Buffer.from(data ?? '', 'base64').toString(), version: stat.version, mzxid: stat.mzxid });
   }
   await session.close();
-  return writers.reduce((sum, writer) => sum + writer.settle(found), 0);
+  return writers.reduce((sum, writer) => sum + writer.reconcile(found), 0);
 }
 
 /** Lets the writers write, and ends the server by a signal that is sent in the midst of it. */
@@ -61,7 +61,7 @@ async function writeUntil(
   server: ZoowalkProcess,
   writers: readonly PipelinedWriter[],
   moment: Moment,
-): Promise<{ acknowledged: number; ending: Ending }> {
+): Promise<{ acknowledged: number; ending: ExitStatus }> {
   let acknowledged = 0;
   const onAcknowledged = (): void => {
     if (++acknowledged !== moment.acknowledged) return;

@@ -11,7 +11,7 @@ import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { encodeEntry } from '#20-data-files/txn-log-format.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import { applyAll, LOGS, newTree, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { applyAll, DataDirFixture, LOG_DIR, newTree, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { describeTree } from '#testing/fixtures/model-tree.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
@@ -19,10 +19,10 @@ import { proves } from '#testing/harness/proves.js';
 const ALICE = sessionId(0x0100_0000_0000_0001n);
 const BOB = sessionId(0x0100_0000_0000_0002n);
 
-let stored: StoredData;
+let stored: DataDirFixture;
 
 beforeEach(() => {
-  stored = new StoredData();
+  stored = new DataDirFixture();
 });
 
 /** The creations of /node-1, /node-2 … */
@@ -47,7 +47,7 @@ const numbers = ({ tree }: { tree: ReturnType<typeof newTree> }): number[] =>
 
 const upTo = (last: number): number[] => Array.from({ length: last }, (_, i) => i + 1);
 
-const logNames = (): string[] => stored.disk.list(LOGS);
+const logNames = (): string[] => stored.disk.list(LOG_DIR);
 
 function errorOf(run: () => unknown): Error {
   try {
@@ -85,7 +85,7 @@ describe('a server', () => {
 
   test('goes on from one log to the next, and needs none from before the snapshot', async () => {
     await stored.writeSnapshot(treeOf(...creations(1, 4)));
-    makeFile(`${LOGS}/log.1`, Buffer.from('no log at all'));
+    makeFile(`${LOG_DIR}/log.1`, Buffer.from('no log at all'));
     stored.writeLog(...creations(3, 5));
     stored.writeLog(...creations(6, 6));
     stored.writeLog(...creations(7, 9));
@@ -106,9 +106,9 @@ describe('a server', () => {
   test('finds the same when it starts again, whatever it had to mend', async () => {
     await stored.writeSnapshot(treeOf(...creations(1, 2)));
     stored.writeLog(...creations(3, 5));
-    const end = stored.disk.readFile(`${LOGS}/log.3`).indexOf(Buffer.alloc(64));
-    stored.damage(`${LOGS}/log.3`, (bytes) => bytes.subarray(0, end - 1));
-    makeFile(`${LOGS}/log.6`, Buffer.alloc(0));
+    const end = stored.disk.readFile(`${LOG_DIR}/log.3`).indexOf(Buffer.alloc(64));
+    stored.corrupt(`${LOG_DIR}/log.3`, (bytes) => bytes.subarray(0, end - 1));
+    makeFile(`${LOG_DIR}/log.6`, Buffer.alloc(0));
     const first = stored.recoverAfterCrash();
     expect(numbers(first)).toEqual(upTo(4));
     expect(describeTree(stored.recoverAfterCrash().tree)).toEqual(describeTree(first.tree));
@@ -144,7 +144,7 @@ describe('a server', () => {
     const paths = Array.from({ length: 40_000 }, (_, i) => `/a-path-of-a-good-length-that-is-one-of-very-many-${i}`);
     await stored.writeSnapshot(newTree());
     stored.writeLog(transaction(1, ALICE, { type: OpCode.closeSession, record: { paths2Delete: paths } }));
-    expect(stored.disk.readFile(`${LOGS}/log.1`).length).toBeGreaterThan(2_097_150);
+    expect(stored.disk.readFile(`${LOG_DIR}/log.1`).length).toBeGreaterThan(2_097_150);
     expect(stored.recoverAfterCrash().replayed).toBe(1);
   });
 });
@@ -159,7 +159,7 @@ describe('a snapshot that is damaged', () => {
     stored.writeLog(...all.slice(0, 6));
     stored.writeLog(...all.slice(6));
   });
-  const NEWEST = `${SNAPSHOTS}/snapshot.6`;
+  const NEWEST = `${SNAPSHOT_DIR}/snapshot.6`;
 
   /** The one before it and the log give the same tree. */
   function expectPassedOver(): void {
@@ -171,7 +171,7 @@ describe('a snapshot that is damaged', () => {
   }
 
   test.each([0, 1, 300])('in its length is passed over: it has %i bytes', (length) => {
-    stored.damage(NEWEST, (bytes) => bytes.subarray(0, length));
+    stored.corrupt(NEWEST, (bytes) => bytes.subarray(0, length));
     expectPassedOver();
   });
 
@@ -204,38 +204,39 @@ describe('a snapshot that is damaged', () => {
   });
 
   test('beside others that are damaged, is one of none: the server does not start', () => {
-    for (const name of ['snapshot.2', 'snapshot.6']) stored.damage(`${SNAPSHOTS}/${name}`, (bytes) => bytes.fill(0));
+    for (const name of ['snapshot.2', 'snapshot.6'])
+      stored.corrupt(`${SNAPSHOT_DIR}/${name}`, (bytes) => bytes.fill(0));
     expect(() => stored.recover()).toThrow(RecoveryError);
-    expect(() => stored.recover()).toThrow(`${SNAPSHOTS}: none of 2 snapshots can be used`);
+    expect(() => stored.recover()).toThrow(`${SNAPSHOT_DIR}: none of 2 snapshots can be used`);
   });
 
   describe('and logs that don’t lead from the one before it as far as it did', () => {
-    beforeEach(() => stored.damage(NEWEST, (bytes) => bytes.subarray(0, 100)));
+    beforeEach(() => stored.corrupt(NEWEST, (bytes) => bytes.subarray(0, 100)));
 
     test.each([
       ['since they end before', creations(1, 5), '0x5'],
       ['since there are none', [], '0x2'],
     ])('%s: the server does not start', (_why, kept, reached) => {
-      for (const name of logNames()) stored.disk.remove(`${LOGS}/${name}`);
+      for (const name of logNames()) stored.disk.remove(`${LOG_DIR}/${name}`);
       if (kept.length > 0) stored.writeLog(...kept);
       const error = errorOf(() => stored.recover());
       expect(error).toBeInstanceOf(RecoveryError);
-      expect(error.message).toContain(`snapshot.6 can't be used, and the logs in ${LOGS} lead only to ${reached}`);
+      expect(error.message).toContain(`snapshot.6 can't be used, and the logs in ${LOG_DIR} lead only to ${reached}`);
       stored.disk.remove(NEWEST);
       expect(numbers(stored.recover())).toEqual(upTo(Number(reached)));
     });
 
     test('also when that one, and no newer one, says so', () => {
-      stored.disk.rename(NEWEST, `${SNAPSHOTS}/snapshot.100000000`);
+      stored.disk.rename(NEWEST, `${SNAPSHOT_DIR}/snapshot.100000000`);
       makeFile(NEWEST, Buffer.alloc(100));
-      stored.disk.remove(`${LOGS}/log.7`);
-      stored.disk.remove(`${LOGS}/log.1`);
+      stored.disk.remove(`${LOG_DIR}/log.7`);
+      stored.disk.remove(`${LOG_DIR}/log.1`);
       stored.writeLog(...creations(1, 4));
       expect(() => stored.recover()).toThrow("snapshot.6 can't be used, and the logs");
     });
 
     test('but only to the end of the epoch before it: nothing is known to be missing', () => {
-      stored.disk.rename(NEWEST, `${SNAPSHOTS}/snapshot.100000000`);
+      stored.disk.rename(NEWEST, `${SNAPSHOT_DIR}/snapshot.100000000`);
       expect(numbers(stored.recover())).toEqual(upTo(9));
     });
   });
@@ -245,7 +246,9 @@ describe('a log', () => {
   test('without a snapshot is only half of the data', () => {
     stored.writeLog(...creations(1, 3));
     expect(() => stored.recoverAfterCrash()).toThrow(RecoveryError);
-    expect(() => stored.recover()).toThrow(`${LOGS}: there is a transaction log, but no snapshot in ${SNAPSHOTS}`);
+    expect(() => stored.recover()).toThrow(
+      `${LOG_DIR}: there is a transaction log, but no snapshot in ${SNAPSHOT_DIR}`,
+    );
     const recovered = stored.recover({ trustEmptySnapshot: true });
     expect(numbers(recovered)).toEqual(upTo(3));
     expect(recovered.isNew).toBe(false);
@@ -259,7 +262,7 @@ describe('a log', () => {
     for (const transactions of logs) stored.writeLog(...transactions);
     const error = errorOf(() => stored.recoverAfterCrash());
     expect(error).toBeInstanceOf(RecoveryError);
-    expect(error.message).toContain(`${LOGS}/${found} are in no log.`);
+    expect(error.message).toContain(`${LOG_DIR}/${found} are in no log.`);
   });
 
   test('may begin anywhere when there never was a snapshot', () => {
@@ -276,9 +279,9 @@ describe('a log', () => {
     });
     await stored.writeSnapshot(tree);
     stored.writeLog(...creations(1, 4));
-    expect(stored.recover().isWhole).toBe(false);
+    expect(stored.recover().isComplete).toBe(false);
     stored.writeLog(...creations(5, 5));
-    expect(stored.recover().isWhole).toBe(true);
+    expect(stored.recover().isComplete).toBe(true);
   });
 
   test('of a new epoch is not', async () => {
@@ -312,7 +315,7 @@ describe('a log', () => {
   test('that is damaged before its end keeps the server from starting', async () => {
     await stored.writeSnapshot(newTree());
     stored.writeLog(...creations(1, 3));
-    stored.damage(`${LOGS}/log.1`, (bytes) => bytes.fill(0xff, 100, 104));
+    stored.corrupt(`${LOG_DIR}/log.1`, (bytes) => bytes.fill(0xff, 100, 104));
     expect(() => stored.recoverAfterCrash()).toThrow(TxnLogError);
   });
 
@@ -320,11 +323,11 @@ describe('a log', () => {
     const unknown = { type: 99, record: null } as unknown as TxnBody;
     const short = { type: OpCode.delete, record: null } as unknown as TxnBody;
     for (const [i, step] of [unknown, short].entries()) {
-      stored = new StoredData();
+      stored = new DataDirFixture();
       stored.writeLog(...creations(1, 2), transaction(3, ALICE, { type: OpCode.multi, record: { steps: [step] } }));
       const error = errorOf(() => stored.recover({ trustEmptySnapshot: true }));
       expect(error).toBeInstanceOf(TxnLogError);
-      expect([i, error]).toMatchObject([i, { reason: 'unreadable-transaction', path: `${LOGS}/log.1` }]);
+      expect([i, error]).toMatchObject([i, { reason: 'unreadable-transaction', path: `${LOG_DIR}/log.1` }]);
       expect(error.message).toMatch(
         /^\/logs\/version-2\/log\.1: the entry at offset \d\d+ is whole, but .*newer server/,
       );
@@ -364,10 +367,10 @@ describe('what a power cut leaves', () => {
     const archive = new BinaryOutputArchive();
     encodeEntry(archive, createNode(5, Buffer.from('x'), null));
     for (let length = 1; length < archive.position; length++) {
-      stored = new StoredData();
+      stored = new DataDirFixture();
       stored.writeLog(...creations(1, 4));
-      const path = `${LOGS}/log.1`;
-      stored.damage(path, (bytes) => {
+      const path = `${LOG_DIR}/log.1`;
+      stored.corrupt(path, (bytes) => {
         archive.bytes().copy(bytes, bytes.lastIndexOf(0x42) + 1, 0, length);
         return bytes;
       });
@@ -378,7 +381,7 @@ describe('what a power cut leaves', () => {
   });
 
   test('a log with nothing but its header is no trouble', () => {
-    makeFile(`${LOGS}/log.5`, stored.disk.readFile(`${LOGS}/log.1`).subarray(0, 16));
+    makeFile(`${LOG_DIR}/log.5`, stored.disk.readFile(`${LOG_DIR}/log.1`).subarray(0, 16));
     expectGoesOnFrom(4);
   });
 
@@ -387,59 +390,59 @@ describe('what a power cut leaves', () => {
     ['half a header long', Buffer.from('ZKLG\0\0')],
     ['full of zeroes', Buffer.alloc(5000)],
   ])('a log that is %s is removed', (_name, bytes) => {
-    makeFile(`${LOGS}/log.5`, bytes);
+    makeFile(`${LOG_DIR}/log.5`, bytes);
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(4));
     expect(logNames()).toEqual(['log.1']);
-    expect(stored.warnings[0]).toContain(`${LOGS}/log.5: removing this log`);
+    expect(stored.warnings[0]).toContain(`${LOG_DIR}/log.5: removing this log`);
     expectGoesOnFrom(4);
   });
 
   test('whole transactions that are cut off are kept beside the log', async () => {
-    stored = new StoredData();
+    stored = new DataDirFixture();
     await stored.writeSnapshot(newTree());
     stored.writeLog(...upTo(4).map((id) => createNode(id, Buffer.alloc(1500, 'x'), null)));
-    const path = `${LOGS}/log.1`;
+    const path = `${LOG_DIR}/log.1`;
     // A sector of the second one.
-    stored.damage(path, (bytes) => bytes.fill(0, 2048, 2560));
+    stored.corrupt(path, (bytes) => bytes.fill(0, 2048, 2560));
     const before = stored.disk.readFile(path);
     expect(numbers(stored.recoverAfterCrash())).toEqual([1]);
-    const [copy = ''] = stored.disk.list(LOGS);
+    const [copy = ''] = stored.disk.list(LOG_DIR);
     const fromBytes = Number(/^cut-off\.log\.1\.from-(\d+)$/.exec(copy)?.[1]);
-    expect(Buffer.concat([stored.disk.readFile(path), stored.disk.readFile(`${LOGS}/${copy}`)])).toEqual(before);
+    expect(Buffer.concat([stored.disk.readFile(path), stored.disk.readFile(`${LOG_DIR}/${copy}`)])).toEqual(before);
     expect(stored.disk.readFile(path)).toHaveLength(fromBytes);
-    expect(stored.warnings[1]).toContain(`${LOGS}/${copy} keeps what was cut`);
+    expect(stored.warnings[1]).toContain(`${LOG_DIR}/${copy} keeps what was cut`);
     expect(numbers(stored.recoverAfterCrash())).toEqual([1]);
   });
 
   test('a log whose first sector was never written is put aside, and one with another beginning is damage', () => {
     stored.writeLog(...[5, 6, 7].map((id) => createNode(id, Buffer.alloc(1500, 'x'), null)));
-    const path = `${LOGS}/log.5`;
-    stored.damage(path, (bytes) => bytes.fill(0, 2, 16));
+    const path = `${LOG_DIR}/log.5`;
+    stored.corrupt(path, (bytes) => bytes.fill(0, 2, 16));
     expect(() => stored.recoverAfterCrash()).toThrow('is no transaction log');
-    stored.damage(path, (bytes) => bytes.fill(0, 2, 512));
+    stored.corrupt(path, (bytes) => bytes.fill(0, 2, 512));
     const before = stored.disk.readFile(path);
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(4));
-    expect(stored.disk.readFile(`${LOGS}/cut-off.log.5.from-0`)).toEqual(before);
+    expect(stored.disk.readFile(`${LOG_DIR}/cut-off.log.5.from-0`)).toEqual(before);
     expect(stored.warnings[0]).toContain('keeps what was cut');
     expectGoesOnFrom(4);
   });
 
   test('a log that is removed makes the one before it the last one, whose torn end is cut off', () => {
-    makeFile(`${LOGS}/log.5`, Buffer.alloc(0));
-    stored.damage(`${LOGS}/log.1`, (bytes) => bytes.fill(7, bytes.lastIndexOf(0x42) - 3, bytes.lastIndexOf(0x42)));
+    makeFile(`${LOG_DIR}/log.5`, Buffer.alloc(0));
+    stored.corrupt(`${LOG_DIR}/log.1`, (bytes) => bytes.fill(7, bytes.lastIndexOf(0x42) - 3, bytes.lastIndexOf(0x42)));
     expectGoesOnFrom(3);
   });
 
   test('several logs without anything in them are all removed', () => {
-    for (const name of ['log.5', 'log.100000001']) makeFile(`${LOGS}/${name}`, Buffer.alloc(0));
+    for (const name of ['log.5', 'log.100000001']) makeFile(`${LOG_DIR}/${name}`, Buffer.alloc(0));
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(4));
     expect(logNames()).toEqual(['log.1']);
   });
 
   test('the only log, without anything in it, is as good as none', async () => {
-    stored = new StoredData();
+    stored = new DataDirFixture();
     await stored.writeSnapshot(newTree());
-    makeFile(`${LOGS}/log.1`, Buffer.alloc(0));
+    makeFile(`${LOG_DIR}/log.1`, Buffer.alloc(0));
     expectGoesOnFrom(0);
   });
 });

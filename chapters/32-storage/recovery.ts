@@ -8,23 +8,23 @@
  */
 import type { Disk, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { DigestCheck } from '#01-data-model/digest/digest-verifier.js';
+import { DigestVerifier } from '#01-data-model/digest/digest-verifier.js';
 import { type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { logsFrom, type SnapshotFileName } from '#20-data-files/file-names.js';
-import { dueZxid } from '#20-data-files/next-zxid.js';
-import { type LoadedSnapshot, type RecoverySettings, StoredFiles } from '#32-storage/data-files.js';
+import { expectedNextZxid } from '#20-data-files/next-zxid.js';
+import { DataFiles, type LoadedSnapshot, type RecoverySettings } from '#32-storage/data-files.js';
 import {
-  endIsMissing,
-  gapInLogs,
-  noSnapshot,
-  noWholeSnapshot,
+  logGapError,
+  missingLogTailError,
+  noSnapshotError,
+  noValidSnapshotError,
   RecoveryError,
 } from '#32-storage/startup/recovery-error.js';
-import { applyTo, noteSession, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import { applyTransaction, recordSessionId, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
-export interface Recovered extends TreeAndSessions {
+export interface RecoveryResult extends TreeAndSessions {
   /** The latest time in the data, in milliseconds since 1970: no transaction is known to be younger. 0 when there is none. */
   readonly lastTimeMs: number;
   /** Of the sessions that began or ended in the logs, the largest number that each server has given, by its top byte. */
@@ -40,7 +40,7 @@ export interface Recovered extends TreeAndSessions {
    * False: the snapshot was finished after the last transaction that is in the logs, so it may hold half of what later ones did.
    * A member of an ensemble may have this after a power cut, and gets them from its leader; a server that is alone has lost them.
    */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 const MAX_ZXID = zxid(2n ** 63n - 1n);
@@ -48,23 +48,23 @@ const MAX_ZXID = zxid(2n ** 63n - 1n);
 /**
  * Brings the data of a server back. They begin with the newest snapshot, or with a fresh tree without sessions when there is
  * none. The logs are replayed on top of it, and at last there is the question whether that was all. The digests are compared
- * meanwhile, by one `DigestCheck`, which wants to know when the replay is over (`finish`).
- * @throws {RecoveryError} `noSnapshot`: there are logs and no snapshot, and `trustEmptySnapshot` does not say that there never
+ * meanwhile, by one `DigestVerifier`, which wants to know when the replay is over (`finish`).
+ * @throws {RecoveryError} `noSnapshotError`: there are logs and no snapshot, and `trustEmptySnapshot` does not say that there never
  *   was one. No snapshot of several is whole, or a transaction is missing
  * @throws {TxnLogError} a log is damaged
  * @lab 32.6
  */
-export function recover(disk: Disk, log: Log, settings: RecoverySettings): Recovered {
-  const files = new StoredFiles(disk, log, settings);
-  const loaded = loadNewest(files, log, settings);
+export function recover(disk: Disk, log: Log, settings: RecoverySettings): RecoveryResult {
+  const files = new DataFiles(disk, log, settings);
+  const loaded = loadNewestSnapshot(files, log, settings);
   const hasLogs = files.logs.length > 0;
-  if (!loaded && hasLogs && !settings.trustEmptySnapshot) throw noSnapshot(settings);
+  if (!loaded && hasLogs && !settings.trustEmptySnapshot) throw noSnapshotError(settings);
   const data = loaded ?? { tree: DataTree.fresh(settings), sessionTimeoutsMs: new Map<SessionId, number>() };
-  const digests = new DigestCheck(data.tree, loaded?.digest ?? null, (message) => log.warn(message));
-  const replay = new Replay(data, loaded !== null, digests, settings.upTo);
+  const digests = new DigestVerifier(data.tree, loaded?.digest ?? null, (message) => log.warn(message));
+  const replay = new LogReplay(data, loaded !== null, digests, settings.upTo);
   replayLogs(files, replay);
   const { lastProcessedZxid } = data.tree;
-  checkEndIsThere(settings, loaded?.passedOver ?? [], lastProcessedZxid);
+  checkLogCoversSkippedSnapshots(settings, loaded?.skipped ?? [], lastProcessedZxid);
   digests.finish();
   return {
     tree: data.tree,
@@ -75,14 +75,14 @@ export function recover(disk: Disk, log: Log, settings: RecoverySettings): Recov
     digestsCompared: digests.compared,
     digestMismatches: digests.mismatches,
     isNew: !loaded && !hasLogs,
-    isWhole: (loaded?.digest?.zxid ?? 0n) <= lastProcessedZxid,
+    isComplete: (loaded?.digest?.zxid ?? 0n) <= lastProcessedZxid,
   };
 }
 
 /** The snapshot that a start begins with. */
 export interface NewestSnapshot extends LoadedSnapshot {
   /** Newer ones that can't be used. */
-  readonly passedOver: readonly SnapshotFileName[];
+  readonly skipped: readonly SnapshotFileName[];
 }
 
 /**
@@ -91,11 +91,11 @@ export interface NewestSnapshot extends LoadedSnapshot {
  * the snapshot's.
  * @param settings snapshots of a later transaction than `upTo` don't count, if it is there
  * @returns null when there is no snapshot
- * @throws {RecoveryError} `noWholeSnapshot`: there are some, and none can be used
+ * @throws {RecoveryError} `noValidSnapshotError`: there are some, and none can be used
  * @lab 32.1
  */
-export function loadNewest(
-  files: Pick<StoredFiles, 'snapshots' | 'load'>,
+export function loadNewestSnapshot(
+  files: Pick<DataFiles, 'snapshots' | 'load'>,
   log: Log,
   settings: RecoverySettings,
 ): NewestSnapshot | null {
@@ -103,14 +103,14 @@ export function loadNewest(
   const snapshots = files.snapshots.filter((file) => file.zxid <= upTo);
   for (const [index, file] of snapshots.entries()) {
     try {
-      return { ...files.load(file), passedOver: snapshots.slice(0, index) };
+      return { ...files.load(file), skipped: snapshots.slice(0, index) };
     } catch (error) {
       if (!(error instanceof RecoveryError)) throw error;
       log.warn(`passing over a snapshot: ${error.message}`);
     }
   }
   if (snapshots.length === 0) return null;
-  throw noWholeSnapshot(settings, snapshots.length);
+  throw noValidSnapshotError(settings, snapshots.length);
 }
 
 /**
@@ -119,15 +119,15 @@ export function loadNewest(
  * @param last the last transaction that the data have; null when nobody knows, since there never was a snapshot
  * @param next the next one in the logs
  * @param path of the log that has it
- * @throws {RecoveryError} `gapInLogs`
+ * @throws {RecoveryError} `logGapError`
  * @lab 32.2
  */
-export function checkFollows(last: Zxid | null, next: Zxid, path: string): void {
-  if (last !== null && next > dueZxid(last, next)) throw gapInLogs(path, last, next);
+export function checkNoGap(last: Zxid | null, next: Zxid, path: string): void {
+  if (last !== null && next > expectedNextZxid(last, next)) throw logGapError(path, last, next);
 }
 
 /** Transactions of the logs, done once more. */
-export class Replay {
+export class LogReplay {
   /** The first that the snapshot may lack. It may have this one and later ones in part. */
   readonly firstZxid: Zxid;
   /** How many were repeated. */
@@ -136,18 +136,23 @@ export class Replay {
   lastTimeMs = 0;
   readonly lastSessions = new Map<number, SessionId>();
   private readonly data: TreeAndSessions;
-  private readonly isLoaded: boolean;
-  private readonly digests: Pick<DigestCheck, 'applied'>;
+  private readonly hasSnapshot: boolean;
+  private readonly digests: Pick<DigestVerifier, 'onTxnApplied'>;
   private readonly upTo: Zxid;
 
   /**
    * @param data are changed
-   * @param isLoaded whether they are those of a snapshot. If not, nobody knows which transaction was the first
+   * @param hasSnapshot whether they are those of a snapshot. If not, nobody knows which transaction was the first
    * @param upTo those after this one are not repeated. Default: all are
    */
-  constructor(data: TreeAndSessions, isLoaded: boolean, digests: Pick<DigestCheck, 'applied'>, upTo = MAX_ZXID) {
+  constructor(
+    data: TreeAndSessions,
+    hasSnapshot: boolean,
+    digests: Pick<DigestVerifier, 'onTxnApplied'>,
+    upTo = MAX_ZXID,
+  ) {
     this.data = data;
-    this.isLoaded = isLoaded;
+    this.hasSnapshot = hasSnapshot;
     this.digests = digests;
     this.upTo = upTo;
     this.firstZxid = zxid(data.tree.lastProcessedZxid + 1n);
@@ -158,7 +163,7 @@ export class Replay {
    * none is missing before it. What the snapshot has of it already does no harm, and a step that fails for that reason is no
    * error. Of each that was repeated, `digests` is told.
    *
-   * `lastTimeMs` and `lastSessions` (by `noteSession`, where a session begins or ends) are of all that are in the logs.
+   * `lastTimeMs` and `lastSessions` (by `recordSessionId`, where a session begins or ends) are of all that are in the logs.
    * @param path of the log, for messages
    * @throws {RecoveryError} something is missing before it
    * @lab 32.3
@@ -167,17 +172,17 @@ export class Replay {
     const { header, body, digest } = transaction;
     if (header.time > this.lastTimeMs) this.lastTimeMs = header.time;
     if (body.type === OpCode.createSession || body.type === OpCode.closeSession)
-      noteSession(this.lastSessions, header.clientId);
+      recordSessionId(this.lastSessions, header.clientId);
     if (header.zxid < this.firstZxid || header.zxid > this.upTo) return;
-    checkFollows(this.last, header.zxid, path);
-    applyTo(this.data, transaction);
-    this.digests.applied(header.zxid, digest, path);
+    checkNoGap(this.last, header.zxid, path);
+    applyTransaction(this.data, transaction);
+    this.digests.onTxnApplied(header.zxid, digest, path);
     this.count++;
   }
 
   /** The last transaction that the data have; null when nobody knows. */
   private get last(): Zxid | null {
-    return this.isLoaded || this.count > 0 ? this.data.tree.lastProcessedZxid : null;
+    return this.hasSnapshot || this.count > 0 ? this.data.tree.lastProcessedZxid : null;
   }
 }
 
@@ -187,7 +192,7 @@ export class Replay {
  * there may be others behind it in which nothing was ever written: `files` can remove them.
  * @lab 32.4
  */
-export function replayLogs(files: Pick<StoredFiles, 'logs' | 'replay' | 'removeUnwrittenLogs'>, replay: Replay): void {
+export function replayLogs(files: Pick<DataFiles, 'logs' | 'replay' | 'removeUnwrittenLogs'>, replay: LogReplay): void {
   files.removeUnwrittenLogs();
   const logs = logsFrom(files.logs, replay.firstZxid);
   for (const file of logs)
@@ -197,16 +202,16 @@ export function replayLogs(files: Pick<StoredFiles, 'logs' | 'replay' | 'removeU
 /**
  * Snapshots that were passed over tell how far the logs have to lead: what was in them was acknowledged. Only one whose
  * number ends with 32 zero bits tells nothing, since an epoch begins without a transaction.
- * @param passedOver newest first
- * @param reached the last transaction that is there now
- * @throws {RecoveryError} `endIsMissing`, with the name of the newest that was made after that
+ * @param skipped newest first
+ * @param lastZxid the last transaction that is there now
+ * @throws {RecoveryError} `missingLogTailError`, with the name of the newest that was made after that
  * @lab 32.5
  */
-export function checkEndIsThere(
+export function checkLogCoversSkippedSnapshots(
   settings: RecoverySettings,
-  passedOver: readonly SnapshotFileName[],
-  reached: Zxid,
+  skipped: readonly SnapshotFileName[],
+  lastZxid: Zxid,
 ): void {
-  const later = passedOver.find(({ zxid: last }) => last > reached && (last & 0xffff_ffffn) !== 0n);
-  if (later) throw endIsMissing(settings, later.name, reached);
+  const later = skipped.find(({ zxid: last }) => last > lastZxid && (last & 0xffff_ffffn) !== 0n);
+  if (later) throw missingLogTailError(settings, later.name, lastZxid);
 }

@@ -7,8 +7,8 @@ import type { ACL } from '#05-jute/records/data.js';
 import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
 import { approximateSnapshotBytes, removeUnfinishedSnapshots, takeSnapshot } from '#32-storage/snapshot-task.js';
-import { applyAll, newTree, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
-import { anyChoice, type Choice, describeTree, ModelTree } from '#testing/fixtures/model-tree.js';
+import { applyAll, DataDirFixture, newTree, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
+import { describeTree, type ModelOperation, ModelTree, operationArbitrary } from '#testing/fixtures/model-tree.js';
 import { proves } from '#testing/harness/proves.js';
 
 const WITH_LAST_ZXID = { lastZxid: true };
@@ -16,10 +16,10 @@ const WITH_LAST_ZXID = { lastZxid: true };
 /** As much as is written before others get their turn. */
 const SLICE_BYTES = 0x4_0000;
 
-let stored: StoredData;
+let stored: DataDirFixture;
 
 beforeEach(() => {
-  stored = new StoredData();
+  stored = new DataDirFixture();
 });
 
 /** A transaction of its own. Its data fill a slice, so that each node is written alone. */
@@ -43,7 +43,7 @@ function found(): Record<string, string> {
   );
 }
 
-const names = (): string[] => stored.disk.list(SNAPSHOTS);
+const names = (): string[] => stored.disk.list(SNAPSHOT_DIR);
 
 /** Takes a snapshot; after as many slices as `changes` has keys, the tree is changed. */
 async function takeWhile(tree: DataTree, changes: Record<number, () => void>): Promise<void> {
@@ -62,7 +62,7 @@ describe('a snapshot', () => {
     create(tree, '/a');
     create(tree, '/a/b');
     const sessions = new Map([[sessionId(7n), 4000]]);
-    expect(await stored.writeSnapshot(tree, sessions)).toBe(`${SNAPSHOTS}/snapshot.2`);
+    expect(await stored.writeSnapshot(tree, sessions)).toBe(`${SNAPSHOT_DIR}/snapshot.2`);
     const recovered = stored.recoverAfterCrash();
     expect(describeTree(recovered.tree)).toEqual(describeTree(tree));
     expect(recovered.sessionTimeoutsMs).toEqual(sessions);
@@ -79,10 +79,10 @@ describe('a snapshot', () => {
   test('replaces an older one of the same name in one step', async () => {
     const tree = newTree();
     await stored.writeSnapshot(tree);
-    const before = stored.disk.readFile(`${SNAPSHOTS}/snapshot.0`);
-    const second = takeSnapshot(stored.disk, SNAPSHOTS, tree, new Map([[sessionId(1n), 1]]), WITH_LAST_ZXID);
+    const before = stored.disk.readFile(`${SNAPSHOT_DIR}/snapshot.0`);
+    const second = takeSnapshot(stored.disk, SNAPSHOT_DIR, tree, new Map([[sessionId(1n), 1]]), WITH_LAST_ZXID);
     await stored.simulation.step();
-    expect(stored.disk.readFile(`${SNAPSHOTS}/snapshot.0`)).toEqual(before);
+    expect(stored.disk.readFile(`${SNAPSHOT_DIR}/snapshot.0`)).toEqual(before);
     await stored.simulation.settle(second);
     expect(stored.recoverAfterCrash().sessionTimeoutsMs.size).toBe(1);
     expect(names()).toEqual(['snapshot.0']);
@@ -153,7 +153,7 @@ describe('while a snapshot is taken', () => {
     });
     const lists = new Map<bigint, readonly ACL[]>();
     const named: Record<string, bigint> = {};
-    const file = stored.disk.open(`${SNAPSHOTS}/snapshot.4`, 'read');
+    const file = stored.disk.open(`${SNAPSHOT_DIR}/snapshot.4`, 'read');
     readSnapshot(file, {
       session() {},
       acl: (id, acl) => lists.set(id, acl),
@@ -178,18 +178,18 @@ describe('while a snapshot is taken', () => {
 });
 
 /** Some nodes fill a slice, so that other transactions come in between. */
-const enlarge = (choice: Choice): Choice => {
+const enlarge = (choice: ModelOperation): ModelOperation => {
   if (choice.does !== 'create' && choice.does !== 'setData') return choice;
   return choice.data.length > 1 ? { ...choice, data: choice.data.padEnd(SLICE_BYTES, '.') } : choice;
 };
 
 test('with the log since it was begun, it gives the exact tree back after a power cut, wherever others came in between', async () => {
-  const choices = fc.array(anyChoice.map(enlarge), { maxLength: 15 });
-  const later = fc.array(fc.tuple(anyChoice.map(enlarge), fc.nat(3)), { maxLength: 25 });
+  const choices = fc.array(operationArbitrary.map(enlarge), { maxLength: 15 });
+  const later = fc.array(fc.tuple(operationArbitrary.map(enlarge), fc.nat(3)), { maxLength: 25 });
   let digests = 0;
   await fc.assert(
     fc.asyncProperty(choices, later, async (before, during) => {
-      stored = new StoredData();
+      stored = new DataDirFixture();
       const { simulation } = stored;
       const model = new ModelTree();
       const tree = applyAll(
@@ -197,7 +197,7 @@ test('with the log since it was begun, it gives the exact tree back after a powe
         before.map((choice) => model.next(choice)),
       );
       const log = stored.newLog();
-      const taken = takeSnapshot(stored.disk, SNAPSHOTS, tree, new Map(), WITH_LAST_ZXID);
+      const taken = takeSnapshot(stored.disk, SNAPSHOT_DIR, tree, new Map(), WITH_LAST_ZXID);
       for (const [choice, steps] of during) {
         const transaction = model.next(choice);
         log.append(transaction);
@@ -230,9 +230,9 @@ describe('a snapshot that comes to nothing', () => {
   test('for a power cut at any moment leaves nothing that a server takes for one', async () => {
     const whole = new Set<boolean>();
     for (let seed = 0; seed < 60; seed++) {
-      stored = new StoredData(seed);
+      stored = new DataDirFixture(seed);
       await stored.writeSnapshot(newTree());
-      const taken = takeSnapshot(stored.disk, SNAPSHOTS, large(), new Map(), WITH_LAST_ZXID);
+      const taken = takeSnapshot(stored.disk, SNAPSHOT_DIR, large(), new Map(), WITH_LAST_ZXID);
       taken.catch(() => {});
       const steps = stored.simulation.random.integer(10);
       for (let i = 0; i < steps; i++) await stored.simulation.step();
@@ -261,16 +261,16 @@ describe('a snapshot that comes to nothing', () => {
 
   test('is cleared away at the next start', () => {
     for (const name of ['unfinished.snapshot.5', 'snapshot.2', 'log.1', 'notes']) {
-      stored.disk.open(`${SNAPSHOTS}/${name}`, 'create').close();
+      stored.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create').close();
     }
-    removeUnfinishedSnapshots(stored.disk, SNAPSHOTS);
+    removeUnfinishedSnapshots(stored.disk, SNAPSHOT_DIR);
     expect(names()).toEqual(['log.1', 'notes', 'snapshot.2']);
   });
 
   test('is no reason not to start when it can not be cleared away', () => {
-    stored.disk.open(`${SNAPSHOTS}/unfinished.snapshot.5`, 'create').close();
+    stored.disk.open(`${SNAPSHOT_DIR}/unfinished.snapshot.5`, 'create').close();
     stored.machine.disk.faults.failNameChanges = 1;
-    removeUnfinishedSnapshots(stored.disk, SNAPSHOTS);
+    removeUnfinishedSnapshots(stored.disk, SNAPSHOT_DIR);
     expect(names()).toEqual(['unfinished.snapshot.5']);
   });
 });

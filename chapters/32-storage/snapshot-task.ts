@@ -11,19 +11,19 @@ import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
 import { NO_ZXID, type SessionId } from '#06-network-protocol/ids.js';
 import { formatSnapshotName, type SnapshotCompression } from '#20-data-files/file-names.js';
-import { packerFor } from '#20-data-files/io/snapshot-compression.js';
+import { createCompressor } from '#20-data-files/io/snapshot-compression.js';
 import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
-import { type SnapshotEnd, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
-import type { SnapshotPace } from '#32-storage/snapshot-throttle.js';
+import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
+import type { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
 const SLICE_BYTES = 0x4_0000;
 /** All at once at the end would keep the disk busy for so long that every write of a client has to wait for it. */
-const SYNC_BYTES = 0x10_0000;
+const FSYNC_INTERVAL_BYTES = 0x10_0000;
 /** What a node takes beside its path and its data: their lengths, the number of its list, and its stat. */
 const NODE_OVERHEAD_BYTES = 76;
 /** Before the name of a file that is not whole. A start removes it. */
-export const UNFINISHED = 'unfinished.';
+export const UNFINISHED_PREFIX = 'unfinished.';
 
 export interface SnapshotSettings {
   /** Whether the snapshot says which transaction was the last one in it, as from 3.9 on; only with a digest. */
@@ -31,7 +31,7 @@ export interface SnapshotSettings {
   /** Default: it is written as it is. */
   readonly compression?: SnapshotCompression;
   /** Default: as quickly as the disk takes it. */
-  readonly pace?: SnapshotPace;
+  readonly throttle?: SnapshotThrottle;
   /** Whether the file holds exactly the state at the zxid in its name. Default: it is fuzzy. */
   readonly isPointInTime?: boolean;
 }
@@ -53,7 +53,7 @@ export async function takeSnapshot(
 ): Promise<string> {
   const name = formatSnapshotName(tree.lastProcessedZxid, settings.compression);
   const path = `${directory}/${prefix}${name}`;
-  const unfinished = `${directory}/${UNFINISHED}${name}`;
+  const unfinished = `${directory}/${UNFINISHED_PREFIX}${name}`;
   try {
     await writeSnapshot(disk, unfinished, tree, sessionTimeoutsMs, settings);
     await disk.renameAsync(unfinished, path);
@@ -68,7 +68,7 @@ export async function takeSnapshot(
 /** What a crash has left of snapshots; on a full disk, the room for the log may depend on it. */
 export function removeUnfinishedSnapshots(disk: Disk, directory: string): void {
   for (const name of disk.list(directory)) {
-    if (name.startsWith(UNFINISHED)) removeIfPossible(disk, `${directory}/${name}`);
+    if (name.startsWith(UNFINISHED_PREFIX)) tryRemove(disk, `${directory}/${name}`);
   }
 }
 
@@ -82,30 +82,30 @@ async function writeSnapshot(
   // Before the first await: the header and the view have to match the zxid in the file's name.
   const view = settings.isPointInTime ? new PointInTimeView(tree) : new FuzzyView(tree);
   let opened: DiskFile | null = null;
-  let atBytes = 0;
+  let positionBytes = 0;
   let syncedBytes = 0;
   try {
-    const exactEnd = settings.isPointInTime ? endOf(tree, settings) : null;
+    const pointInTimeTrailer = settings.isPointInTime ? trailerOf(tree, settings) : null;
     const writer = new SnapshotWriter();
     writer.writeHeader(sessionTimeoutsMs, view.acls);
     const file = await disk.openAsync(path, 'create');
     opened = file;
-    const pack = packerFor(settings.compression ?? 'none', disk);
+    const compress = createCompressor(settings.compression ?? 'none', disk);
     while (writeSlice(writer, view)) {
       const drained = writer.drain();
-      const workedMs = settings.pace?.workedMs ?? 0;
-      const slice = await pack(drained);
-      await file.write(slice, atBytes);
-      atBytes += slice.length;
-      if (atBytes - syncedBytes >= SYNC_BYTES) {
+      const sliceElapsedMs = settings.throttle?.sliceElapsedMs ?? 0;
+      const slice = await compress(drained);
+      await file.write(slice, positionBytes);
+      positionBytes += slice.length;
+      if (positionBytes - syncedBytes >= FSYNC_INTERVAL_BYTES) {
         await file.sync();
-        syncedBytes = atBytes;
+        syncedBytes = positionBytes;
       }
-      await settings.pace?.restAfter(workedMs);
+      await settings.throttle?.pauseAfterSlice(sliceElapsedMs);
     }
     view.close();
-    writer.finish(exactEnd ?? endOf(tree, settings));
-    await file.write(await pack(writer.drain()), atBytes);
+    writer.finish(pointInTimeTrailer ?? trailerOf(tree, settings));
+    await file.write(await compress(writer.drain()), positionBytes);
     await file.sync();
   } finally {
     view.close();
@@ -123,18 +123,18 @@ export interface TreeWriter {
 
 /**
  * Writes sessions, lists and nodes, a slice at a time; others change the tree in between.
- * @param sliceDone takes what is pending. The last slice is left to the caller
+ * @param afterSlice takes what is pending. The last slice is left to the caller
  */
 export async function writeTree(
   tree: DataTree,
   sessionTimeoutsMs: ReadonlyMap<SessionId, number>,
   writer: TreeWriter,
-  sliceDone: () => Promise<void>,
+  afterSlice: () => Promise<void>,
 ): Promise<void> {
   const view = new FuzzyView(tree);
   try {
     writer.writeHeader(sessionTimeoutsMs, view.acls);
-    while (writeSlice(writer, view)) await sliceDone();
+    while (writeSlice(writer, view)) await afterSlice();
   } finally {
     view.close();
   }
@@ -158,7 +158,7 @@ function writeSlice(writer: TreeWriter, view: TreeView): boolean {
  * replays the log up to there has exactly this tree. Without digests nothing is added, so that every version can read
  * the file: see snapshot-format.ts.
  */
-function endOf(tree: DataTree, { lastZxid }: SnapshotSettings): SnapshotEnd {
+function trailerOf(tree: DataTree, { lastZxid }: SnapshotSettings): SnapshotTrailer {
   if (tree.digest === null) return {};
   const zxid = tree.lastProcessedZxid;
   const digest = zxid === NO_ZXID ? EMPTY_DIGEST : { zxid, version: DIGEST_VERSION, digest: tree.digest.value };
@@ -166,7 +166,7 @@ function endOf(tree: DataTree, { lastZxid }: SnapshotSettings): SnapshotEnd {
 }
 
 /** What can't be removed does no harm but for the room that it takes. */
-function removeIfPossible(disk: Disk, path: string): void {
+function tryRemove(disk: Disk, path: string): void {
   try {
     if (disk.exists(path)) disk.remove(path);
   } catch (error) {

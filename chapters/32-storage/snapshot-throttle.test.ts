@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import type { Clock } from '#00-introduction/world.js';
-import { SnapshotPace } from '#32-storage/snapshot-throttle.js';
+import { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 
 let nowMs: number;
 let rests: { readonly delayMs: number; readonly end: () => void }[];
@@ -21,16 +21,16 @@ beforeEach(() => {
 });
 
 /** The server works for so long, and writes what came of it. */
-function work(pace: SnapshotPace, ms: number): Promise<void> {
+function work(pace: SnapshotThrottle, ms: number): Promise<void> {
   nowMs += ms;
-  const { workedMs } = pace;
+  const { sliceElapsedMs } = pace;
   // The disk takes its time, in which the server does other things.
   nowMs += 500;
-  return pace.restAfter(workedMs);
+  return pace.pauseAfterSlice(sliceElapsedMs);
 }
 
 test('after its work, a snapshot leaves the others nine times as long', async () => {
-  const pace = new SnapshotPace(clock);
+  const pace = new SnapshotThrottle(clock);
   const first = work(pace, 2);
   expect(rests.map(({ delayMs }) => delayMs)).toEqual([18]);
   nowMs += 18;
@@ -41,14 +41,14 @@ test('after its work, a snapshot leaves the others nine times as long', async ()
 });
 
 test('on a machine that is very busy it comes to an end, too', () => {
-  void work(new SnapshotPace(clock), 1000);
+  void work(new SnapshotThrottle(clock), 1000);
   expect(rests.map(({ delayMs }) => delayMs)).toEqual([50]);
 });
 
 test('once somebody waits for it there is no more rest', async () => {
-  const pace = new SnapshotPace(clock);
+  const pace = new SnapshotThrottle(clock);
   const resting = work(pace, 2);
-  pace.hurry();
+  pace.disable();
   await resting;
   await work(pace, 2);
   expect(rests).toHaveLength(1);

@@ -5,42 +5,42 @@
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
 
-const REST_FACTOR = 9;
+const PAUSE_FACTOR = 9;
 /** When the whole machine is busy, a slice seems to take long. */
-const LONGEST_REST_MS = 50;
+const MAX_PAUSE_MS = 50;
 
-export class SnapshotPace {
+export class SnapshotThrottle {
   private readonly clock: Clock;
-  private workSinceMs: number;
-  private isHurried = false;
-  private rest: { readonly timer: Timer; readonly end: () => void } | null = null;
+  private sliceStartMs: number;
+  private isDisabled = false;
+  private pause: { readonly timer: Timer; readonly resume: () => void } | null = null;
 
   constructor(clock: Clock) {
     this.clock = clock;
-    this.workSinceMs = clock.monotonicMs();
+    this.sliceStartMs = clock.monotonicMs();
   }
 
   /** How long the server has worked on the current slice, and done nothing else. */
-  get workedMs(): number {
-    return this.clock.monotonicMs() - this.workSinceMs;
+  get sliceElapsedMs(): number {
+    return this.clock.monotonicMs() - this.sliceStartMs;
   }
 
   /** To be awaited after a slice. The next one begins right after it. */
-  async restAfter(workedMs: number): Promise<void> {
-    const restMs = Math.min(REST_FACTOR * workedMs, LONGEST_REST_MS);
-    if (restMs > 0 && !this.isHurried) {
+  async pauseAfterSlice(sliceElapsedMs: number): Promise<void> {
+    const pauseMs = Math.min(PAUSE_FACTOR * sliceElapsedMs, MAX_PAUSE_MS);
+    if (pauseMs > 0 && !this.isDisabled) {
       await new Promise<void>((resolve) => {
-        this.rest = { timer: this.clock.schedule(restMs, resolve), end: resolve };
+        this.pause = { timer: this.clock.schedule(pauseMs, resolve), resume: resolve };
       });
-      this.rest = null;
+      this.pause = null;
     }
-    this.workSinceMs = this.clock.monotonicMs();
+    this.sliceStartMs = this.clock.monotonicMs();
   }
 
   /** Somebody waits for the snapshot now. */
-  hurry(): void {
-    this.isHurried = true;
-    this.rest?.timer.cancel();
-    this.rest?.end();
+  disable(): void {
+    this.isDisabled = true;
+    this.pause?.timer.cancel();
+    this.pause?.resume();
   }
 }

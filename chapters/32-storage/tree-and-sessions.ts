@@ -12,14 +12,17 @@ export interface TreeAndSessions {
 }
 
 /** Does what a transaction says. */
-export function applyTo({ tree, sessionTimeoutsMs }: TreeAndSessions, { header, body }: Transaction): TxnResult {
+export function applyTransaction(
+  { tree, sessionTimeoutsMs }: TreeAndSessions,
+  { header, body }: Transaction,
+): TxnResult {
   if (body.type === OpCode.createSession) sessionTimeoutsMs.set(header.clientId, body.record.timeOut);
   else if (body.type === OpCode.closeSession) sessionTimeoutsMs.delete(header.clientId);
   return applyTxn(tree, header, body);
 }
 
 /** @param lastSessions the largest number that each server has given, by its top byte */
-export function noteSession(lastSessions: Map<number, SessionId>, id: SessionId): void {
-  const topByte = Number(BigInt.asUintN(8, id >> 56n));
-  if (id > (lastSessions.get(topByte) ?? id - 1n)) lastSessions.set(topByte, id);
+export function recordSessionId(lastSessions: Map<number, SessionId>, id: SessionId): void {
+  const serverId = Number(BigInt.asUintN(8, id >> 56n));
+  if (id > (lastSessions.get(serverId) ?? id - 1n)) lastSessions.set(serverId, id);
 }

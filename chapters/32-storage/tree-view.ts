@@ -8,7 +8,7 @@ import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import type { NodeObserver, NodeWalk } from '#01-data-model/node-store.js';
+import type { NodeCursor, NodeObserver } from '#01-data-model/node-store.js';
 import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -78,7 +78,7 @@ export abstract class TreeView implements NodeObserver {
  * any substitute could expose data to clients that were never allowed to read it.
  */
 export class FuzzyView extends TreeView {
-  private readonly walk: NodeWalk;
+  private readonly walk: NodeCursor;
 
   constructor(tree: DataTree) {
     super(tree);

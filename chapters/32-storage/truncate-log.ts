@@ -18,19 +18,19 @@ import {
 import { txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import {
-  beginSet,
+  allocateDiscardedSet,
   type DataDirectories,
   type DiscardedSet,
   type DiscardKind,
-  discardedFiles,
-  locationOf,
+  formatSetLocation,
+  listDiscardedFiles,
   prefixOf,
 } from '#32-storage/discarded/discarded-history.js';
 import type { HistoryRelation } from '#32-storage/discarded/history-relation.js';
 
 export type { DataDirectories };
 
-const HOW_TO_RECOVER =
+const RECOVERY_ADVICE =
   'copy these files into an empty version-2 directory, without the prefix, and start a standalone server on it ' +
   '(chapter 27, "Discarded history")';
 
@@ -38,7 +38,7 @@ const HOW_TO_RECOVER =
  * Removes every transaction after `last` from the folders, durably. After a crash in the middle some of them may be there
  * again, and are taken back like the first time.
  */
-export function removeAfter(
+export function truncateLog(
   disk: Disk,
   log: Log,
   directories: DataDirectories,
@@ -48,34 +48,34 @@ export function removeAfter(
   const { snapshotDirectory, logDirectory } = directories;
   const snapshots = sortSnapshotNames(disk.list(snapshotDirectory));
   const logs = sortLogNames(disk.list(logDirectory));
-  const set = beginSet(disk, log, directories, 'truncated');
+  const set = allocateDiscardedSet(disk, log, directories, 'truncated');
   const base = snapshots.find((file) => file.zxid <= last);
   const baseLogs = logsFrom(logs, zxid((base?.zxid ?? NO_ZXID) + 1n)).filter((file) => file.zxid <= last);
   const baseNames = [...(base ? [base] : []), ...baseLogs].map(({ name }) => name).join(', ');
   log.warn(
-    `the leader does not have the transactions after 0x${hex(last)}, so they are set aside as ${locationOf(set, directories)}. ` +
+    `the leader does not have the transactions after 0x${hex(last)}, so they are set aside as ${formatSetLocation(set, directories)}. ` +
       `That is normal after a failover, unless a quorum has lost its data. They follow on ${baseNames}. ` +
-      `To recover them, ${HOW_TO_RECOVER}.`,
+      `To recover them, ${RECOVERY_ADVICE}.`,
   );
-  for (const file of snapshots) if (file.zxid > last) setAside(disk, snapshotDirectory, file.name, set);
+  for (const file of snapshots) if (file.zxid > last) moveToDiscardedSet(disk, snapshotDirectory, file.name, set);
   disk.syncDirectory(snapshotDirectory);
   // The newest first, and each durably: what is left is a history without a gap at any moment.
   for (const file of logs.toReversed()) {
     if (file.zxid <= last) {
-      cutLog(disk, logDirectory, file.name, { last, maxEntryBytes, set });
+      truncateLogFile(disk, logDirectory, file.name, { last, maxEntryBytes, set });
       return;
     }
-    setAside(disk, logDirectory, file.name, set);
+    moveToDiscardedSet(disk, logDirectory, file.name, set);
     disk.syncDirectory(logDirectory);
   }
 }
 
 /** Before the name of a snapshot that is to take the place of everything else in the folders. */
-export const REPLACEMENT = 'replacement.';
+export const REPLACEMENT_PREFIX = 'replacement.';
 /** An empty file of this name belongs to a set while files are moved into it, so that a start after a crash continues that set. */
-const INCOMPLETE = 'incomplete';
+const INCOMPLETE_MARKER = 'incomplete';
 
-const WHY_REPLACED: Readonly<Partial<Record<DiscardKind, string>>> = {
+const REPLACEMENT_REASONS: Readonly<Partial<Record<DiscardKind, string>>> = {
   superseded: 'The new data appears to be a later state of the same history',
   diverged: 'It may hold writes that the new data lacks',
   unrelated: 'The new data has no znode in common with it, so THIS MAY BE THE ONLY COPY',
@@ -96,8 +96,8 @@ export function beginReplacement(
   removeMarkers(disk, directories);
   const hasLogs = sortLogNames(disk.list(logDirectory)).length > 0;
   if (!hasLogs && !sortSnapshotNames(disk.list(snapshotDirectory)).some((file) => file.zxid > NO_ZXID)) return null;
-  const set = beginSet(disk, log, directories, relation);
-  disk.open(`${snapshotDirectory}/${prefixOf(set)}${INCOMPLETE}`, 'create').close();
+  const set = allocateDiscardedSet(disk, log, directories, relation);
+  disk.open(`${snapshotDirectory}/${prefixOf(set)}${INCOMPLETE_MARKER}`, 'create').close();
   disk.syncDirectory(snapshotDirectory);
   return set;
 }
@@ -108,18 +108,21 @@ export function beginReplacement(
  */
 export function finishReplacement(disk: Disk, log: Log, directories: DataDirectories): void {
   const { snapshotDirectory } = directories;
-  const replacement = disk.list(snapshotDirectory).find((name) => name.startsWith(REPLACEMENT));
+  const replacement = disk.list(snapshotDirectory).find((name) => name.startsWith(REPLACEMENT_PREFIX));
   if (replacement !== undefined) {
     // An earlier version that crashed here has left no marker.
-    const set = markers(disk, directories).at(-1) ?? beginReplacement(disk, log, directories, 'diverged');
+    const set = findMarkers(disk, directories).at(-1) ?? beginReplacement(disk, log, directories, 'diverged');
     if (set) {
       log.warn(
-        `this server's data is replaced, and its previous history is set aside as ${locationOf(set, directories)}. ` +
-          `${WHY_REPLACED[set.kind]}. To recover it, ${HOW_TO_RECOVER}.`,
+        `this server's data is replaced, and its previous history is set aside as ${formatSetLocation(set, directories)}. ` +
+          `${REPLACEMENT_REASONS[set.kind]}. To recover it, ${RECOVERY_ADVICE}.`,
       );
     }
     clearDirectories(disk, directories, set);
-    disk.rename(`${snapshotDirectory}/${replacement}`, `${snapshotDirectory}/${replacement.slice(REPLACEMENT.length)}`);
+    disk.rename(
+      `${snapshotDirectory}/${replacement}`,
+      `${snapshotDirectory}/${replacement.slice(REPLACEMENT_PREFIX.length)}`,
+    );
     disk.syncDirectory(snapshotDirectory);
   }
   removeMarkers(disk, directories);
@@ -131,10 +134,10 @@ function clearDirectories(disk: Disk, directories: DataDirectories, set: Discard
   const logs = sortLogNames(disk.list(logDirectory));
   const snapshots = sortSnapshotNames(disk.list(snapshotDirectory));
   const newest = set?.kind === 'superseded' ? snapshots[0] : undefined;
-  const kept = new Set(newest ? [newest, ...logsFrom(logs, zxid(newest.zxid + 1n))] : [...snapshots, ...logs]);
+  const retained = new Set(newest ? [newest, ...logsFrom(logs, zxid(newest.zxid + 1n))] : [...snapshots, ...logs]);
   const clear = (directory: string, files: readonly LogFileName[]): void => {
     for (const file of files) {
-      if (set && kept.has(file)) setAside(disk, directory, file.name, set);
+      if (set && retained.has(file)) moveToDiscardedSet(disk, directory, file.name, set);
       else disk.remove(`${directory}/${file.name}`);
     }
     disk.syncDirectory(directory);
@@ -143,30 +146,35 @@ function clearDirectories(disk: Disk, directories: DataDirectories, set: Discard
   clear(snapshotDirectory, snapshots.toReversed());
 }
 
-const markers = (disk: Disk, { snapshotDirectory }: DataDirectories): DiscardedSet[] =>
-  discardedFiles(disk, { snapshotDirectory, logDirectory: snapshotDirectory }).filter(
-    ({ originalName }) => originalName === INCOMPLETE,
+const findMarkers = (disk: Disk, { snapshotDirectory }: DataDirectories): DiscardedSet[] =>
+  listDiscardedFiles(disk, { snapshotDirectory, logDirectory: snapshotDirectory }).filter(
+    ({ originalName }) => originalName === INCOMPLETE_MARKER,
   );
 
 function removeMarkers(disk: Disk, directories: DataDirectories): void {
-  for (const set of markers(disk, directories)) {
-    disk.remove(`${directories.snapshotDirectory}/${prefixOf(set)}${INCOMPLETE}`);
+  for (const set of findMarkers(disk, directories)) {
+    disk.remove(`${directories.snapshotDirectory}/${prefixOf(set)}${INCOMPLETE_MARKER}`);
     disk.syncDirectory(directories.snapshotDirectory);
   }
 }
 
-function setAside(disk: Disk, directory: string, name: string, set: DiscardedSet): void {
+function moveToDiscardedSet(disk: Disk, directory: string, name: string, set: DiscardedSet): void {
   disk.rename(`${directory}/${name}`, `${directory}/${prefixOf(set)}${name}`);
 }
 
-interface Cut {
+interface TruncateOptions {
   readonly last: Zxid;
   readonly maxEntryBytes: number;
   readonly set: DiscardedSet;
 }
 
 /** Truncates a log after `last`, once the transactions behind it are durable in a log of their own. */
-function cutLog(disk: Disk, directory: string, name: string, { last, maxEntryBytes, set }: Cut): void {
+function truncateLogFile(
+  disk: Disk,
+  directory: string,
+  name: string,
+  { last, maxEntryBytes, set }: TruncateOptions,
+): void {
   const file = disk.open(`${directory}/${name}`, 'write');
   try {
     const reader = readTxnLog(file, { maxEntryBytes, isLastLog: true, onTornTail: 'cut', checkPadding: false });
@@ -198,10 +206,10 @@ function copyAsLog(disk: Disk, source: DiskFile, startBytes: number, endBytes: n
       written += bytes.length;
     };
     append(txnLogHeader());
-    const piece = new Uint8Array(Math.min(COPY_BYTES, endBytes - startBytes));
+    const chunk = new Uint8Array(Math.min(COPY_BYTES, endBytes - startBytes));
     for (let at = startBytes, read = 1; at < endBytes && read > 0; at += read) {
-      read = source.read(piece.subarray(0, endBytes - at), at);
-      append(piece.subarray(0, read));
+      read = source.read(chunk.subarray(0, endBytes - at), at);
+      append(chunk.subarray(0, read));
     }
     append(END_OF_LOG);
     copy.syncNow();

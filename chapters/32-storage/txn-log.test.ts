@@ -8,7 +8,7 @@ import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { TxnLog, type TxnLogSettings } from '#32-storage/txn-log.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { createNode, someTransactions } from '#testing/fixtures/sample-log.js';
+import { createNode, sampleTransactions } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 
 const DIRECTORY = '/log';
@@ -57,7 +57,7 @@ const sizeOf = (name: string): number => disk.readFile(`${DIRECTORY}/${name}`).l
 
 describe('a commit', () => {
   test('writes what was appended, to a file that is named after the first of it', async () => {
-    const transactions = someTransactions(20);
+    const transactions = sampleTransactions(20);
     await write(...transactions.slice(0, 7));
     await write(...transactions.slice(7));
     expect(disk.list(DIRECTORY)).toEqual(['log.1']);

@@ -55,9 +55,9 @@ export class TxnLog {
   /** The last non-blocking commit, while it is in flight. */
   private inFlight: Promise<unknown> | null = null;
   private endBytes = 0;
-  private filledBytes = 0;
+  private preallocatedBytes = 0;
   /** In files that were left because they were too long. */
-  private earlierBytes = 0;
+  private rolledBytes = 0;
   private rollRequested = false;
   private failure: unknown = null;
 
@@ -70,7 +70,7 @@ export class TxnLog {
 
   /** Bytes of transactions since `roll` was called last. */
   get sizeBytes(): number {
-    return (this.rollRequested ? 0 : this.earlierBytes + this.endBytes) + this.pending.sizeBytes;
+    return (this.rollRequested ? 0 : this.rolledBytes + this.endBytes) + this.pending.sizeBytes;
   }
 
   append(transaction: Transaction): void {
@@ -98,14 +98,14 @@ export class TxnLog {
    */
   async commit(): Promise<void> {
     try {
-      await (this.settings.isNonBlocking ? this.commitInTurn() : this.sync(this.writePending()));
+      await (this.settings.isNonBlocking ? this.commitSerially() : this.sync(this.writePending()));
     } catch (error) {
-      throw this.failedBy(error);
+      throw this.recordFailure(error);
     }
   }
 
   /** Each commit writes where the previous one ended, so they run one at a time. */
-  private async commitInTurn(): Promise<void> {
+  private async commitSerially(): Promise<void> {
     while (this.inFlight) await this.inFlight;
     try {
       this.inFlight = this.writePendingAsync().then((file) => this.sync(file));
@@ -117,9 +117,11 @@ export class TxnLog {
 
   private sync(file: DiskFile | null): Promise<unknown> | undefined {
     if (file === null) return undefined;
-    const zeroes = this.zeroesAhead();
+    const padding = this.nextPadding();
     const synced = this.settings.forceSync ? file.sync() : undefined;
-    return zeroes === null ? synced : Promise.all([synced, file.write(zeroes.bytes, zeroes.at).catch(unlessFull)]);
+    return padding === null
+      ? synced
+      : Promise.all([synced, file.write(padding.bytes, padding.at).catch(ignoreDiskFull)]);
   }
 
   /** The same, and the whole server waits for the disk: less work, when it is quick and nothing else is to be done. */
@@ -128,11 +130,11 @@ export class TxnLog {
     try {
       const file = this.writePending();
       if (file === null) return;
-      const zeroes = this.zeroesAhead();
-      if (zeroes !== null) writeIfRoom(file, zeroes);
+      const padding = this.nextPadding();
+      if (padding !== null) tryWritePadding(file, padding);
       if (this.settings.forceSync) file.syncNow();
     } catch (error) {
-      throw this.failedBy(error);
+      throw this.recordFailure(error);
     }
   }
 
@@ -142,7 +144,7 @@ export class TxnLog {
     this.closeFile();
   }
 
-  private failedBy(error: unknown): unknown {
+  private recordFailure(error: unknown): unknown {
     this.failure ??= error;
     return this.failure;
   }
@@ -155,7 +157,7 @@ export class TxnLog {
     this.rollIfDue();
     const file = this.file ?? this.openFile(firstZxid);
     while (this.pending.firstZxid !== null) {
-      const { bytes, positionBytes } = this.takeSlice(file);
+      const { bytes, positionBytes } = this.nextSlice(file);
       file.writeNow(bytes, positionBytes);
     }
     return file;
@@ -174,30 +176,30 @@ export class TxnLog {
     while (this.endBytes < targetBytes) {
       // The slice may include transactions that were appended after this commit began.
       while (barrier?.pending) await barrier.pending;
-      const { bytes, positionBytes } = this.takeSlice(file);
+      const { bytes, positionBytes } = this.nextSlice(file);
       await file.write(bytes, positionBytes);
     }
     return file;
   }
 
   /** Assigns the oldest pending entries their place at the end of the file. */
-  private takeSlice({ path }: DiskFile): { readonly bytes: Buffer; readonly positionBytes: number } {
+  private nextSlice({ path }: DiskFile): { readonly bytes: Buffer; readonly positionBytes: number } {
     const positionBytes = this.endBytes;
     this.index.add(path, this.pending.firstZxid as Zxid, positionBytes);
-    const bytes = this.pending.take();
+    const bytes = this.pending.drainSlice();
     this.endBytes += bytes.length;
     return { bytes, positionBytes };
   }
 
   private rollIfDue(): void {
-    if (this.rollRequested || this.isTooLong()) {
-      this.earlierBytes = this.rollRequested ? 0 : this.earlierBytes + this.endBytes;
+    if (this.rollRequested || this.exceedsSizeLimit()) {
+      this.rolledBytes = this.rollRequested ? 0 : this.rolledBytes + this.endBytes;
       this.closeFile();
     }
     this.rollRequested = false;
   }
 
-  private isTooLong(): boolean {
+  private exceedsSizeLimit(): boolean {
     const { txnLogSizeLimitBytes = 0 } = this.settings;
     return txnLogSizeLimitBytes > 0 && this.endBytes > txnLogSizeLimitBytes;
   }
@@ -220,7 +222,7 @@ export class TxnLog {
   private startFile(file: DiskFile): DiskFile {
     this.file = file;
     this.endBytes = FILE_HEADER_BYTES;
-    this.filledBytes = FILE_HEADER_BYTES;
+    this.preallocatedBytes = FILE_HEADER_BYTES;
     // The log was closed while the file was being opened.
     if (this.failure) this.closeFile();
     return file;
@@ -232,12 +234,12 @@ export class TxnLog {
   }
 
   /** The zeroes to be written now; null while half a step of them is left. */
-  private zeroesAhead(): Zeroes | null {
+  private nextPadding(): Padding | null {
     const stepBytes = Math.min(this.settings.preAllocSizeBytes, ZEROES.length);
-    if (stepBytes <= 0 || this.filledBytes - this.endBytes >= stepBytes / 2) return null;
-    const at = Math.max(this.filledBytes, this.endBytes);
+    if (stepBytes <= 0 || this.preallocatedBytes - this.endBytes >= stepBytes / 2) return null;
+    const at = Math.max(this.preallocatedBytes, this.endBytes);
     const bytes = ZEROES.subarray(0, stepBytes - (at % stepBytes));
-    this.filledBytes = at + bytes.length;
+    this.preallocatedBytes = at + bytes.length;
     return { bytes, at };
   }
 }
@@ -248,15 +250,15 @@ export class TxnLog {
  * since it takes them for written; so they are written once more.
  * @throws {DiskError} (as a rejection)
  */
-export async function writeNewestLogAgain(disk: Disk, directory: string): Promise<void> {
+export async function rewriteNewestLog(disk: Disk, directory: string): Promise<void> {
   disk.syncDirectory(directory);
   const newest = sortLogNames(disk.list(directory)).at(-1);
   if (!newest) return;
   const file = disk.open(`${directory}/${newest.name}`, 'write');
   try {
-    const piece = Buffer.alloc(ZEROES.length);
-    for (let at = 0, count = file.read(piece, 0); count > 0; at += count, count = file.read(piece, at)) {
-      const bytes = piece.subarray(0, count);
+    const chunk = Buffer.alloc(ZEROES.length);
+    for (let at = 0, count = file.read(chunk, 0); count > 0; at += count, count = file.read(chunk, at)) {
+      const bytes = chunk.subarray(0, count);
       if (!bytes.equals(ZEROES.subarray(0, count))) file.writeNow(bytes, at);
     }
     // Where the file was cut, its length is a change like the bytes.
@@ -268,21 +270,21 @@ export async function writeNewestLogAgain(disk: Disk, directory: string): Promis
   }
 }
 
-interface Zeroes {
+interface Padding {
   readonly bytes: Buffer;
   /** Where in the file, in bytes. */
   readonly at: number;
 }
 
-function writeIfRoom(file: DiskFile, { bytes, at }: Zeroes): void {
+function tryWritePadding(file: DiskFile, { bytes, at }: Padding): void {
   try {
     file.writeNow(bytes, at);
   } catch (error) {
-    unlessFull(error);
+    ignoreDiskFull(error);
   }
 }
 
 /** A full disk is no reason to fail for want of zeroes: the entries themselves may still fit. */
-function unlessFull(error: unknown): void {
+function ignoreDiskFull(error: unknown): void {
   if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
 }

@@ -1,25 +1,27 @@
 /** What this chapter's text shows of ZooKeeper and of etcd, from the programs themselves. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import type { OlderEntries, RaftEntry } from '#33-outlook/raft-server.js';
+import type { CommitRule, RaftPersistentRecord } from '#33-outlook/raft-server.js';
 import { earlierTerm } from '#33-outlook/scenarios/raft-scenario.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 import { describeServers, describeWithPeers } from '#testing/harness/describe-servers.js';
 import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { openGate } from '#testing/processes/switchable-proxy.node.js';
+import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
 test('who has which write of which term', async () => {
-  const { parties, begin } = earlierTerm.play(() => 'as soon as a majority has it' satisfies OlderEntries, 1);
-  await begin();
-  const { simulation } = parties;
+  const { nodes, start } = earlierTerm.run(() => 'as soon as a majority has it' satisfies CommitRule, 1);
+  await start();
+  const { simulation } = nodes;
   const startMs = simulation.nowMs;
   const rows: string[][] = [];
   for (const atMs of [39, 79, 139, 219]) {
     await simulation.runFor(startMs + atMs - simulation.nowMs);
-    rows.push(parties.names.map((name) => logText(parties.keptBy(name) as unknown as readonly RaftEntry[])));
+    rows.push(
+      nodes.names.map((name) => logText(nodes.persistedBy(name) as unknown as readonly RaftPersistentRecord[])),
+    );
   }
   const header = '| what has happened | zoo1 | zoo2 | zoo3 |';
   const later = TEXT.source.slice(TEXT.source.indexOf(header) + header.length);
@@ -27,7 +29,7 @@ test('who has which write of which term', async () => {
   expect(later).toContain(`| \`zoo3\` leads in term 4 | ${rows[3]?.join(' | ')} |`);
 });
 
-function logText(kept: readonly RaftEntry[]): string {
+function logText(kept: readonly RaftPersistentRecord[]): string {
   const log = kept.findLast((entry) => entry.kind === 'log')?.log ?? [];
   return log.map(({ term, value }) => `${value} (${term})`).join(', ') || 'nothing';
 }
@@ -35,7 +37,7 @@ function logText(kept: readonly RaftEntry[]): string {
 describeServers('a watch that was away', (server) => {
   test('is told that something has changed', async () => {
     await using running = await server.start();
-    await using gate = await openGate(running.port);
+    await using gate = await startSwitchableProxy(running.port);
     const operator = await connect(`127.0.0.1:${running.port}`);
     for (const [path, data] of [
       ['/payout', ''],
@@ -57,12 +59,12 @@ describeServers('a watch that was away', (server) => {
     };
     await w1.getData('/payout/currency', { watch });
     await w1.getChildren('/payout/workers', { watch });
-    gate.shut();
+    gate.disconnect();
     await operator.setData('/payout/currency', 'USD');
     await operator.setData('/payout/currency', 'EUR');
     await operator.create('/payout/workers/w3', '10.0.0.3');
     await operator.delete('/payout/workers/w3');
-    gate.open(running.port);
+    gate.forwardTo(running.port);
     await listened;
     expect(TEXT.fenceAfter('ZooKeeper tells `w1`').toSorted()).toEqual(told.toSorted());
     expect(String((await w1.getData('/payout/currency')).data)).toBe('EUR');
@@ -85,14 +87,14 @@ describeWithPeers([peers.etcd, peers.etcdctl], 'a watch of etcd that was away', 
     const commands = commandsAfter('The same in etcd');
     const watch = commands.pop() ?? [];
     for (const command of commands) await etcd.ctl(...command);
-    await using watching = etcd.converse(...watch);
+    await using watching = etcd.spawnCtl(...watch);
     const told = await watching.waitFor(/DELETE\n.+\n\n/);
     expect(TEXT.fenceAfter('etcd tells `w1`')).toEqual(told.trimEnd().split('\n'));
 
     const [compact = [], ...rest] = commandsAfter('forgets what is older');
     await etcd.ctl(...compact);
     expect(rest).toEqual([watch]);
-    await using late = etcd.converse(...watch);
+    await using late = etcd.spawnCtl(...watch);
     expect(await late.waitFor(/compacted\)?\n/)).toContain(TEXT.fenceAfter('forgets what is older')[0]);
   });
 });

@@ -7,14 +7,14 @@
  *
  * An entry remembers the term in which it was made, for ever. Logs are compared by the term of their last entry, and then by their length.
  */
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 export interface RaftLogEntry {
   readonly term: number;
   readonly value: string;
 }
 
-export type RaftLetter =
+export type RaftMessage =
   | { readonly kind: 'request vote'; readonly term: number; readonly lastTerm: number; readonly length: number }
   | { readonly kind: 'vote'; readonly term: number }
   | {
@@ -26,7 +26,7 @@ export type RaftLetter =
   | { readonly kind: 'appended'; readonly term: number; readonly length: number };
 
 /** What it keeps on its disk. */
-export type RaftEntry =
+export type RaftPersistentRecord =
   | { readonly kind: 'term'; readonly term: number; readonly vote: string | null }
   | { readonly kind: 'log'; readonly log: readonly RaftLogEntry[] };
 
@@ -34,18 +34,18 @@ export type RaftEntry =
  * When an entry of an earlier term counts: when one of the leader's own term behind it does, as Raft has it; or as soon as a majority has
  * it, which sounds right and loses data.
  */
-export type OlderEntries = 'with one of the new term' | 'as soon as a majority has it';
+export type CommitRule = 'with one of the new term' | 'as soon as a majority has it';
 
 export interface RaftOptions {
   /** The names of all, this one included. */
   readonly servers: readonly string[];
-  readonly olderEntries: OlderEntries;
+  readonly commitRule: CommitRule;
   /** Is told what a client is told: that this is done. */
-  readonly confirm: (value: string) => void;
+  readonly onCommit: (value: string) => void;
 }
 
-export class RaftServer implements Party<RaftLetter> {
-  private readonly place: Surroundings<RaftLetter, RaftEntry>;
+export class RaftServer implements ProtocolNode<RaftMessage> {
+  private readonly deps: NodeDependencies<RaftMessage, RaftPersistentRecord>;
   private readonly options: RaftOptions;
   private term = 0;
   /** For whom it has voted in this term. */
@@ -57,135 +57,138 @@ export class RaftServer implements Party<RaftLetter> {
   private isLeading = false;
   private readonly votes = new Set<string>();
   /** How much of the leader's log each server has. */
-  private readonly lengths = new Map<string, number>();
+  private readonly matchLengths = new Map<string, number>();
   /** Settles when it has done everything so far. One thing comes after the other: what it is writing is not on its disk yet. */
-  private done: Promise<void> = Promise.resolve();
+  private taskQueue: Promise<void> = Promise.resolve();
 
-  constructor(place: Surroundings<RaftLetter, RaftEntry>, options: RaftOptions) {
-    this.place = place;
+  constructor(deps: NodeDependencies<RaftMessage, RaftPersistentRecord>, options: RaftOptions) {
+    this.deps = deps;
     this.options = options;
-    for (const entry of place.kept) {
+    for (const entry of deps.recoveredEntries) {
       if (entry.kind === 'log') this.log = entry.log;
       else Object.assign(this, { term: entry.term, vote: entry.vote });
     }
   }
 
-  get doing(): string {
+  get status(): string {
     const log = this.log.map(({ term, value }) => `${value} (${term})`).join(', ') || 'nothing';
     return `${this.isLeading ? `leads in term ${this.term}` : `is in term ${this.term}`}, has ${log}`;
   }
 
   /** The term in which it leads; null: it does not. */
-  get leads(): number | null {
+  get leaderTerm(): number | null {
     return this.isLeading ? this.term : null;
   }
 
-  receive(from: string, letter: RaftLetter): void {
-    this.next(() => {
-      if (letter.kind === 'request vote') return this.hearCandidate(from, letter);
-      if (letter.kind === 'append') return this.append(from, letter);
-      if (letter.term !== this.term) return;
-      return letter.kind === 'vote' ? this.hearVote(from) : this.hearAppended(from, letter.length);
+  receive(from: string, message: RaftMessage): void {
+    this.enqueue(() => {
+      if (message.kind === 'request vote') return this.onRequestVote(from, message);
+      if (message.kind === 'append') return this.onAppendEntries(from, message);
+      if (message.term !== this.term) return;
+      return message.kind === 'vote' ? this.onVote(from) : this.onAppendReply(from, message.length);
     });
   }
 
   /** It has heard of no leader for a while, and wants to be one. */
-  stand(): void {
-    this.next(async () => {
-      await this.enter(this.term + 1, this.place.name);
+  startElection(): void {
+    this.enqueue(async () => {
+      await this.persistTermAndVote(this.term + 1, this.deps.name);
       this.votes.clear();
-      this.toOthers({ kind: 'request vote', term: this.term, ...this.end });
-      await this.hearVote(this.place.name);
+      this.broadcast({ kind: 'request vote', term: this.term, ...this.logPosition });
+      await this.onVote(this.deps.name);
     });
   }
 
   /** A client wants this in the log. Who does not lead does not hear it. */
   propose(value: string): void {
-    this.next(() => this.write(value));
+    this.enqueue(() => this.appendAsLeader(value));
   }
 
-  private next(work: () => Promise<void> | void): void {
-    this.done = this.done.then(work);
+  private enqueue(task: () => Promise<void> | void): void {
+    this.taskQueue = this.taskQueue.then(task);
   }
 
   /** Who has less than this server is not elected by it: what was committed is in the log of a majority, and so it is in the winner's. */
-  private async hearCandidate(from: string, candidate: RaftLetter & { kind: 'request vote' }): Promise<void> {
+  private async onRequestVote(from: string, candidate: RaftMessage & { kind: 'request vote' }): Promise<void> {
     if (candidate.term < this.term) return;
-    const { lastTerm, length } = this.end;
-    const hasAll = candidate.lastTerm > lastTerm || (candidate.lastTerm === lastTerm && candidate.length >= length);
+    const { lastTerm, length } = this.logPosition;
+    const isUpToDate = candidate.lastTerm > lastTerm || (candidate.lastTerm === lastTerm && candidate.length >= length);
     const vote = candidate.term > this.term ? null : this.vote;
-    await this.enter(candidate.term, vote === null && hasAll ? from : vote);
-    if (this.term === candidate.term && this.vote === from) this.place.send(from, { kind: 'vote', term: this.term });
+    await this.persistTermAndVote(candidate.term, vote === null && isUpToDate ? from : vote);
+    if (this.term === candidate.term && this.vote === from) this.deps.send(from, { kind: 'vote', term: this.term });
   }
 
-  private async hearVote(from: string): Promise<void> {
+  private async onVote(from: string): Promise<void> {
     this.votes.add(from);
     if (this.isLeading || !this.isMajority(this.votes.size)) return;
     this.isLeading = true;
-    this.lengths.clear();
-    if (this.options.olderEntries === 'with one of the new term') await this.write(`term ${this.term} begins`);
+    this.matchLengths.clear();
+    if (this.options.commitRule === 'with one of the new term') await this.appendAsLeader(`term ${this.term} begins`);
     else this.replicate();
   }
 
-  private async write(value: string): Promise<void> {
+  private async appendAsLeader(value: string): Promise<void> {
     if (!this.isLeading) return;
-    await this.keepLog([...this.log, { term: this.term, value }]);
+    await this.persistLog([...this.log, { term: this.term, value }]);
     this.replicate();
   }
 
   /** What this server has and the leader has not, it has to forget. */
-  private async append(from: string, { term, log, committed }: RaftLetter & { kind: 'append' }): Promise<void> {
+  private async onAppendEntries(
+    from: string,
+    { term, log, committed }: RaftMessage & { kind: 'append' },
+  ): Promise<void> {
     if (term < this.term) return;
-    if (term > this.term) await this.enter(term, null);
-    await this.keepLog(log);
+    if (term > this.term) await this.persistTermAndVote(term, null);
+    await this.persistLog(log);
     this.committedLength = Math.max(this.committedLength, committed);
-    this.place.send(from, { kind: 'appended', term, length: log.length });
+    this.deps.send(from, { kind: 'appended', term, length: log.length });
   }
 
-  private hearAppended(from: string, length: number): void {
+  private onAppendReply(from: string, length: number): void {
     if (!this.isLeading) return;
-    this.lengths.set(from, length);
-    this.commit();
+    this.matchLengths.set(from, length);
+    this.advanceCommitIndex();
   }
 
   /** The last entry that counts takes all before it along. */
-  private commit(): void {
-    const countsOlder = this.options.olderEntries === 'as soon as a majority has it';
+  private advanceCommitIndex(): void {
+    const commitsOlderTerms = this.options.commitRule === 'as soon as a majority has it';
     const last = this.log.findLastIndex(({ term }, index) => {
-      const having = [...this.lengths.values()].filter((length) => length > index);
-      return this.isMajority(having.length) && (term === this.term || countsOlder);
+      const replicas = [...this.matchLengths.values()].filter((length) => length > index);
+      return this.isMajority(replicas.length) && (term === this.term || commitsOlderTerms);
     });
-    for (const { value } of this.log.slice(this.committedLength, last + 1)) this.options.confirm(value);
+    for (const { value } of this.log.slice(this.committedLength, last + 1)) this.options.onCommit(value);
     this.committedLength = Math.max(this.committedLength, last + 1);
   }
 
   private replicate(): void {
-    this.lengths.set(this.place.name, this.log.length);
-    this.toOthers({ kind: 'append', term: this.term, log: this.log, committed: this.committedLength });
+    this.matchLengths.set(this.deps.name, this.log.length);
+    this.broadcast({ kind: 'append', term: this.term, log: this.log, committed: this.committedLength });
   }
 
-  private get end(): { readonly lastTerm: number; readonly length: number } {
+  private get logPosition(): { readonly lastTerm: number; readonly length: number } {
     return { lastTerm: this.log.at(-1)?.term ?? 0, length: this.log.length };
   }
 
-  private async enter(term: number, vote: string | null): Promise<void> {
+  private async persistTermAndVote(term: number, vote: string | null): Promise<void> {
     if (term > this.term) this.isLeading = false;
     if (term === this.term && vote === this.vote) return;
     this.term = term;
     this.vote = vote;
-    await this.place.keep({ kind: 'term', term, vote });
+    await this.deps.persist({ kind: 'term', term, vote });
   }
 
-  private async keepLog(log: readonly RaftLogEntry[]): Promise<void> {
+  private async persistLog(log: readonly RaftLogEntry[]): Promise<void> {
     this.log = log;
-    await this.place.keep({ kind: 'log', log });
+    await this.deps.persist({ kind: 'log', log });
   }
 
   private isMajority(count: number): boolean {
     return count > this.options.servers.length / 2;
   }
 
-  private toOthers(letter: RaftLetter): void {
-    for (const server of this.options.servers) if (server !== this.place.name) this.place.send(server, letter);
+  private broadcast(message: RaftMessage): void {
+    for (const server of this.options.servers) if (server !== this.deps.name) this.deps.send(server, message);
   }
 }

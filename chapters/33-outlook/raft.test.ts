@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { RaftTrial } from '#33-outlook/simulation/raft-cluster.js';
-import { PartiesRun, type PartiesScenario } from '#simulator/player/protocol-run.js';
-import { partiesScenarios } from '#simulator/player/protocol-scenarios.js';
+import { RaftCluster } from '#33-outlook/simulation/raft-cluster.js';
+import { ProtocolRun, type ProtocolScenario } from '#simulator/player/protocol-run.js';
+import { protocolScenarios } from '#simulator/player/protocol-scenarios.js';
 
 const NIGHTS = 150;
 const ROUNDS = 30;
@@ -9,30 +9,30 @@ const MOST_PAUSE_MS = 10;
 
 /** Leaders come and go, machines die and the network is cut; then all are there again. @returns what was confirmed and is gone */
 async function unluckyNight(seed: number): Promise<readonly string[]> {
-  const trial = new RaftTrial({ seed, servers: seed % 2 === 0 ? 3 : 5 });
-  const { parties, servers } = trial;
-  const { simulation } = parties;
+  const trial = new RaftCluster({ seed, servers: seed % 2 === 0 ? 3 : 5 });
+  const { nodes, servers } = trial;
+  const { simulation } = nodes;
   const { random } = simulation;
-  await parties.start();
+  await nodes.start();
   for (let round = 0; round < ROUNDS; round++) {
     const name = servers[random.integer(servers.length)] as string;
     const what = random.integer(10);
-    if (!parties.isRunning(name)) await simulation.settle(parties.restart(name));
-    else if (what < 4) trial.server(name)?.stand();
-    else if (what < 6) parties.crash(name);
-    else if (what === 6) parties.cutOff(name);
-    else if (what === 7) parties.heal();
+    if (!nodes.isRunning(name)) await simulation.settle(nodes.restart(name));
+    else if (what < 4) trial.server(name)?.startElection();
+    else if (what < 6) nodes.crash(name);
+    else if (what === 6) nodes.partition(name);
+    else if (what === 7) nodes.heal();
     for (const each of servers) {
       const server = trial.server(each);
-      if (server?.leads && random.chance(0.5)) server.propose(`batch=${round}`);
+      if (server?.leaderTerm && random.withProbability(0.5)) server.propose(`batch=${round}`);
     }
     await simulation.runFor(random.integer(MOST_PAUSE_MS));
   }
-  parties.heal();
-  for (const name of servers) if (!parties.isRunning(name)) await simulation.settle(parties.restart(name));
-  const termOf = (): number => Math.max(...servers.map((name) => trial.server(name)?.leads ?? 0));
+  nodes.heal();
+  for (const name of servers) if (!nodes.isRunning(name)) await simulation.settle(nodes.restart(name));
+  const termOf = (): number => Math.max(...servers.map((name) => trial.server(name)?.leaderTerm ?? 0));
   for (let before = termOf(), turn = 0; termOf() <= before; turn++) {
-    trial.server(servers[turn % servers.length] as string)?.stand();
+    trial.server(servers[turn % servers.length] as string)?.startElection();
     await simulation.runFor(100);
   }
   return trial.lost;
@@ -46,7 +46,7 @@ test.each([
   ['with one of the new term', 'batch=7 is paid, and stays so'],
   ['as soon as a majority has it', 'w1 was told that batch=7 is paid, and it is gone'],
 ])('when an older write counts %s: %s', async (choice, outcome) => {
-  const scenario = partiesScenarios['earlier-term'] as PartiesScenario;
-  const run = await PartiesRun.of(scenario, { seed: 1, choices: { 'an older write counts': choice } });
+  const scenario = protocolScenarios['earlier-term'] as ProtocolScenario;
+  const run = await ProtocolRun.of(scenario, { seed: 1, choices: { 'an older write counts': choice } });
   expect(run.outcome).toBe(outcome);
 });

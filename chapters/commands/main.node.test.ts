@@ -6,9 +6,9 @@ import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { diskPath, endingAfter, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
-import { GUARD_MS, type RunResult, runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { diskPath, exitStatusAfter, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
+import { HANG_TIMEOUT_MS, type RunResult, runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 const args = programArguments();
@@ -32,7 +32,7 @@ interface Started {
 
 /** Starts `zoowalk server`, and waits until it says that it serves clients. */
 function startZoowalk(...own: string[]): Promise<Started> {
-  const child = spawnTied(process.execPath, [...args, 'server', ...own], {
+  const child = spawnManaged(process.execPath, [...args, 'server', ...own], {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -50,7 +50,7 @@ function startZoowalk(...own: string[]): Promise<Started> {
   });
 }
 
-describe('zoowalk server', { timeout: GUARD_MS }, () => {
+describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
   test('without anything: keeps its data in ./zoowalk-data, says so, and stops when told to', async () => {
     const { child, port, greeting, exitCode } = await startZoowalk(
       '-DclientPort=0',
@@ -60,10 +60,10 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
     expect(greeting).toContain(`Data: ${diskPath(folder, 'zoowalk-data')}\n`);
     expect(greeting).toContain(`Try:  npx zoowalk cli -server localhost:${port}\n`);
     expect(greeting.split('\n').filter((line) => line.length > 80 && !line.startsWith('Data:'))).toEqual([]);
-    expect(await fourLetterWord(port, 'ruok')).toBe('imok');
+    expect(await sendFourLetterWord(port, 'ruok')).toBe('imok');
     expect(readFileSync(join(folder, 'zoowalk-data/.gitignore'), 'utf8')).toBe('*\n');
     child.kill('SIGTERM');
-    expect(await exitCode).toBe(endingAfter('SIGTERM').exitCode);
+    expect(await exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
   });
 
   test('with a zoo.cfg, which is read as ISO 8859-1', async () => {
@@ -74,7 +74,7 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
     expect(existsSync(join(folder, 'dätä'))).toBe(true);
     expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);
     child.kill('SIGINT');
-    expect(await exitCode).toBe(endingAfter('SIGINT').exitCode);
+    expect(await exitCode).toBe(exitStatusAfter('SIGINT').exitCode);
   });
 
   test.skipIf(isWindows)('takes two signals at once for one, as npm sends them', async () => {
@@ -97,7 +97,7 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
     await first.exitCode;
     const third = await startZoowalk('-DclientPort=0');
     third.child.kill('SIGTERM');
-    expect(await third.exitCode).toBe(endingAfter('SIGTERM').exitCode);
+    expect(await third.exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
     expect(readdirSync(join(folder, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'version-2']);
   });
 
@@ -126,7 +126,7 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
       { level: 'info', message: expect.stringMatching(/^Serving ZooKeeper clients on /) },
     ]);
     child.kill('SIGTERM');
-    expect(await exitCode).toBe(endingAfter('SIGTERM').exitCode);
+    expect(await exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
     const refused = await zoowalk('server', '--log-format=json', '-DtickTime=x');
     expect(refused).toMatchObject({ exitCode: 2, stdout: '' });
     expect(JSON.parse(refused.stderr)).toMatchObject({ level: 'error', message: expect.stringContaining('tickTime') });
@@ -139,7 +139,7 @@ describe('zoowalk server', { timeout: GUARD_MS }, () => {
   });
 });
 
-describe('what goes wrong is one line, and an exit code', { timeout: GUARD_MS }, () => {
+describe('what goes wrong is one line, and an exit code', { timeout: HANG_TIMEOUT_MS }, () => {
   test.each<[args: string[], exitCode: number, message: RegExp]>([
     [['server', 'nowhere.cfg'], 2, /^cannot read .+nowhere\.cfg: no such file or directory \(ENOENT\)\n$/],
     [['server', '-DtickTime=x'], 2, /^-DtickTime is "x", but must be a whole number from 1 to 107374182\n$/],
@@ -184,7 +184,7 @@ describe('what goes wrong is one line, and an exit code', { timeout: GUARD_MS },
   });
 });
 
-test('zoowalk --help and --version', { timeout: GUARD_MS }, async () => {
+test('zoowalk --help and --version', { timeout: HANG_TIMEOUT_MS }, async () => {
   const help = await zoowalk('--help');
   expect(help).toMatchObject({ exitCode: 0, stderr: '' });
   expect(help.stdout).toMatch(/^Usage: zoowalk .*\n {2}server .*run a server\n/s);

@@ -31,13 +31,13 @@ export async function main(args: readonly string[], version: string): Promise<vo
   const hidden = memberCommand(process.exit);
   for (const command of [...commands, hidden]) {
     program.addCommand(command.copyInheritedSettings(program), { hidden: command === hidden });
-    for (const part of command.commands) part.copyInheritedSettings(program);
+    for (const subcommand of command.commands) subcommand.copyInheritedSettings(program);
   }
   try {
     await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     // It has said what is wrong, or printed the help that was asked for.
-    process.exitCode = error.exitCode === 0 ? ExitCode.finished : ExitCode.invalidInvocation;
+    process.exitCode = error.exitCode === 0 ? ExitCode.success : ExitCode.invalidInvocation;
   }
 }

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import * as sources from '#index.node.js';
 import { describeServers } from '#testing/harness/describe-servers.js';
-import { installPacked, type PackedPackage, project, run } from '#testing/harness/packed-package.node.js';
+import { installPacked, type PackedPackage, project, runOrThrow } from '#testing/harness/packed-package.node.js';
 import { peersAreRequired } from '#testing/peers/peers.node.js';
-import { GUARD_MS, runProgram } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, runProgram } from '#testing/processes/child-process.node.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-loaders-'));
 let packed: PackedPackage;
@@ -76,15 +76,15 @@ describe('the package loads in', () => {
     ['vitest, as the site shows it', 'a.test.ts', shownTest('leader.test.ts'), tool('vitest'), 'run'],
     ['node:test, as the site shows it', 'a.mjs', shownTest('leader.test.mjs'), process.execPath, '--test', 'a.mjs'],
   ])('%s', async (_, file, program, command, ...args) => {
-    const { stdout, stderr } = await run(command, args, folderWith({ [file]: program }));
+    const { stdout, stderr } = await runOrThrow(command, args, folderWith({ [file]: program }));
     expect(`${stdout}${stderr}`).not.toMatch(/warning/i);
   });
 
   test('an ES module that esbuild has made of a whole program', async () => {
     const folder = folderWith({ 'a.ts': `${IMPORT}${USE}await use();` });
     const options = ['--bundle', '--platform=node', '--format=esm', '--outfile=whole.mjs'];
-    await run(tool('esbuild'), ['a.ts', ...options], folder);
-    await run(process.execPath, ['whole.mjs'], folder);
+    await runOrThrow(tool('esbuild'), ['a.ts', ...options], folder);
+    await runOrThrow(process.execPath, ['whole.mjs'], folder);
   });
 
   test('Jest, as it comes', async (context) => {
@@ -96,7 +96,7 @@ describe('the package loads in', () => {
       'shown-by-the-site.test.js': shownTest('leader.test.js'),
       'package.json': '{ "private": true }',
     });
-    const { stderr } = await run(process.execPath, [jest.program], folder);
+    const { stderr } = await runOrThrow(process.execPath, [jest.program], folder);
     expect(stderr).toContain('2 passed, 2 total');
     expect(stderr).not.toContain('did not exit');
   });
@@ -115,7 +115,7 @@ async function installJest(): Promise<{ program: string; missing: string | null 
   writeFileSync(join(folder, 'package.json'), '{ "private": true }');
   // The date fixes the versions of Jest and of all its dependencies.
   const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', 'jest@30'];
-  const { exitCode, stderr } = await runProgram('npm', install, { cwd: folder, guardMs: 2 * GUARD_MS });
+  const { exitCode, stderr } = await runProgram('npm', install, { cwd: folder, timeoutMs: 2 * HANG_TIMEOUT_MS });
   return { program, missing: exitCode === 0 ? null : stderr };
 }
 
@@ -129,7 +129,7 @@ describe('the program that README.md shows', () => {
       const address = `127.0.0.1:${running.port}`;
       const folder = folderWith({ 'payout.mjs': program });
       const pay = async (): Promise<string[]> => {
-        const { stdout, stderr } = await run(process.execPath, ['payout.mjs', address], folder);
+        const { stdout, stderr } = await runOrThrow(process.execPath, ['payout.mjs', address], folder);
         expect(stderr).toBe('');
         return stdout.trimEnd().split('\n');
       };
@@ -155,7 +155,7 @@ test('an ensemble runs in processes that are made of the package', async () => {
     console.log(await client.create('/a'));
     await client.close();
     await zoo.close();`;
-  const { stdout } = await run(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
+  const { stdout } = await runOrThrow(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
   expect(stdout).toBe('/a\n');
 });
 
@@ -165,7 +165,7 @@ test('import and require give the same classes, and every name', async () => {
     import * as imported from 'zoowalk';
     const required = createRequire(import.meta.url)('zoowalk');
     console.log(Object.keys(required).filter((name) => required[name] === imported[name]).join());`;
-  const { stdout } = await run(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
+  const { stdout } = await runOrThrow(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
   expect(stdout.trim().split(',').sort()).toEqual(Object.keys(sources).sort());
 });
 
@@ -226,12 +226,12 @@ describe('its types satisfy a strict program, which runs, in TypeScript with', (
       writeFileSync(join(folderOf(options), `a.${extension}`), PROGRAM);
       writeFileSync(join(folderOf(options), 'tsconfig.json'), JSON.stringify(config));
     }
-    await run(tool('tsc'), ['--build', ...cases.map(folderOf)], packed.consumer);
+    await runOrThrow(tool('tsc'), ['--build', ...cases.map(folderOf)], packed.consumer);
   });
 
   test.each(cases)('module $module, moduleResolution $moduleResolution: a .$extension file', async (options) => {
     const compiled = `a.${options.extension.replace('ts', 'js')}`;
-    const { stdout } = await run(process.execPath, [compiled], folderOf(options));
+    const { stdout } = await runOrThrow(process.execPath, [compiled], folderOf(options));
     expect(stdout).toBe('/job-0000000000 x 0 /a check true\n');
   });
 });

@@ -19,8 +19,8 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { installPacked, type PackedPackage, project, run } from '#testing/harness/packed-package.node.js';
-import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { installPacked, type PackedPackage, project, runOrThrow } from '#testing/harness/packed-package.node.js';
+import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-packaging-'));
 let packed: PackedPackage;
@@ -73,18 +73,18 @@ test('npm ci builds dist/ in a checkout', async () => {
   writeFileSync(join(checkout, 'package.json'), JSON.stringify({ name, version: '1.0.0', scripts }));
   const lock = { name, version: '1.0.0', lockfileVersion: 3, packages: { '': { name, version: '1.0.0' } } };
   writeFileSync(join(checkout, 'package-lock.json'), JSON.stringify(lock));
-  await run('npm', ['ci', '--offline'], checkout);
+  await runOrThrow('npm', ['ci', '--offline'], checkout);
   expect(existsSync(join(checkout, 'dist'))).toBe(true);
 });
 
 test('the command can be executed by its path, from any folder', async () => {
   const bundle = join(packed.installed, 'dist/zoowalk.js');
   expect(statSync(bundle).mode & 0o111).toBe(0o111);
-  expect((await run(bundle, ['--version'], tmpdir())).stdout).toBe(`${manifest.version}\n`);
+  expect((await runOrThrow(bundle, ['--version'], tmpdir())).stdout).toBe(`${manifest.version}\n`);
 });
 
 test('npx zoowalk server serves, and stops when npx is ended', async () => {
-  const child = spawnTied('npx', ['zoowalk', 'server', '-DclientPort=0'], {
+  const child = spawnManaged('npx', ['zoowalk', 'server', '-DclientPort=0'], {
     cwd: packed.consumer,
     stdio: ['ignore', 'pipe', 'inherit'],
   });

@@ -4,23 +4,23 @@ import type { Disk } from '#00-introduction/world.js';
 import { parentDirectory } from '#runtime/disk-path.js';
 
 /** Behind the name, until the file is whole. */
-const UNFINISHED = '.unfinished';
+const TEMP_SUFFIX = '.unfinished';
 
 /**
  * Returns when the new content is durable.
- * @param asSecretAs as for `Disk.open`
+ * @param permissionsFrom as for `Disk.open`
  * @throws {DiskError} the old file is still there, or the new one
  */
-export function replaceFile(disk: Disk, path: string, bytes: Uint8Array, asSecretAs?: string): void {
-  const unfinished = `${path}${UNFINISHED}`;
-  const file = disk.open(unfinished, 'create', asSecretAs);
+export function replaceFile(disk: Disk, path: string, bytes: Uint8Array, permissionsFrom?: string): void {
+  const tempPath = `${path}${TEMP_SUFFIX}`;
+  const file = disk.open(tempPath, 'create', permissionsFrom);
   try {
     file.writeNow(bytes, 0);
     file.syncNow();
   } finally {
     file.close();
   }
-  disk.rename(unfinished, path);
+  disk.rename(tempPath, path);
   disk.syncDirectory(parentDirectory(path));
 }
 
@@ -29,9 +29,9 @@ export async function replaceFileAsync(
   disk: Disk,
   path: string,
   bytes: Uint8Array,
-  asSecretAs?: string,
+  permissionsFrom?: string,
 ): Promise<void> {
-  await disk.renameAsync(await writeUnfinished(disk, path, bytes, asSecretAs), path);
+  await disk.renameAsync(await writeTempFile(disk, path, bytes, permissionsFrom), path);
   await disk.syncDirectoryAsync(parentDirectory(path));
 }
 
@@ -40,12 +40,12 @@ export async function replaceFileAsync(
  * @throws {DiskError} (as a rejection) it could not
  */
 export async function probeReplacement(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
-  await disk.removeAsync(await writeUnfinished(disk, path, bytes));
+  await disk.removeAsync(await writeTempFile(disk, path, bytes));
 }
 
 /** @returns the path of the temporary file */
-async function writeUnfinished(disk: Disk, path: string, bytes: Uint8Array, asSecretAs?: string): Promise<string> {
-  const file = await disk.openAsync(`${path}${UNFINISHED}`, 'create', asSecretAs);
+async function writeTempFile(disk: Disk, path: string, bytes: Uint8Array, permissionsFrom?: string): Promise<string> {
+  const file = await disk.openAsync(`${path}${TEMP_SUFFIX}`, 'create', permissionsFrom);
   try {
     await file.write(bytes, 0);
     await file.sync();

@@ -5,21 +5,21 @@
  *
  * @returns what the call returns; a rejection when it throws
  */
-export function withStackOfCaller<T>(call: () => Promise<T>): Promise<T> {
+export function withCallerStack<T>(call: () => Promise<T>): Promise<T> {
   try {
-    return call().catch(throwFromHere);
+    return call().catch(rethrowWithCurrentStack);
   } catch (error) {
-    return Promise.reject(withStackFromHere(error));
+    return Promise.reject(captureStack(error));
   }
 }
 
 /** V8 knows who waits for the promise to which this belongs. */
-function throwFromHere(error: unknown): never {
-  throw withStackFromHere(error);
+function rethrowWithCurrentStack(error: unknown): never {
+  throw captureStack(error);
 }
 
-function withStackFromHere(error: unknown): unknown {
+function captureStack(error: unknown): unknown {
   // Not every browser has it.
-  if (error instanceof Error) Error.captureStackTrace?.(error, withStackFromHere);
+  if (error instanceof Error) Error.captureStackTrace?.(error, captureStack);
   return error;
 }

@@ -3,7 +3,7 @@ import type { Buffer } from 'node:buffer';
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import { InstantDisk } from '#runtime/instant-disk.js';
 
-export class ReadOnlyDisk extends InstantDisk implements Disk {
+export class DryRunDisk extends InstantDisk implements Disk {
   private readonly disk: Disk;
   /** Where a file really is that seems to have been renamed; null for a path that seems to be gone. */
   private readonly moved = new Map<string, string | null>();
@@ -29,8 +29,8 @@ export class ReadOnlyDisk extends InstantDisk implements Disk {
   }
 
   open(path: string, mode: 'read' | 'write' | 'create'): DiskFile {
-    if (mode === 'create') return new UnwrittenFile(path, null);
-    return new UnwrittenFile(path, this.disk.open(this.realPath(path), 'read'));
+    if (mode === 'create') return new DryRunFile(path, null);
+    return new DryRunFile(path, this.disk.open(this.realPath(path), 'read'));
   }
 
   readFile(path: string): Buffer {
@@ -59,7 +59,7 @@ export class ReadOnlyDisk extends InstantDisk implements Disk {
   }
 }
 
-class UnwrittenFile implements DiskFile {
+class DryRunFile implements DiskFile {
   readonly path: string;
   /** Null: it is not there, and was to be made. */
   private readonly file: DiskFile | null;

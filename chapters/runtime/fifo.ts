@@ -34,7 +34,7 @@ export class Fifo<T> {
     if (this.head === this.items.length) {
       this.items.length = 0;
       this.head = 0;
-    } else if (this.head >= COMPACT_AT && this.head * 2 >= this.items.length) {
+    } else if (this.head >= COMPACTION_THRESHOLD && this.head * 2 >= this.items.length) {
       this.items = this.items.slice(this.head);
       this.head = 0;
     }
@@ -42,4 +42,4 @@ export class Fifo<T> {
   }
 }
 
-const COMPACT_AT = 1024;
+const COMPACTION_THRESHOLD = 1024;

@@ -21,12 +21,12 @@ export class LatencyHistogram {
   private total = 0;
   private largestUs = 0;
 
-  /** Counts `times` equal latencies. Longer ones than 214 s count as 214 s. */
-  record(latencyUs: number, times = 1): void {
+  /** Counts `occurrences` equal latencies. Longer ones than 214 s count as 214 s. */
+  record(latencyUs: number, occurrences = 1): void {
     const ticks = Math.min(MAX_TICKS, Math.max(0, Math.round(latencyUs * TICKS_PER_US)));
     const bucket = bucketOf(ticks);
-    this.counters[bucket] = (this.counters[bucket] as number) + times;
-    this.total += times;
+    this.counters[bucket] = (this.counters[bucket] as number) + occurrences;
+    this.total += occurrences;
     if (latencyUs > this.largestUs) this.largestUs = latencyUs;
   }
 
@@ -55,10 +55,10 @@ export class LatencyHistogram {
    */
   percentileUs(percent: number): number {
     const rank = Math.max(1, Math.ceil((percent / 100) * this.total));
-    let seen = 0;
+    let cumulativeCount = 0;
     for (let bucket = 0; bucket < BUCKETS; bucket++) {
-      seen += this.counters[bucket] as number;
-      if (seen >= rank) return Math.min(highestTicksOf(bucket) / TICKS_PER_US, this.largestUs);
+      cumulativeCount += this.counters[bucket] as number;
+      if (cumulativeCount >= rank) return Math.min(highestTicksOf(bucket) / TICKS_PER_US, this.largestUs);
     }
     return this.largestUs;
   }

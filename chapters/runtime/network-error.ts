@@ -1,11 +1,11 @@
 /** What the network's failures are called in plain words, the same in the real and in the simulated world. */
 import { type Address, NetworkError } from '#00-introduction/world.js';
 
-const UNKNOWN_SIGNER = 'its certificate is signed by nobody who is known here';
+const UNKNOWN_ISSUER = 'its certificate is signed by nobody who is known here';
 const NO_TLS = 'no TLS came about; does the server have it at this port?';
 const NO_CERTIFICATE = 'it wants a certificate that shows who we are';
 
-const PLAIN_WORDS: Readonly<Record<string, string>> = {
+const ERROR_MESSAGES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied; ports below 1024 need a privilege',
   EADDRINUSE: 'the port is in use by another program',
   EADDRNOTAVAIL: 'this machine has no such address',
@@ -19,11 +19,11 @@ const PLAIN_WORDS: Readonly<Record<string, string>> = {
   // Of TLS.
   CERT_HAS_EXPIRED: 'its certificate is not valid any more',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet; are the clocks right?',
-  DEPTH_ZERO_SELF_SIGNED_CERT: UNKNOWN_SIGNER,
-  SELF_SIGNED_CERT_IN_CHAIN: UNKNOWN_SIGNER,
-  UNABLE_TO_GET_ISSUER_CERT: UNKNOWN_SIGNER,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNKNOWN_SIGNER,
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_SIGNER,
+  DEPTH_ZERO_SELF_SIGNED_CERT: UNKNOWN_ISSUER,
+  SELF_SIGNED_CERT_IN_CHAIN: UNKNOWN_ISSUER,
+  UNABLE_TO_GET_ISSUER_CERT: UNKNOWN_ISSUER,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNKNOWN_ISSUER,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_ISSUER,
   ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another host',
   EPROTO: NO_TLS,
   ERR_SSL_WRONG_VERSION_NUMBER: NO_TLS,
@@ -35,11 +35,11 @@ const PLAIN_WORDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * @param what what was tried, and with whom: `cannot connect to db:2181`
- * @param otherwise what to say about a code that has no plain words here
+ * @param context what was tried, and with whom: `cannot connect to db:2181`
+ * @param fallback what to say about a code that has no plain words here
  */
-export function networkError(code: string, what: string, otherwise = 'it failed'): NetworkError {
-  return new NetworkError(code, `${what}: ${PLAIN_WORDS[code] ?? otherwise} (${code})`);
+export function networkError(code: string, context: string, fallback = 'it failed'): NetworkError {
+  return new NetworkError(code, `${context}: ${ERROR_MESSAGES[code] ?? fallback} (${code})`);
 }
 
 /** "Every address of this machine": true where it was written, useless everywhere else. */
@@ -51,6 +51,6 @@ export function isWildcard(host: string): boolean {
 export const isLoopback = (host: string): boolean => /^(?:localhost|127\..*|(?:0*:)+0*1)$/i.test(host);
 
 /** `host:port`, with brackets around an IPv6 host, and `*` for every address of this machine. */
-export function addressText({ host, port }: Address): string {
+export function formatAddress({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host || '*'}:${port}`;
 }

@@ -11,28 +11,28 @@ import {
   NetworkError,
 } from '#00-introduction/world.js';
 
-const TURNED_AWAY: ConnectionHandler = { data: () => {}, closed: () => {} };
+const NOOP_HANDLER: ConnectionHandler = { data: () => {}, closed: () => {} };
 
-export class CuttableNetwork implements Network {
+export class PartitionableNetwork implements Network {
   private readonly network: Network;
   private readonly connections = new Set<Connection>();
-  private isCut = false;
+  private partitioned = false;
 
   constructor(network: Network) {
     this.network = network;
   }
 
-  get isCutOff(): boolean {
-    return this.isCut;
+  get isPartitioned(): boolean {
+    return this.partitioned;
   }
 
-  cutOff(): void {
-    this.isCut = true;
+  partition(): void {
+    this.partitioned = true;
     for (const connection of this.connections) connection.destroy();
   }
 
   heal(): void {
-    this.isCut = false;
+    this.partitioned = false;
   }
 
   listen(address: Address, accept: (connection: Connection) => void, backlog?: number): Promise<Listener> {
@@ -42,33 +42,33 @@ export class CuttableNetwork implements Network {
   connect(address: Address, handler: ConnectionHandler): Connection {
     const connection: Connection = this.network.connect(
       address,
-      this.watched(handler, () => connection),
+      this.wrapHandler(handler, () => connection),
     );
     this.connections.add(connection);
-    if (this.isCut) connection.destroy();
+    if (this.partitioned) connection.destroy();
     return connection;
   }
 
   private accept(connection: Connection, accept: (connection: Connection) => void): void {
-    if (this.isCut) {
-      connection.setHandler(TURNED_AWAY);
+    if (this.partitioned) {
+      connection.setHandler(NOOP_HANDLER);
       connection.destroy();
       return;
     }
     this.connections.add(connection);
     const setHandler = connection.setHandler.bind(connection);
-    connection.setHandler = (handler) => setHandler(this.watched(handler, () => connection));
+    connection.setHandler = (handler) => setHandler(this.wrapHandler(handler, () => connection));
     accept(connection);
   }
 
-  private watched(handler: ConnectionHandler, connection: () => Connection): ConnectionHandler {
+  private wrapHandler(handler: ConnectionHandler, connection: () => Connection): ConnectionHandler {
     return {
       opened: () => handler.opened?.(),
       data: (chunk) => handler.data(chunk),
       drained: () => handler.drained?.(),
       closed: (error) => {
         this.connections.delete(connection());
-        handler.closed(error ?? (this.isCut ? new NetworkError('ENETDOWN', 'cut off from the network') : null));
+        handler.closed(error ?? (this.partitioned ? new NetworkError('ENETDOWN', 'cut off from the network') : null));
       },
     };
   }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { RecentHistogram } from '#runtime/sliding-window-histogram.js';
+import { SlidingWindowHistogram } from '#runtime/sliding-window-histogram.js';
 
 const MINUTE_MS = 60_000;
 
 test('percentiles are those of the last minutes, whatever was before', () => {
-  const spread = new RecentHistogram();
+  const spread = new SlidingWindowHistogram();
   expect(spread.percentiles([50], 0)).toEqual([Number.NaN]);
   // A bad night.
   spread.record(1000, 1_000_000, 0);
@@ -22,7 +22,7 @@ test('percentiles are those of the last minutes, whatever was before', () => {
 });
 
 test('what is reset has said nothing', () => {
-  const spread = new RecentHistogram();
+  const spread = new SlidingWindowHistogram();
   spread.record(5, 1, 0);
   spread.reset();
   expect(spread.percentiles([50], 0)).toEqual([Number.NaN]);

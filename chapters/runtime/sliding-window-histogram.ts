@@ -8,17 +8,17 @@ import { LatencyHistogram } from '#runtime/latency-histogram.js';
 
 const PERIOD_MS = 300_000;
 
-export class RecentHistogram {
+export class SlidingWindowHistogram {
   /** Of this period and of the one before; null when nothing came. */
-  private present: LatencyHistogram | null = null;
-  private earlier: LatencyHistogram | null = null;
+  private current: LatencyHistogram | null = null;
+  private previous: LatencyHistogram | null = null;
   private endMs = Number.NEGATIVE_INFINITY;
 
-  /** @param times how often it came @param nowMs monotonic */
-  record(value: number, times: number, nowMs: number): void {
-    if (nowMs >= this.endMs) this.beginPeriod(nowMs);
-    this.present ??= new LatencyHistogram();
-    this.present.record(value * 1000, times);
+  /** @param occurrences how often it came @param nowMs monotonic */
+  record(value: number, occurrences: number, nowMs: number): void {
+    if (nowMs >= this.endMs) this.rotate(nowMs);
+    this.current ??= new LatencyHistogram();
+    this.current.record(value * 1000, occurrences);
   }
 
   /**
@@ -26,20 +26,20 @@ export class RecentHistogram {
    * @returns for each the value that so many did not exceed; `NaN` when nothing came
    */
   percentiles(percents: readonly number[], nowMs: number): number[] {
-    if (nowMs >= this.endMs) this.beginPeriod(nowMs);
-    const all = new LatencyHistogram();
-    for (const part of [this.present, this.earlier]) if (part) all.add(part);
-    return percents.map((percent) => (all.count === 0 ? Number.NaN : all.percentileUs(percent) / 1000));
+    if (nowMs >= this.endMs) this.rotate(nowMs);
+    const merged = new LatencyHistogram();
+    for (const part of [this.current, this.previous]) if (part) merged.add(part);
+    return percents.map((percent) => (merged.count === 0 ? Number.NaN : merged.percentileUs(percent) / 1000));
   }
 
   reset(): void {
-    this.present = null;
-    this.earlier = null;
+    this.current = null;
+    this.previous = null;
   }
 
-  private beginPeriod(nowMs: number): void {
-    this.earlier = nowMs < this.endMs + PERIOD_MS ? this.present : null;
-    this.present = null;
+  private rotate(nowMs: number): void {
+    this.previous = nowMs < this.endMs + PERIOD_MS ? this.current : null;
+    this.current = null;
     this.endMs = nowMs + PERIOD_MS;
   }
 }

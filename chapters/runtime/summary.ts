@@ -3,7 +3,7 @@
  *
  * @apache metrics.Summary
  */
-import { RecentHistogram } from '#runtime/sliding-window-histogram.js';
+import { SlidingWindowHistogram } from '#runtime/sliding-window-histogram.js';
 
 export class Summary {
   count = 0;
@@ -12,15 +12,15 @@ export class Summary {
   min = 0;
   max = 0;
   /** How the values were spread lately; null where nobody asks for it. */
-  readonly spread: RecentHistogram | null;
+  readonly spread: SlidingWindowHistogram | null;
 
-  constructor(spread: RecentHistogram | null = null) {
+  constructor(spread: SlidingWindowHistogram | null = null) {
     this.spread = spread;
   }
 
   /** One that has a `spread`. */
   static spread(): Summary {
-    return new Summary(new RecentHistogram());
+    return new Summary(new SlidingWindowHistogram());
   }
 
   /** @param nowMs monotonic; needed for the `spread` */

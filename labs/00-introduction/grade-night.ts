@@ -4,10 +4,10 @@ import { PayoutWorker } from '#00-introduction/payout-worker.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { inWords } from '../runner/report/format-value.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
 /** As in the chapter: who is cut off hears of it after 5 s, and the server gives up on it after 10 s. */
 const SESSION_TIMEOUT_MS = 10_000;
@@ -40,7 +40,7 @@ export class PayoutNight {
         return zoo.transcript.entries.flatMap(shown);
       },
     };
-    attempt.watch({ simulation: zoo.simulation, transcript });
+    attempt.observe({ simulation: zoo.simulation, transcript });
     const night = await PayoutNight.begin(attempt, ['w1', 'w2', 'w3'], zoo);
     night.runAll();
     return { night, leader: await night.nextPayer() };
@@ -50,13 +50,13 @@ export class PayoutNight {
   static async begin(
     attempt: Attempt,
     names: readonly string[],
-    zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK }),
+    zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK }),
   ): Promise<PayoutNight> {
     const night = new PayoutNight(attempt, zoo);
     await zoo.settle(zoo.start());
     for (const name of names) {
       const client = await zoo.settle(zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }));
-      night.clients.set(name, inWords(client, 'zoo'));
+      night.clients.set(name, withDisplayName(client, 'zoo'));
     }
     await zoo.settle(night.client('w1').create('/payout'));
     return night;
@@ -64,7 +64,7 @@ export class PayoutNight {
 
   /** A worker whose methods are called one by one. */
   worker(name: string): PayoutWorker {
-    return this.attempt.make(name, PayoutWorker, name, this.client(name));
+    return this.attempt.construct(name, PayoutWorker, name, this.client(name));
   }
 
   settle<T>(promise: Promise<T>): Promise<T> {
@@ -92,26 +92,26 @@ export class PayoutNight {
 
   /** Its machine loses power. */
   dies(name: string): void {
-    this.attempt.did(`${name} loses its power`);
+    this.attempt.record(`${name} loses its power`);
     this.zoo.simulation.machine(name).crash();
   }
 
   /** It goes on, but nothing reaches it any more. */
   isCutOff(name: string): void {
-    this.attempt.did(`${name} is cut off from the server`);
+    this.attempt.record(`${name} is cut off from the server`);
     this.zoo.simulation.network.isolate(name);
   }
 
   /** Its program ends in good order. */
   async ends(name: string): Promise<void> {
-    this.attempt.did(`the program of ${name} ends`);
+    this.attempt.record(`the program of ${name} ends`);
     await this.zoo.settle(this.client(name).close());
   }
 
   /** Somebody does it with a shell. */
   async deleteNode(path: string): Promise<void> {
     const shell = await this.zoo.settle(this.zoo.connect('shell'));
-    this.attempt.did(`somebody deletes ${path}`);
+    this.attempt.record(`somebody deletes ${path}`);
     await this.zoo.settle(shell.delete(path));
   }
 
@@ -133,7 +133,7 @@ export class PayoutNight {
     const known = this.payers.length;
     await this.goOn(PATIENCE_MS, () => this.payers.length > known);
     return (
-      this.payers[known] ?? this.attempt.wrong('one of them', 'nobody', `who pays in the next ${PATIENCE_MS / 1000} s`)
+      this.payers[known] ?? this.attempt.fail('one of them', 'nobody', `who pays in the next ${PATIENCE_MS / 1000} s`)
     );
   }
 
@@ -160,9 +160,9 @@ export class PayoutNight {
     this.paymentCount++;
     const payer = this.payers.at(-1);
     if (name === payer) return;
-    this.attempt.did(`${name} pays`);
+    this.attempt.record(`${name} pays`);
     if (this.payers.includes(name))
-      this.complain ??= () => this.attempt.wrong(`${payer}`, `${payer} and ${name}`, 'who pays now');
+      this.complain ??= () => this.attempt.fail(`${payer}`, `${payer} and ${name}`, 'who pays now');
     this.payers.push(name);
   }
 }

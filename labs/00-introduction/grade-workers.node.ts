@@ -3,11 +3,11 @@ import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { spawnTied } from '#testing/processes/child-process.node.js';
-import { endWithReader, terminalPaint } from '../runner/report/terminal.node.js';
+import { spawnManaged } from '#testing/processes/child-process.node.js';
+import { exitOnBrokenPipe, terminalTheme } from '../runner/report/terminal.node.js';
 
-endWithReader();
-export const paint = terminalPaint({ ascii: process.argv.includes('--ascii') });
+exitOnBrokenPipe();
+export const paint = terminalTheme({ ascii: process.argv.includes('--ascii') });
 
 /**
  * @param program a file beside this one
@@ -20,7 +20,7 @@ export function startWorker(
   onLine = (): void => {},
 ): ChildProcess {
   const path = fileURLToPath(new URL(program, import.meta.url));
-  const worker = spawnTied(process.execPath, [...process.execArgv, path, name, ...args], {
+  const worker = spawnManaged(process.execPath, [...process.execArgv, path, name, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   createInterface({ input: worker.stdout as Readable }).on('line', (line) => {

@@ -1,6 +1,6 @@
 /** The checks of lab 0, in the order of the text. Each unit check needs only gaps up to its own. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { isCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { simulated, unit } from '../runner/checks/checks.node.js';
 import { PayoutNight } from './grade-night.js';
 
@@ -37,7 +37,7 @@ unit({ gap: '00.1', name: 'any other error is thrown again', invariant: SOMEBODY
       .worker('w1')
       .tryToLead()
       .catch((error: unknown) => {
-        if (!isCode(error, ErrorCode.NoNode)) throw error;
+        if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
         return 'it throws NoNode';
       }),
   );
@@ -48,11 +48,11 @@ unit({ gap: '00.1', name: 'any other error is thrown again', invariant: SOMEBODY
 
 unit({ gap: '00.2', name: 'the next one leads when the first is gone', invariant: SOMEBODY_PAYS }, async (attempt) => {
   const night = await PayoutNight.begin(attempt, ['w1', 'w2']);
-  await night.settle(night.worker('w1').waitForTurn());
+  await night.settle(night.worker('w1').waitForLeadership());
   let isWaiting = true;
   const turn = night
     .worker('w2')
-    .waitForTurn()
+    .waitForLeadership()
     .finally(() => {
       isWaiting = false;
     });

@@ -7,13 +7,13 @@ export default defineLab({
   effortMinutes: [10, 15],
   after: [],
   points: 16,
-  isOfClient: true,
+  isClientSide: true,
   gaps: [
     {
       id: '00.1',
       title: 'Who is first leads',
       hints: [
-        'The line in the comment is nearly all of it. The path is `LEADER`, the data are `this.name`. When nothing is thrown, this worker leads.',
+        'The line in the comment is nearly all of it. The path is `LEADER_PATH`, the data are `this.name`. When nothing is thrown, this worker leads.',
         'Put `create` and `return true` into a `try`. In its `catch (error)`, return false if the node exists, and `throw error` if it is anything else.',
       ],
     },
@@ -29,8 +29,8 @@ export default defineLab({
       id: '00.3',
       title: 'Who is not sure stops',
       hints: [
-        'Who is cut off from ZooKeeper is told nothing, not even that somebody else leads now. What does `this.leads` say then?',
-        'Both have to be so: `this.leads`, and a status in which it would have heard.',
+        'Who is cut off from ZooKeeper is told nothing, not even that somebody else leads now. What does `this.isLeader` say then?',
+        'Both have to be so: `this.isLeader`, and a status in which it would have heard.',
       ],
     },
   ],

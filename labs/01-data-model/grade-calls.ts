@@ -6,7 +6,7 @@ import type { ACL } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import { CREATOR_ALL_ACL, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
 
 type TreeModule = typeof import('#01-data-model/data-tree.js');
@@ -50,13 +50,13 @@ interface Table {
   heard: string[];
 }
 
-export const TREE_GAME: Game<TreeModule, Table, Step> = {
-  begin: ({ DataTree }, attempt) => {
+export const TREE_GAME: ComparisonSpec<TreeModule, Table, Step> = {
+  setup: ({ DataTree }, attempt) => {
     const table: Table = { test: new TreeUnderTest(attempt, DataTree), heard: [] };
     table.test.tree.listener = listenerOf(table);
     return table;
   },
-  draw: (random) => {
+  generate: (random) => {
     const path = oneOf(random, [...FOLDERS, ...LEAVES]);
     return {
       call: oneOf(random, CALLS),
@@ -67,11 +67,11 @@ export const TREE_GAME: Game<TreeModule, Table, Step> = {
       at: 1 + random.integer(LATEST),
       count: oneOf(random, COUNTS),
       parentCVersion: random.integer(5) - 1,
-      paths: random.integer(4) === 0 ? null : LEAVES.filter(() => random.chance(1 / 2)),
+      paths: random.integer(4) === 0 ? null : LEAVES.filter(() => random.withProbability(1 / 2)),
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => {
+  apply: (table, step) => {
     table.heard = [];
     try {
       return play(table.test, step);
@@ -80,7 +80,7 @@ export const TREE_GAME: Game<TreeModule, Table, Step> = {
       throw error;
     }
   },
-  look: ({ test: { tree }, heard }) => {
+  observe: ({ test: { tree }, heard }) => {
     const numbers: Record<string, Record<string, unknown>> = {};
     for (const [path, node] of tree.entries()) {
       if (path.startsWith('/zookeeper')) continue;

@@ -128,7 +128,7 @@ class Ledger {
   private async check(path: string, when: string): Promise<void> {
     if (!this.nodes.has(path)) return;
     const stat = await this.attempt.zoo.settle(this.client.exists(path));
-    if (stat === null) this.attempt.wrong(`${path} is there`, 'it is not', `${path} ${when}`);
+    if (stat === null) this.attempt.fail(`${path} is there`, 'it is not', `${path} ${when}`);
     this.compare(path, stat, when);
   }
 
@@ -137,7 +137,7 @@ class Ledger {
     const wrong = (Object.keys(expected) as (keyof Numbers)[]).filter((name) => stat[name] !== expected[name]);
     if (wrong.length === 0) return;
     const text = (numbers: Numbers): string => wrong.map((name) => `${name} ${shownNumber(numbers[name])}`).join(', ');
-    this.attempt.wrong(text(expected), text(stat), `the Stat of ${path} ${when}`);
+    this.attempt.fail(text(expected), text(stat), `the Stat of ${path} ${when}`);
   }
 }
 

@@ -12,7 +12,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseLogName } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import type { ShownNode } from '#simulator/cluster/server/data-views.js';
+import type { NodeView } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { pick, shownNumber, shuffled } from './grade-clients.js';
 
@@ -42,17 +42,17 @@ export async function expectTheSameAfterRestart(attempt: SimulatedAttempt, work:
   for (const path of [...EARLY, '/large0', '/large1', '/large2', ...LATE]) {
     await zoo.settle(alice.create(path, path.startsWith('/large') ? new Uint8Array(LARGE_BYTES) : ''));
   }
-  attempt.did(`alice has created ${EARLY.join(', ')}, three large nodes, and then ${LATE.join(', ')}`);
+  attempt.record(`alice has created ${EARLY.join(', ')}, three large nodes, and then ${LATE.join(', ')}`);
   zoo.machine.disk.faults.writeMs = [10, 40];
   // Only the first snapshot counts. The next may follow at once, and is not finished when the server is killed.
   zoo.simulation.onEvent((event) => {
     if (snapshot === 'none' && event.kind === 'create' && event.path.includes('unfinished.snapshot')) {
       snapshot = 'begun';
-      attempt.did('a snapshot is begun');
+      attempt.record('a snapshot is begun');
     }
     if (snapshot === 'begun' && event.kind === 'rename' && event.path.includes('unfinished.snapshot')) {
       snapshot = 'done';
-      attempt.did('the snapshot is done');
+      attempt.record('the snapshot is done');
     }
   });
   await work({
@@ -62,7 +62,7 @@ export async function expectTheSameAfterRestart(attempt: SimulatedAttempt, work:
     isSnapshotDone: () => snapshot === 'done',
   });
   const before = zoo.nodes();
-  attempt.did('the server is killed, and starts again: it loads the snapshot, and replays the log on top of it');
+  attempt.record('the server is killed, and starts again: it loads the snapshot, and replays the log on top of it');
   await zoo.settle(zoo.restart());
   compare(attempt, before, zoo.nodes());
 }
@@ -111,7 +111,7 @@ export async function sessionsThatEnd({ attempt, clients, isSnapshotBegun, isSna
   if (!isSnapshotBegun()) throw new Error('no snapshot was begun');
   for (const client of others) {
     await zoo.simulation.runFor(1 + random.integer(15));
-    attempt.did('a client that has a node below each of the six closes its session');
+    attempt.record('a client that has a node below each of the six closes its session');
     await zoo.settle(client.close());
   }
   await zoo.simulation.runUntil(isSnapshotDone);
@@ -119,16 +119,16 @@ export async function sessionsThatEnd({ attempt, clients, isSnapshotBegun, isSna
 
 const MOST_BURSTS = 400;
 
-function compare(attempt: SimulatedAttempt, before: readonly ShownNode[], after: readonly ShownNode[]): void {
-  const paths = (nodes: readonly ShownNode[]): string[] => nodes.map(({ path }) => path);
+function compare(attempt: SimulatedAttempt, before: readonly NodeView[], after: readonly NodeView[]): void {
+  const paths = (nodes: readonly NodeView[]): string[] => nodes.map(({ path }) => path);
   attempt.equal(paths(after), paths(before), 'the paths after the restart');
   for (const [index, { path, stat, data }] of before.entries()) {
-    const now = after[index] as ShownNode;
+    const now = after[index] as NodeView;
     const wrong = (Object.keys(stat) as (keyof Stat)[]).filter((name) => stat[name] !== now.stat[name]);
     const text = (numbers: Stat): string => wrong.map((name) => `${name} ${shownNumber(numbers[name])}`).join(', ');
     if (wrong.length > 0) {
       const why = wrong.includes('pzxid') ? ` (transaction ${transaction(attempt, stat.pzxid)})` : '';
-      attempt.wrong(text(stat) + why, text(now.stat), `the Stat of ${path} after the restart`);
+      attempt.fail(text(stat) + why, text(now.stat), `the Stat of ${path} after the restart`);
     }
     attempt.equal(now.data?.length, data?.length, `the data of ${path} after the restart`);
   }

@@ -30,9 +30,9 @@ export class TreeUnderTest {
   restore(path: string, numbers: Numbers = {}, data: string | null = ''): DataNode {
     const given = Object.entries(numbers).map(([name, value]) => `${name} ${shown(name, value)}`);
     const text = `${data === null ? 'no data' : `the data '${data}'`}${given.map((each) => `, ${each}`).join('')}`;
-    this.attempt.did(`a snapshot brings ${path} with ${text}`);
+    this.attempt.record(`a snapshot brings ${path} with ${text}`);
     const stat = { ...newStat(zxid(0n), 0, NO_SESSION), ...withZxids(numbers) };
-    const node = new DataNode(data === null ? null : Buffer.from(data), this.tree.acls.use(null), stat);
+    const node = new DataNode(data === null ? null : Buffer.from(data), this.tree.acls.acquire(null), stat);
     this.tree.restoreNode(path, node);
     return node;
   }
@@ -43,7 +43,7 @@ export class TreeUnderTest {
   ): DataNode {
     this.lastZxid = at;
     const whose = owner === NO_SESSION ? '' : `, ephemeralOwner 0x${hex(owner)}`;
-    this.attempt.did(
+    this.attempt.record(
       `createNode('${path}', '${data}', …) in transaction ${at}${whose}, with parentCVersion ${parentCVersion}`,
     );
     const stat = newStat(zxid(BigInt(at)), at * 1000, owner);
@@ -52,7 +52,7 @@ export class TreeUnderTest {
 
   setData(path: string, data: string | null, version: number): DataNode {
     const at = ++this.lastZxid;
-    this.attempt.did(
+    this.attempt.record(
       `setData('${path}', ${data === null ? 'null' : `'${data}'`}, …) to version ${version} in transaction ${at}`,
     );
     const bytes = data === null ? null : Buffer.from(data);
@@ -61,20 +61,20 @@ export class TreeUnderTest {
 
   setAcl(path: string, acl: ACL[] | null, aversion: number): DataNode {
     this.lastZxid++;
-    this.attempt.did(`setAcl('${path}', …) to aversion ${aversion} in transaction ${this.lastZxid}`);
+    this.attempt.record(`setAcl('${path}', …) to aversion ${aversion} in transaction ${this.lastZxid}`);
     return this.tree.setAcl(path, acl, aversion);
   }
 
   delete(path: string, at = this.lastZxid + 1): void {
     this.lastZxid = at;
-    this.attempt.did(`deleteNode('${path}') in transaction ${at}`);
+    this.attempt.record(`deleteNode('${path}') in transaction ${at}`);
     this.tree.deleteNode(path, zxid(BigInt(at)));
   }
 
   killSession(owner: SessionId, paths: readonly string[] | null): string[] {
     const at = ++this.lastZxid;
     const named = paths === null ? 'null' : `[${paths.join(', ')}]`;
-    this.attempt.did(`killSession(0x${hex(owner)}, ${named}) in transaction ${at}`);
+    this.attempt.record(`killSession(0x${hex(owner)}, ${named}) in transaction ${at}`);
     return this.tree.killSession(owner, paths, zxid(BigInt(at)));
   }
 
@@ -83,13 +83,13 @@ export class TreeUnderTest {
   /** Expects some of the numbers that a client is told, or all. */
   expectStat(path: string, expected: Numbers): void {
     const node = this.tree.get(path);
-    if (node === undefined) this.attempt.wrong(`a node ${path}`, 'there is none');
+    if (node === undefined) this.attempt.fail(`a node ${path}`, 'there is none');
     const stat = this.tree.stat(node);
     const wrong = Object.entries(withZxids(expected)).filter(([name, value]) => stat[name as keyof Stat] !== value);
     if (wrong.length === 0) return;
     const text = (numberOf: (name: string) => unknown): string =>
       wrong.map(([name]) => `${name} ${shown(name, numberOf(name))}`).join(', ');
-    this.attempt.wrong(
+    this.attempt.fail(
       text((name) => expected[name as keyof Stat]),
       text((name) => stat[name as keyof Stat]),
       `the Stat of ${path}`,
@@ -110,10 +110,10 @@ export class TreeUnderTest {
     } catch (error) {
       if (!(error instanceof KeeperException)) throw error;
       if (error.code !== code)
-        this.attempt.wrong(`KeeperException ${name}`, `KeeperException ${errorCodeName(error.code)}`);
+        this.attempt.fail(`KeeperException ${name}`, `KeeperException ${errorCodeName(error.code)}`);
       return;
     }
-    this.attempt.wrong(`KeeperException ${name}`, 'no error');
+    this.attempt.fail(`KeeperException ${name}`, 'no error');
   }
 }
 

@@ -52,7 +52,7 @@ export default [
     name: 'a node comes, changes and goes at the same cost, however many brothers it has',
     invariant: 'What is done for one node does not depend on how many others there are.',
     points: 2,
-    of: 'nodes',
+    unit: 'nodes',
     sizes: [250, 1000, 4000],
     limit: 1.5,
     prepare: (size) => {
@@ -72,7 +72,7 @@ export default [
     name: 'a session ends at the same cost, however many nodes others have',
     invariant: 'What is done for one session does not depend on how many others there are.',
     points: 2,
-    of: 'nodes of others',
+    unit: 'nodes of others',
     sizes: [250, 2000, 16_000],
     limit: 0.5,
     prepare: (size) => {

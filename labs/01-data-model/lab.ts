@@ -24,7 +24,7 @@ export default defineLab({
         'First the parent: without it nothing may happen. `require` throws what is asked for.',
         'The trace in the parent has two numbers and one condition for both. Set neither of them when the parent has this cversion already.',
         'If the node is there, it is a replay. The parent may still need its trace, so leave it before you look whether the node is there. Then give the node its list of rights, and throw NodeExists.',
-        '`acls.use` gives the number of a list for a new DataNode. `insert` does the rest. The listener comes last, with the list of the node and the list of its parent.',
+        '`acls.acquire` gives the number of a list for a new DataNode. `insert` does the rest. The listener comes last, with the list of the node and the list of its parent.',
       ],
     },
     {

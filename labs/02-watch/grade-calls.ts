@@ -5,8 +5,8 @@ import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
-import { inWords } from '../runner/report/format-value.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 import { Listener, namesOf } from './grade-watchers.js';
 
 type WatchModule = typeof import('#02-watch/watch-manager.js');
@@ -32,8 +32,8 @@ const PATHS = ['/a', '/a/b', '/ab'];
 const MODES = [1, 2, 4];
 const SETS_OF_MODES = [1, 2, 3, 4, 5, 6, 7];
 
-const NODE_ACL: ACL[] = inWords([], 'the rights of the node');
-const PARENT_ACL: ACL[] = inWords([], 'the rights of its parent');
+const NODE_ACL: ACL[] = withDisplayName([], 'the rights of the node');
+const PARENT_ACL: ACL[] = withDisplayName([], 'the rights of its parent');
 
 interface Step {
   readonly call: keyof typeof GAPS;
@@ -49,9 +49,9 @@ interface Step {
   readonly set: 'data' | 'children';
 }
 
-export const WATCH_GAME: Game<WatchModule, Table, Step> = {
-  begin: (module, attempt) => new Table(module, attempt),
-  draw: (random) => {
+export const WATCH_GAME: ComparisonSpec<WatchModule, Table, Step> = {
+  setup: (module, attempt) => new Table(module, attempt),
+  generate: (random) => {
     const call = random.integer(3) === 0 ? 'add' : oneOf(random, CALLS);
     return {
       call,
@@ -65,9 +65,9 @@ export const WATCH_GAME: Game<WatchModule, Table, Step> = {
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => table.play(step),
-  look: (table) => table.look(),
-  simpler: (step) => (step.toldBefore.length === 0 ? [] : [{ ...step, toldBefore: [] }]),
+  apply: (table, step) => table.play(step),
+  observe: (table) => table.look(),
+  simplify: (step) => (step.toldBefore.length === 0 ? [] : [{ ...step, toldBefore: [] }]),
 };
 
 /** Watches by themselves, and those of a tree. Dave watches again whenever he is told. */
@@ -83,8 +83,8 @@ class Table {
 
   constructor({ WatchManager, TreeWatches }: WatchModule, attempt: Attempt) {
     this.attempt = attempt;
-    this.watches = attempt.make('watches', WatchManager);
-    this.tree = attempt.make('tree', TreeWatches);
+    this.watches = attempt.construct('watches', WatchManager);
+    this.tree = attempt.construct('tree', TreeWatches);
   }
 
   play({ call, path, name, mode, modes, toldBefore, set }: Step): unknown {
@@ -110,7 +110,7 @@ class Table {
         return namesOf(watches.trigger(path, EventType.NodeDataChanged, at, NODE_ACL, before)).sort();
       }
       case 'a read watches':
-        attempt.did(`tree.${set}.add('${path}', ${name})`);
+        attempt.record(`tree.${set}.add('${path}', ${name})`);
         return tree[set].add(path, watcher);
       case 'addPersistent':
       case 'addRecursive':

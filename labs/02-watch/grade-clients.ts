@@ -57,14 +57,14 @@ export class Audience {
   async leaveOneByOne(): Promise<void> {
     const { zoo, random } = this.attempt;
     const [closing, crashing, lost] = shuffled(random, NAMES) as [string, string, string];
-    this.attempt.did(`${closing} closes its session`);
+    this.attempt.record(`${closing} closes its session`);
     await zoo.settle((this.watchers.get(closing) as ZooKeeper).close());
-    this.attempt.did(`${crashing} loses its power`);
+    this.attempt.record(`${crashing} loses its power`);
     zoo.simulation.machine(crashing).crash();
-    this.attempt.did(`${lost} is cut off for good`);
+    this.attempt.record(`${lost} is cut off for good`);
     zoo.simulation.network.partition(lost, 'server');
     await zoo.simulation.runFor(3 * SESSION_TIMEOUT_MS);
-    const { data, children } = zoo.server?.watches ?? this.attempt.wrong('a server', 'none');
+    const { data, children } = zoo.server?.watches ?? this.attempt.fail('a server', 'none');
     for (const [name, { watchCount, pathCount, watcherCount }] of Object.entries({ data, children })) {
       const left = `${watchCount} watches at ${pathCount} paths, of ${watcherCount} connections`;
       this.attempt.equal(left, '0 watches at 0 paths, of 0 connections', `what is left in ${name}`);
@@ -86,9 +86,9 @@ export class Audience {
       await this.watch('bob', kind, path);
     }
     this.compare();
-    this.attempt.did('bob is cut off');
+    this.attempt.record('bob is cut off');
     zoo.simulation.network.partition('bob', 'server');
-    if (random.chance(0.5)) zoo.simulation.network.breakConnections('bob', 'server');
+    if (random.withProbability(0.5)) zoo.simulation.network.breakConnections('bob', 'server');
     const missed = shuffled(random, ['setData /a', 'create /a/d', 'setData /ab'] as const);
     for (const what of missed) {
       const [name, path] = what.split(' ') as [Change, string];
@@ -96,7 +96,7 @@ export class Audience {
     }
     await zoo.simulation.runFor(CUT_OFF_MS - 1000);
     this.entriesSeen = zoo.transcript.entries.length;
-    this.attempt.did('the network of bob is whole again');
+    this.attempt.record('the network of bob is whole again');
     zoo.simulation.network.heal('bob', 'server');
     await zoo.simulation.runUntil(() => this.watchers.get('bob')?.state === 'SyncConnected' && this.isBack());
     await zoo.simulation.runFor(500);
@@ -118,14 +118,14 @@ export class Audience {
     await this.watch('carol', 'child', '/a');
     await this.watch('dave', 'exist', '/a/b');
     this.compare();
-    this.attempt.did('alice creates /a/b, which only she may read');
+    this.attempt.record('alice creates /a/b, which only she may read');
     await zoo.settle(this.alice.create('/a/b', '', { acl: ofAliceAlone }));
     await zoo.simulation.runFor(50);
     this.account.expect('carol', 'NodeChildrenChanged /a');
     this.account.forget('carol', 'child', '/a');
     this.compare();
     await this.watch('carol', 'child', '/a');
-    this.attempt.did('alice deletes /a/b');
+    this.attempt.record('alice deletes /a/b');
     await zoo.settle(this.alice.delete('/a/b'));
     await zoo.simulation.runFor(50);
     this.account.expect('carol', 'NodeChildrenChanged /a');

@@ -31,7 +31,7 @@ export default [
     name: 'a connection goes at the cost of its own watches, however many there are',
     invariant: 'What is done for one connection does not depend on the watches of others.',
     points: 2,
-    of: 'connections',
+    unit: 'connections',
     sizes: [100, 400, 1600],
     limit: 1.5,
     prepare: (size) => {
@@ -50,7 +50,7 @@ export default [
     name: 'an event costs the same, however many watch other paths',
     invariant: 'What is done for one change depends on those who wait for it, and on nothing else.',
     points: 2,
-    of: 'watches',
+    unit: 'watches',
     sizes: [250, 1000, 4000],
     limit: 1.5,
     prepare: (size) => {

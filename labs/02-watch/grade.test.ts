@@ -25,7 +25,7 @@ const countsOf = ({ watchCount, pathCount, watcherCount }: Table) => ({ watchCou
 // --------------------------------------------------------------------------------------- 02.1 a watch is set
 
 unit({ gap: '02.1', name: 'a watch is held by one watcher, at one path', invariant: SIDE_BY_SIDE }, (attempt) => {
-  const watches = attempt.make('watches', WatchManager);
+  const watches = attempt.construct('watches', WatchManager);
   const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
   watches.add('/payout', bob);
   attempt.equal(watches.contains('/payout', bob), true);
@@ -34,7 +34,7 @@ unit({ gap: '02.1', name: 'a watch is held by one watcher, at one path', invaria
 });
 
 unit({ gap: '02.1', name: 'kinds are held side by side', invariant: SIDE_BY_SIDE }, (attempt) => {
-  const watches = attempt.make('watches', WatchManager);
+  const watches = attempt.construct('watches', WatchManager);
   const [bob] = listeners('bob') as [Listener];
   watches.add('/payout', bob, standard);
   watches.add('/payout', bob, persistent);
@@ -49,7 +49,7 @@ unit({ gap: '02.1', name: 'kinds are held side by side', invariant: SIDE_BY_SIDE
 unit(
   { gap: '02.2', name: 'who takes a watch away is told whether it was there', invariant: BOTH_TABLES },
   (attempt) => {
-    const watches = attempt.make('watches', WatchManager);
+    const watches = attempt.construct('watches', WatchManager);
     const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
     watches.add('/payout', bob);
     watches.add('/payout', carol);
@@ -61,7 +61,7 @@ unit(
 );
 
 unit({ gap: '02.2', name: 'kinds are taken away one by one', invariant: SIDE_BY_SIDE }, (attempt) => {
-  const watches = attempt.make('watches', WatchManager);
+  const watches = attempt.construct('watches', WatchManager);
   const [bob] = listeners('bob') as [Listener];
   watches.add('/payout', bob, standard);
   watches.add('/payout', bob, persistent);
@@ -72,14 +72,14 @@ unit({ gap: '02.2', name: 'kinds are taken away one by one', invariant: SIDE_BY_
 });
 
 unit({ gap: '02.2', name: 'a connection that goes takes all its watches along', invariant: BOTH_TABLES }, (attempt) => {
-  const watches = attempt.make('watches', WatchManager);
+  const watches = attempt.construct('watches', WatchManager);
   const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
   for (const path of ['/', '/payout', '/payout/leader']) watches.add(path, bob);
   watches.add('/payout', carol);
   watches.removeWatcher(bob);
   attempt.equal(countsOf(watches), { watchCount: 1, pathCount: 1, watcherCount: 1 }, 'the counts');
   attempt.equal(watches.contains('/payout', carol), true);
-  attempt.did('a thousand connections watch /payout, and go, one after the other');
+  attempt.record('a thousand connections watch /payout, and go, one after the other');
   const before = entriesIn(watches);
   for (const passer of listeners(...Array.from({ length: 1000 }, (_, i) => `client${i}`))) {
     watches.add('/payout', passer);
@@ -97,7 +97,7 @@ function entriesIn(watches: WatchManager): number {
 // --------------------------------------------------------------------------------- 02.3 who hears of a path
 
 unit({ gap: '02.3', name: 'those who watch a path hear of it, in their order', invariant: RIGHT_EVENT }, (attempt) => {
-  const watches = attempt.make('watches', WatchManager);
+  const watches = attempt.construct('watches', WatchManager);
   const [bob, carol, dave] = listeners('bob', 'carol', 'dave') as [Listener, Listener, Listener];
   watches.add('/payout/leader', bob);
   watches.add('/payout/leader', carol, persistent);
@@ -109,7 +109,7 @@ unit({ gap: '02.3', name: 'those who watch a path hear of it, in their order', i
 unit(
   { gap: '02.3', name: 'recursive watches hear of what is below, others do not', invariant: RIGHT_EVENT },
   (attempt) => {
-    const watches = attempt.make('watches', WatchManager);
+    const watches = attempt.construct('watches', WatchManager);
     const [bob, carol, dave] = listeners('bob', 'carol', 'dave') as [Listener, Listener, Listener];
     watches.add('/payout', bob, recursive);
     watches.add('/payout', carol, persistent);
@@ -122,7 +122,7 @@ unit(
 // ---------------------------------------------------------------------------------------------- 02.4 an event
 
 unit({ gap: '02.4', name: 'a one-shot watch is told once', invariant: ONE_SHOT_GOES }, (attempt) => {
-  const watches = attempt.make('watches', WatchManager);
+  const watches = attempt.construct('watches', WatchManager);
   const [bob] = listeners('bob') as [Listener];
   watches.add('/payout', bob);
   attempt.equal(namesOf(watches.trigger('/payout', NodeDataChanged, AT, null)), ['bob']);
@@ -133,7 +133,7 @@ unit({ gap: '02.4', name: 'a one-shot watch is told once', invariant: ONE_SHOT_G
 });
 
 unit({ gap: '02.4', name: 'persistent and recursive watches stay', invariant: ONE_SHOT_GOES }, (attempt) => {
-  const watches = attempt.make('watches', WatchManager);
+  const watches = attempt.construct('watches', WatchManager);
   const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
   watches.add('/payout/config', bob, persistent);
   watches.add('/payout/config', bob, standard);
@@ -148,7 +148,7 @@ unit({ gap: '02.4', name: 'persistent and recursive watches stay', invariant: ON
 unit(
   { gap: '02.4', name: 'a watch that is set while its event is told is for the next one', invariant: ONE_SHOT_GOES },
   (attempt) => {
-    const watches = attempt.make('watches', WatchManager);
+    const watches = attempt.construct('watches', WatchManager);
     const [bob] = listeners('bob') as [Listener];
     bob.whenTold = () => watches.add('/payout', bob);
     watches.add('/payout', bob);
@@ -162,7 +162,7 @@ unit(
 unit(
   { gap: '02.5', name: 'a new node wakes those who wait for it, and for its brothers', invariant: RIGHT_EVENT },
   (attempt) => {
-    const watches = attempt.make('watches', TreeWatches);
+    const watches = attempt.construct('watches', TreeWatches);
     const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
     watches.data.add('/payout/leader', bob);
     watches.data.add('/payout', bob);
@@ -178,7 +178,7 @@ unit(
 );
 
 unit({ gap: '02.5', name: 'the end of a node is told once to each', invariant: ONCE }, (attempt) => {
-  const watches = attempt.make('watches', TreeWatches);
+  const watches = attempt.construct('watches', TreeWatches);
   const [bob, carol, dave] = listeners('bob', 'carol', 'dave') as [Listener, Listener, Listener];
   watches.data.add('/payout/leader', bob);
   watches.children.add('/payout/leader', bob);
@@ -197,7 +197,7 @@ unit({ gap: '02.5', name: 'the end of a node is told once to each', invariant: O
 unit(
   { gap: '02.5', name: 'a persistent watch hears of the node and of its list of children', invariant: RIGHT_EVENT },
   (attempt) => {
-    const watches = attempt.make('watches', TreeWatches);
+    const watches = attempt.construct('watches', TreeWatches);
     const [bob] = listeners('bob') as [Listener];
     watches.addPersistent('/payout', bob);
     watches.dataChanged('/payout', AT, null);

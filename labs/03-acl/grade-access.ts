@@ -1,13 +1,13 @@
 /** What the checks of lab 03 speak of: who there is, and lists that name them. */
 import { AccessControl, type Identities } from '#03-acl/access-control.js';
-import { digestOf, ipIdentity } from '#03-acl/auth-providers.js';
+import { generateDigest, ipIdentity } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { inWords } from '../runner/report/format-value.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
-export const login = (name: string): Id => ({ scheme: 'digest', id: digestOf(`${name}:secret`) });
+export const login = (name: string): Id => ({ scheme: 'digest', id: generateDigest(`${name}:secret`) });
 export const network = (id: string): Id => ({ scheme: 'ip', id });
 export const ANYONE: Id = { scheme: 'world', id: 'anyone' };
 /** The client itself, whoever it is. */
@@ -28,7 +28,7 @@ export function accessControl(attempt: Attempt, skipACL: 'yes' | 'no' = 'no', ty
     skipAcl: skipACL === 'yes',
     juteMaxBufferBytes: 600,
   });
-  return attempt.make('access', type, inWords(settings, `skipACL=${skipACL}, jute.maxbuffer=600`));
+  return attempt.construct('access', type, withDisplayName(settings, `skipACL=${skipACL}, jute.maxbuffer=600`));
 }
 
 /** What comes of it: a result, or the name of the error that a client gets. */

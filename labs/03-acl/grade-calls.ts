@@ -2,12 +2,12 @@
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { ANYONE, AUTH, accessControl, clientOf, entry, login, network, outcomeOf, SUPER } from './grade-access.js';
 
 type AccessModule = typeof import('#03-acl/access-control.js');
 
-const GAPS = { permits: '03.1', meaningOf: '03.2', normalize: '03.3', shownTo: '03.4' } as const;
+const GAPS = { permits: '03.1', expandEntry: '03.2', normalize: '03.3', redactFor: '03.4' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 const PERMS = [Perms.read, Perms.write, Perms.admin, Perms.read | Perms.admin, Perms.all];
@@ -44,14 +44,14 @@ interface Step {
   readonly skipACL: 'yes' | 'no';
 }
 
-export const ACCESS_GAME: Game<AccessModule, Record<'yes' | 'no', AccessControl>, Step> = {
-  begin: ({ AccessControl }, attempt) => ({
+export const ACCESS_GAME: ComparisonSpec<AccessModule, Record<'yes' | 'no', AccessControl>, Step> = {
+  setup: ({ AccessControl }, attempt) => ({
     no: accessControl(attempt, 'no', AccessControl),
     yes: accessControl(attempt, 'yes', AccessControl),
   }),
-  draw: (random) => {
+  generate: (random) => {
     const call = oneOf(random, CALLS);
-    const isNodes = call === 'permits' || call === 'shownTo';
+    const isNodes = call === 'permits' || call === 'redactFor';
     // Now and then more than the log takes, though some of it is the same.
     const isLong = random.integer(8) === 0;
     const ids = isLong ? [login('w1'), login('w2')] : isNodes ? NAMED : ASKED;
@@ -60,30 +60,30 @@ export const ACCESS_GAME: Game<AccessModule, Record<'yes' | 'no', AccessControl>
     );
     return {
       call,
-      acl: acl.length === 0 && call !== 'shownTo' && random.chance(0.5) ? null : acl,
+      acl: acl.length === 0 && call !== 'redactFor' && random.withProbability(0.5) ? null : acl,
       needed: oneOf(random, PERMS),
       client: oneOf(random, CLIENTS),
       skipACL: random.integer(8) === 0 ? 'yes' : 'no',
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  play: (table, { call, acl, needed, client, skipACL }) => {
+  apply: (table, { call, acl, needed, client, skipACL }) => {
     const access = table[skipACL];
     switch (call) {
       case 'permits':
         return access.permits(acl, needed, client);
-      case 'meaningOf':
-        return (acl ?? []).map((one) => outcomeOf(() => access.meaningOf(one, client)));
+      case 'expandEntry':
+        return (acl ?? []).map((one) => outcomeOf(() => access.expandEntry(one, client)));
       case 'normalize':
         return outcomeOf(() => access.normalize(acl, client));
-      case 'shownTo': {
-        const shown = access.shownTo(acl ?? [], client);
+      case 'redactFor': {
+        const shown = access.redactFor(acl ?? [], client);
         return { shown, 'the list that the node has': acl };
       }
     }
   },
-  simpler: (step) => [
-    ...closerTo<Step>({ client: clientOf(), skipACL: 'no' })(step),
+  simplify: (step) => [
+    ...simplifyToward<Step>({ client: clientOf(), skipACL: 'no' })(step),
     ...(step.acl ?? []).map((_, index) => ({ ...step, acl: (step.acl ?? []).toSpliced(index, 1) })),
   ],
 };

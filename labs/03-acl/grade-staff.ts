@@ -3,7 +3,7 @@
  * may do is written down here by names, without schemes and bits of theirs.
  */
 
-import { digestOf } from '#03-acl/auth-providers.js';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
@@ -54,7 +54,7 @@ export class Staff {
   }
 
   static async of(attempt: SimulatedAttempt): Promise<Staff> {
-    const zoo = attempt.server({ config: { superDigest: digestOf('super:secret') } });
+    const zoo = attempt.server({ config: { superDigest: generateDigest('super:secret') } });
     await zoo.settle(zoo.start());
     const staff = new Staff(attempt);
     for (const [name, logins] of Object.entries(LOGINS)) {
@@ -139,7 +139,7 @@ export class Staff {
     run: (client: ZooKeeper) => Promise<unknown>,
   ): Promise<void> {
     const { attempt } = this;
-    attempt.did(`${name}: ${what}`);
+    attempt.record(`${name}: ${what}`);
     let got = 'OK';
     try {
       await attempt.zoo.settle(run(this.clients.get(name) as ZooKeeper));

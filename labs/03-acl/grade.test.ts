@@ -46,9 +46,9 @@ unit(
 
 unit({ gap: '03.2', name: 'auth is who the client has proved to be', invariant: WHO_IT_IS }, (attempt) => {
   const access = accessControl(attempt);
-  attempt.equal(access.meaningOf(entry(all, AUTH), clientOf('w1')), [entry(all, login('w1'))]);
+  attempt.equal(access.expandEntry(entry(all, AUTH), clientOf('w1')), [entry(all, login('w1'))]);
   attempt.equal(
-    outcomeOf(() => access.meaningOf(entry(all, AUTH), clientOf())),
+    outcomeOf(() => access.expandEntry(entry(all, AUTH), clientOf())),
     'InvalidACL',
     'auth, from a client that has proved nothing,',
   );
@@ -56,9 +56,9 @@ unit({ gap: '03.2', name: 'auth is who the client has proved to be', invariant: 
 
 unit({ gap: '03.2', name: 'another entry means itself, or nobody', invariant: WHO_IT_IS }, (attempt) => {
   const access = accessControl(attempt);
-  attempt.equal(access.meaningOf(entry(read, login('w2')), clientOf('w1')), [entry(read, login('w2'))]);
+  attempt.equal(access.expandEntry(entry(read, login('w2')), clientOf('w1')), [entry(read, login('w2'))]);
   attempt.equal(
-    outcomeOf(() => access.meaningOf(entry(read, network('localhost')), clientOf('w1'))),
+    outcomeOf(() => access.expandEntry(entry(read, network('localhost')), clientOf('w1'))),
     'InvalidACL',
     'a name in place of an address',
   );
@@ -89,8 +89,8 @@ unit(
   (attempt) => {
     const access = accessControl(attempt);
     const acl = [entry(all, login('w1')), entry(read, ANYONE)];
-    attempt.equal(access.shownTo(acl, clientOf('w1')), acl);
-    attempt.equal(access.shownTo(acl, clientOf('w2')), [
+    attempt.equal(access.redactFor(acl, clientOf('w1')), acl);
+    attempt.equal(access.redactFor(acl, clientOf('w2')), [
       entry(all, { scheme: 'digest', id: 'w1:x' }),
       entry(read, ANYONE),
     ]);

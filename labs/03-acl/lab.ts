@@ -13,7 +13,7 @@ export default defineLab({
       title: 'Is it allowed?',
       hints: [
         'Go through the entries. An entry is of use if it gives one of the permissions, and if it names the client. Both have to be true of the same entry.',
-        '`needed` may be several bits, of which one is enough: `(perms & needed) !== 0`.',
+        '`requiredPerms` may be several bits, of which one is enough: `(perms & needed) !== 0`.',
         'A client has several identities, each with a scheme. `this.providers.get(scheme)` has a `matches` that compares two ids; for `ip` it looks whether an address lies in a network.',
         'Three cases need no entry at all: no list, a server that skips the checks, and an identity of the scheme `super`.',
       ],
@@ -31,7 +31,7 @@ export default defineLab({
       id: '03.3',
       title: 'The list that a node keeps',
       hints: [
-        'One entry may mean several. Add up what they need in the log (`storedBytes`) as you go, and ask `this.limit` each time.',
+        'One entry may mean several. Add up what they need in the log (`serializedBytes`) as you go, and ask `this.enforceSizeLimit` each time.',
         'A Map by a text of permissions, scheme and id keeps the order, and each of them once.',
         'What if the client has sent no list, or an empty one? Is there anybody else who could say who may do what with this node?',
       ],

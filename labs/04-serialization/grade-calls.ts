@@ -2,8 +2,8 @@
 import { Buffer } from 'node:buffer';
 import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { bytesOf, hexOf, int } from '../runner/checks/bytes.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { fromHex, int, toHex } from '../runner/checks/bytes.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 
 type ArchiveModule = typeof import('#04-serialization/binary-archive.js');
 
@@ -33,7 +33,7 @@ const WRITTEN_FOR_NULL = 7;
 
 const LONGEST_ELEMENT_BYTES = 4;
 const LENGTHS = [2, 0, -1, -2, LONGEST_ELEMENT_BYTES, LONGEST_ELEMENT_BYTES + 1, 0x7fffffff, -0x80000000];
-const CONTENT = bytesOf('77 31 c3 a9 00 ff');
+const CONTENT = fromHex('77 31 c3 a9 00 ff');
 
 interface Step {
   readonly call: keyof typeof GAPS;
@@ -54,9 +54,9 @@ interface Table {
   archive: BinaryOutputArchive | null;
 }
 
-export const ARCHIVE_GAME: Game<ArchiveModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt, archive: null }),
-  draw: (random) => ({
+export const ARCHIVE_GAME: ComparisonSpec<ArchiveModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt, archive: null }),
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     text: oneOf(random, STRINGS),
     bytes: oneOf(random, BUFFERS),
@@ -67,9 +67,16 @@ export const ARCHIVE_GAME: Game<ArchiveModule, Table, Step> = {
     isFile: random.integer(3) === 0,
   }),
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => (step.call.startsWith('read') ? read(table, step) : write(table, step)),
-  look: ({ archive }) => (archive ? { 'archive.bytes()': spaced(archive.bytes()) } : {}),
-  simpler: closerTo<Step>({ text: 'w1', bytes: '00ff', list: [1], isNull: false, contentBytes: 2, isFile: false }),
+  apply: (table, step) => (step.call.startsWith('read') ? read(table, step) : write(table, step)),
+  observe: ({ archive }) => (archive ? { 'archive.bytes()': spaced(archive.bytes()) } : {}),
+  simplify: simplifyToward<Step>({
+    text: 'w1',
+    bytes: '00ff',
+    list: [1],
+    isNull: false,
+    contentBytes: 2,
+    isFile: false,
+  }),
 };
 
 function write(table: Table, { call, text, bytes, list, isNull }: Step): unknown {
@@ -78,17 +85,17 @@ function write(table: Table, { call, text, bytes, list, isNull }: Step): unknown
   if (call === 'writeJuteString') {
     const memory = Buffer.alloc(48, 0xee);
     const end = attempt.function(call, module.writeJuteString)(memory, 1, text);
-    return { memory: hexOf(memory), end };
+    return { memory: toHex(memory), end };
   }
-  table.archive ??= attempt.make('archive', module.BinaryOutputArchive, 8);
+  table.archive ??= attempt.construct('archive', module.BinaryOutputArchive, 8);
   const { archive } = table;
   if (call === 'writeByte') archive.writeByte(1);
   if (call === 'writeInt') archive.writeInt(2);
   if (call === 'writeLong') archive.writeLong(3n);
-  if (call === 'writeRaw') archive.writeRaw(bytesOf(bytes));
+  if (call === 'writeRaw') archive.writeRaw(fromHex(bytes));
   if (call === 'patchInt' && archive.position >= 4) archive.patchInt(archive.position - 4, 4);
   if (call === 'writeString') archive.writeString(isNull ? null : text);
-  if (call === 'writeBuffer') archive.writeBuffer(isNull ? null : bytesOf(bytes));
+  if (call === 'writeBuffer') archive.writeBuffer(isNull ? null : fromHex(bytes));
   if (call === 'writeVector')
     archive.writeVector(isNull ? null : list, function writeElement(to, value) {
       to.writeByte(value ?? WRITTEN_FOR_NULL);
@@ -97,12 +104,12 @@ function write(table: Table, { call, text, bytes, list, isNull }: Step): unknown
 }
 
 function read({ module, attempt }: Table, { call, length, contentBytes, isFile }: Step): unknown {
-  const data = bytesOf(int(length), hexOf(CONTENT.subarray(0, contentBytes)));
+  const data = fromHex(int(length), toHex(CONTENT.subarray(0, contentBytes)));
   // In a chunk from the network, others stand before this message and behind it.
-  const memory = Buffer.concat([bytesOf('ee'), data, bytesOf('6161616161')]);
+  const memory = Buffer.concat([fromHex('ee'), data, fromHex('6161616161')]);
   const archive = isFile
-    ? attempt.make('file', fileClass(module, data), NOTHING, 0, 0, LONGEST_ELEMENT_BYTES)
-    : attempt.make('archive', module.BinaryInputArchive, memory, 1, 1 + data.length, LONGEST_ELEMENT_BYTES);
+    ? attempt.construct('file', fileClass(module, data), NOTHING, 0, 0, LONGEST_ELEMENT_BYTES)
+    : attempt.construct('archive', module.BinaryInputArchive, memory, 1, 1 + data.length, LONGEST_ELEMENT_BYTES);
   try {
     if (call === 'readInt') return [archive.readInt(), archive.readInt()];
     if (call === 'readString') return archive.readString();
@@ -113,7 +120,7 @@ function read({ module, attempt }: Table, { call, length, contentBytes, isFile }
     const buffer = archive.readBuffer();
     // As the network does.
     memory.fill(0xdb);
-    return buffer && hexOf(buffer);
+    return buffer && toHex(buffer);
   } catch (error) {
     if (!(error instanceof module.ArchiveError)) throw error;
     const { reason, message } = error;
@@ -123,17 +130,17 @@ function read({ module, attempt }: Table, { call, length, contentBytes, isFile }
   }
 }
 
-/** As a file is read: of the data only what `take` asks for is in memory, and each time in other memory. */
+/** As a file is read: of the data only what `consume` asks for is in memory, and each time in other memory. */
 function fileClass({ BinaryInputArchive: Archive }: ArchiveModule, data: Buffer): typeof BinaryInputArchive {
   return class File extends Archive {
     private fetchedBytes = 0;
 
-    protected override take(bytes: number): number {
+    protected override consume(bytes: number): number {
       const piece = Buffer.from(data.subarray(this.fetchedBytes, this.fetchedBytes + bytes));
       this.fetchedBytes += piece.length;
-      this.memory.fill(0xdb);
+      this.buffer.fill(0xdb);
       this.reset(piece, 0, piece.length);
-      return super.take(bytes);
+      return super.consume(bytes);
     }
   };
 }

@@ -1,7 +1,7 @@
 /** A client that was written by somebody else, as far as the checks of lab 4 need one. */
 import type { Buffer } from 'node:buffer';
 import { framed, int, text } from '../runner/checks/bytes.js';
-import { RawPeer } from '../runner/checks/raw-client.js';
+import { RawClient } from '../runner/checks/raw-client.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const CREATE = 1;
@@ -18,18 +18,18 @@ export interface Reply {
 }
 
 export class ForeignClient {
-  private readonly peer: RawPeer;
+  private readonly peer: RawClient;
   private lastXid = 0;
 
-  private constructor(peer: RawPeer) {
+  private constructor(peer: RawClient) {
     this.peer = peer;
   }
 
   /** Opens a connection and a session on it. */
   static async open(attempt: SimulatedAttempt): Promise<ForeignClient> {
-    const peer = new RawPeer(attempt, 'foreign');
-    peer.send(RawPeer.handshake());
-    await peer.frame();
+    const peer = new RawClient(attempt, 'foreign');
+    peer.send(RawClient.handshake());
+    await peer.readFrame();
     return new ForeignClient(peer);
   }
 
@@ -47,7 +47,7 @@ export class ForeignClient {
   async call(...requests: readonly string[]): Promise<Reply[]> {
     this.peer.send(...requests);
     const replies: Reply[] = [];
-    for (const _ of requests) replies.push(replyOf(await this.peer.frame()));
+    for (const _ of requests) replies.push(replyOf(await this.peer.readFrame()));
     return replies;
   }
 }

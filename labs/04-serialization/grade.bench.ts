@@ -8,7 +8,7 @@ export default [
     name: 'a byte costs the same at the end of a long message as at its beginning',
     invariant: 'The work for a message grows with its length, and no faster.',
     points: 2,
-    of: 'ints',
+    unit: 'ints',
     sizes: [4000, 16_000, 64_000],
     limit: 1.5,
     prepare: (size) => () => {

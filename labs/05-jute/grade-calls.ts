@@ -1,10 +1,10 @@
 /** Texts for the parser, right ones and ones with a slip, and fields of all types for the calls. */
 import { JuteError } from '#05-jute/jute-error.js';
 import { type FieldDeclaration, qualifiedName, type Type } from '#05-jute/schema.js';
-import { KnownRecords } from '#05-jute/symbol-table.js';
+import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { canonical } from './grade-canonical.js';
 import { MODULE, mapOf, POSITION, primitive, recordNamed, shownType, typeOf, vectorOf } from './grade-types.js';
 
@@ -79,9 +79,9 @@ interface Table {
   readonly attempt: Attempt;
 }
 
-export const COMPILER_GAME: Game<CompilerModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt }),
-  draw: (random) => {
+export const COMPILER_GAME: ComparisonSpec<CompilerModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt }),
+  generate: (random) => {
     // One mistake in a text: of two, it is free which one is told.
     const mistake = oneOf(random, ['none', 'slip', 'type', 'name']);
     const types = Array.from({ length: 1 + random.integer(3) }, () => oneOf(random, TYPES));
@@ -98,17 +98,22 @@ export const COMPILER_GAME: Game<CompilerModule, Table, Step> = {
     };
   },
   gapOf: (step) => (step.call === 'type' && TYPE_BY_NAME.test(textOf(step)) ? '05.2' : GAPS[step.call]),
-  play: ({ module, attempt }, step) => {
+  apply: ({ module, attempt }, step) => {
     const { call, types, name } = step;
     if (call !== 'writeField' && call !== 'readField') return parse(module, attempt, step);
     const type = types[0] as Type;
-    attempt.did(`${call} of the field: ${shownType(type)} ${name};`);
+    attempt.record(`${call} of the field: ${shownType(type)} ${name};`);
     return canonical(module[call]({ name, position: POSITION, type, comment: [] }));
   },
-  simpler: (step) => [
-    ...closerTo<Step>({ types: [int], name: 'batch', comments: 'none', className: 'Payout', next: 'end', slip: null })(
-      step,
-    ),
+  simplify: (step) => [
+    ...simplifyToward<Step>({
+      types: [int],
+      name: 'batch',
+      comments: 'none',
+      className: 'Payout',
+      next: 'end',
+      slip: null,
+    })(step),
     ...(step.types.length > 1 ? step.types.map((type) => ({ ...step, types: [type] })) : []),
   ],
 };
@@ -117,11 +122,12 @@ function parse({ RecordParser }: CompilerModule, attempt: Attempt, step: Step): 
   const { call, types } = step;
   const text = textOf(step);
   const tokens = new TokenReader('t.jute', text);
-  const known = new KnownRecords(tokens);
+  const known = new SymbolTable(tokens);
   for (const record of KNOWN) known.add(record);
   const parser = new RecordParser(tokens, known);
-  if (types.some((type) => /[A-Z]/.test(shownType(type)))) attempt.did(`known: ${KNOWN.map(qualifiedName).join(', ')}`);
-  attempt.did(`${call}('${MODULE}'), with the text: ${text}`);
+  if (types.some((type) => /[A-Z]/.test(shownType(type))))
+    attempt.record(`known: ${KNOWN.map(qualifiedName).join(', ')}`);
+  attempt.record(`${call}('${MODULE}'), with the text: ${text}`);
   try {
     const result = resultOf(parser, call, known);
     return { ...result, 'the next token': tokens.peek().text };
@@ -131,7 +137,7 @@ function parse({ RecordParser }: CompilerModule, attempt: Attempt, step: Step): 
   }
 }
 
-function resultOf(parser: RecordParser, call: Step['call'], known: KnownRecords): Record<string, unknown> {
+function resultOf(parser: RecordParser, call: Step['call'], known: SymbolTable): Record<string, unknown> {
   if (call === 'type') return { type: told(parser.type(MODULE), known) };
   if (call === 'field') return fieldTold(parser.field(MODULE), known);
   const record = parser.record(MODULE);
@@ -144,12 +150,12 @@ function resultOf(parser: RecordParser, call: Step['call'], known: KnownRecords)
   };
 }
 
-function fieldTold({ type, name, position, comment }: FieldDeclaration, known: KnownRecords): Record<string, unknown> {
+function fieldTold({ type, name, position, comment }: FieldDeclaration, known: SymbolTable): Record<string, unknown> {
   return { field: `${told(type, known)} ${name}, at ${position.line}:${position.column}`, comment };
 }
 
 /** With the whole names of all records, and whether they are the ones that are known. */
-function told(type: Type, known: KnownRecords): string {
+function told(type: Type, known: SymbolTable): string {
   if (type.kind === 'vector') return `vector<${told(type.element, known)}>`;
   if (type.kind === 'map') return `map<${told(type.key, known)}, ${told(type.value, known)}>`;
   if (type.kind !== 'record') return shownType(type);

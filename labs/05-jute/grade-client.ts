@@ -5,7 +5,7 @@ import type { RecordType } from '#04-serialization/record-type.js';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 import { type OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
-import { RawPeer } from '../runner/checks/raw-client.js';
+import { RawClient } from '../runner/checks/raw-client.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 /** What the compiler makes of proto.jute, if it is right: what stands in the book. */
@@ -19,13 +19,13 @@ export interface Answer {
 
 export class GeneratedClient {
   private readonly attempt: SimulatedAttempt;
-  private readonly peer: RawPeer;
+  private readonly peer: RawClient;
   private readonly proto: Proto;
   private lastXid = 0;
 
   private constructor(attempt: SimulatedAttempt, proto: Proto) {
     this.attempt = attempt;
-    this.peer = new RawPeer(attempt, 'client');
+    this.peer = new RawClient(attempt, 'client');
     this.proto = proto;
   }
 
@@ -44,7 +44,7 @@ export class GeneratedClient {
         }),
       ),
     );
-    const response = proto.ConnectResponse.read(new BinaryInputArchive(await client.peer.frame()));
+    const response = proto.ConnectResponse.read(new BinaryInputArchive(await client.peer.readFrame()));
     attempt.equal(response.timeOut, 30_000, 'the time-out in the ConnectResponse');
     attempt.equal(response.passwd?.length, 16, 'the length of the password in the ConnectResponse');
     return client;
@@ -59,14 +59,14 @@ export class GeneratedClient {
   async send(type: OpCode, what: string, writeBody: (archive: BinaryOutputArchive) => void): Promise<Answer> {
     const { RequestHeader, ReplyHeader } = this.proto;
     const xid = ++this.lastXid;
-    this.attempt.did(`${opCodeName(type)}, written with ${what}`);
+    this.attempt.record(`${opCodeName(type)}, written with ${what}`);
     this.peer.send(
       frameOf((archive) => {
         RequestHeader.write(archive, { xid, type });
         writeBody(archive);
       }),
     );
-    const body = new BinaryInputArchive(await this.peer.frame());
+    const body = new BinaryInputArchive(await this.peer.readFrame());
     const header = ReplyHeader.read(body);
     this.attempt.equal(header.xid, xid, 'the xid in the ReplyHeader');
     return { outcome: errorCodeName(header.err), body };

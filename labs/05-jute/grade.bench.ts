@@ -19,7 +19,7 @@ export default [
     name: 'a class costs the same in a long file as in a short one',
     invariant: IN_PROPORTION,
     points: 2,
-    of: 'classes',
+    unit: 'classes',
     sizes: [200, 800, 3200],
     limit: 1.5,
     prepare: (size) => {

@@ -6,7 +6,7 @@ import { RecordParser, readField, writeField } from '#05-jute/jute-compiler.js';
 import { JuteError } from '#05-jute/jute-error.js';
 import type { FieldDeclaration, RecordDeclaration, Type } from '#05-jute/schema.js';
 import { qualifiedName } from '#05-jute/schema.js';
-import { KnownRecords } from '#05-jute/symbol-table.js';
+import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 import { readSteps, writeSteps } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -111,7 +111,7 @@ unit({ gap: '05.3', name: 'a class is its fields, in order', invariant: AS_WRITT
 
 unit({ gap: '05.3', name: 'a class is known from its end on', invariant: ONE_NAME }, (attempt) => {
   const { result, known } = parsed(attempt, 'record', 'class Payout { int batch; }');
-  attempt.holds(known.get('shop.Payout') === result, 'that known.get("shop.Payout") is this declaration', 'another');
+  attempt.assert(known.get('shop.Payout') === result, 'that known.get("shop.Payout") is this declaration', 'another');
 });
 
 unit({ gap: '05.3', name: 'what is missing in a class', invariant: AT_THE_TOKEN }, (attempt) => {
@@ -172,7 +172,7 @@ const written = (attempt: Attempt, name: string, type: Type): string => ofField(
 const read = (attempt: Attempt, name: string, type: Type): string => ofField(attempt, 'readField', name, type);
 
 function ofField(attempt: Attempt, verb: 'writeField' | 'readField', name: string, type: Type): string {
-  attempt.did(`${verb} of the field: ${shownType(type)} ${name};`);
+  attempt.record(`${verb} of the field: ${shownType(type)} ${name};`);
   const field: FieldDeclaration = { name, position: POSITION, type, comment: [] };
   return verb === 'writeField' ? writeField(field) : readField(field);
 }
@@ -182,10 +182,10 @@ type Method = 'type' | 'recordType' | 'field' | 'record';
 /** Calls one method of the parser, in the module `shop`. @param records what is known already */
 function parsed<M extends Method>(attempt: Attempt, method: M, text: string, records: RecordDeclaration[] = []) {
   const tokens = new TokenReader('t.jute', text);
-  const known = new KnownRecords(tokens);
+  const known = new SymbolTable(tokens);
   for (const record of records) known.add(record);
   const parser = new RecordParser(tokens, known);
-  attempt.did(`${method}('shop'), with the text: ${text}`);
+  attempt.record(`${method}('shop'), with the text: ${text}`);
   const result = parser[method]('shop') as ReturnType<RecordParser[M]>;
   return { result, known, rest: tokens.peek().text };
 }
@@ -200,12 +200,12 @@ function expectError(attempt: Attempt, method: Method, text: string, column: num
     if (error.position.column === column) return;
     got = error.message;
   }
-  attempt.wrong(`a JuteError at t.jute:1:${column}`, got);
+  attempt.fail(`a JuteError at t.jute:1:${column}`, got);
 }
 
 function expectRecord(attempt: Attempt, type: Type, record: RecordDeclaration): void {
   const isIt = type.kind === 'record' && type.record === record;
-  attempt.holds(isIt, `a type that holds the declaration of ${qualifiedName(record)}`, shownType(type));
+  attempt.assert(isIt, `a type that holds the declaration of ${qualifiedName(record)}`, shownType(type));
 }
 
 // -------------------------------------------------------------------------------- the whole compiler, and a server
@@ -219,12 +219,12 @@ simulated(
     seeds: 1,
   },
   async (attempt) => {
-    attempt.did('the compiler reads data, persistence, proto, quorum and txn.jute');
+    attempt.record('the compiler reads data, persistence, proto, quorum and txn.jute');
     for (const { name, text } of compiled(sourcesIn('zookeeper'))) {
       const difference = firstDifference(text, readFileSync(join(CHAPTER, 'records', name), 'utf8'));
       if (difference === null) continue;
       const { line, expected, got } = difference;
-      attempt.wrong(expected, got, `line ${line} of records/${name} (class ${classAt(text, line)})`);
+      attempt.fail(expected, got, `line ${line} of records/${name} (class ${classAt(text, line)})`);
     }
   },
 );

@@ -12,7 +12,7 @@ export default defineLab({
       id: '05.1',
       title: 'Types',
       hints: [
-        '`peek` shows the next token and leaves it there; its kind decides which of four things comes. `take` reads it, or says what is wrong.',
+        '`peek` shows the next token and leaves it there; its kind decides which of four things comes. `expect` reads it, or says what is wrong.',
         'For a primitive type the kind of the token is its name, and it has to be taken, too. A word for no type is an error that `tokens.unexpected` makes for you. Throw it.',
         'What stands between < and > is a type like any other: let the method call itself, and vectors of maps of vectors come for free.',
         'The key of a map is read as any type; then look at what it is. To blame its first token, keep that token from before.',
@@ -22,7 +22,7 @@ export default defineLab({
       id: '05.2',
       title: 'Names of records',
       hints: [
-        '`takeDottedName` reads the whole name. `qualifiedName({ module, name })` puts a module before a name that has none.',
+        '`expectDottedName` reads the whole name. `qualifiedName({ module, name })` puts a module before a name that has none.',
         'Look up exactly one name. Two modules may both have a class Worker, and who writes Worker means the one beside it.',
         'The error belongs to the first token of the name: keep it from before the name is read.',
       ],
@@ -31,9 +31,9 @@ export default defineLab({
       id: '05.3',
       title: 'Fields and classes',
       hints: [
-        'Write down one line of the grammar as one line of code for each of its tokens: `take`, `take`, and a loop as long as no } comes.',
+        'Write down one line of the grammar as one line of code for each of its tokens: `expect`, `expect`, and a loop as long as no } comes.',
         'Tokens carry comments: `commentBefore` those of the lines above, `commentAfter` the one behind it on the same line. A class is described above its first token, a field above its first token or behind its semicolon.',
-        'When may a class be used? `known.add` makes it known to whatever is read next. If it is called before the fields are read, a class can hold itself.',
+        'When may a class be used? `symbols.add` makes it known to whatever is read next. If it is called before the fields are read, a class can hold itself.',
         'Two fields of one name: what has been read of the fields before tells both, and `tokens.error` takes a field as its place.',
       ],
     },

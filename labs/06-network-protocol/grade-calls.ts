@@ -3,8 +3,8 @@ import { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { FrameParser } from '#06-network-protocol/framing.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { bytesOf, hexOf, int } from '../runner/checks/bytes.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { fromHex, int, toHex } from '../runner/checks/bytes.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 
 type FramingModule = typeof import('#06-network-protocol/framing.js');
 
@@ -21,7 +21,7 @@ const CONTENT_BYTES = [1, 0, 3, 0, 0, 40, 2, 100];
 const STREAM = Buffer.concat(
   Array.from({ length: 5 * CONTENT_BYTES.length }, (_, index) => {
     const bytes = CONTENT_BYTES[index % CONTENT_BYTES.length] as number;
-    return Buffer.concat([bytesOf(int(bytes)), Buffer.alloc(bytes, index + 1)]);
+    return Buffer.concat([fromHex(int(bytes)), Buffer.alloc(bytes, index + 1)]);
   }),
 );
 const BEHIND = '61'.repeat(8);
@@ -59,9 +59,9 @@ interface Table {
   arrivedBytes: number;
 }
 
-export const FRAMING_GAME: Game<FramingModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt, parser: null, arrivedBytes: 0 }),
-  draw: (random) => ({
+export const FRAMING_GAME: ComparisonSpec<FramingModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt, parser: null, arrivedBytes: 0 }),
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     frames: Array.from({ length: random.integer(3) }, () => random.integer(3)),
     end: oneOf(random, ENDS),
@@ -75,18 +75,18 @@ export const FRAMING_GAME: Game<FramingModule, Table, Step> = {
     cutBytes: oneOf(random, [0, 0, 1, 9]),
   }),
   gapOf: ({ call }) => GAPS[call],
-  play,
-  simpler: closerTo<Step>({ frames: [], end: '', taken: ALL, steps: [], cutBytes: 0 }),
+  apply,
+  simplify: simplifyToward<Step>({ frames: [], end: '', taken: ALL, steps: [], cutBytes: 0 }),
 };
 
-function play(table: Table, step: Step): unknown {
+function apply(table: Table, step: Step): unknown {
   const { module, attempt } = table;
   switch (step.call) {
     case 'one chunk': {
-      const parser = attempt.make('parser', module.FrameParser, MAX_FRAME_BYTES);
+      const parser = attempt.construct('parser', module.FrameParser, MAX_FRAME_BYTES);
       const frames = step.frames.map((bytes) => int(bytes) + '61'.repeat(bytes));
       // Behind the chunk the memory goes on.
-      const memory = bytesOf(...frames, step.end, BEHIND);
+      const memory = fromHex(...frames, step.end, BEHIND);
       parser.push(memory.subarray(0, memory.length - BEHIND.length / 2));
       return framesOf(module, parser, ALL);
     }
@@ -94,7 +94,7 @@ function play(table: Table, step: Step): unknown {
       return goOn(table, step);
     case 'writeSteps': {
       const archive = new BinaryOutputArchive();
-      attempt.did(`writeSteps: ${stepsText(step.steps)}`);
+      attempt.record(`writeSteps: ${stepsText(step.steps)}`);
       module.writeSteps(
         archive,
         step.steps,
@@ -103,7 +103,7 @@ function play(table: Table, step: Step): unknown {
           if (value !== null) archive.writeInt(value);
         },
       );
-      return hexOf(archive.bytes());
+      return toHex(archive.bytes());
     }
     case 'readSteps':
       return readBack(table, step);
@@ -118,7 +118,7 @@ function framesOf({ FrameLengthError }: FramingModule, parser: FrameParser, most
     const { start, end } = parser;
     try {
       if (parser.next()) {
-        found.push(hexOf(parser.memory.subarray(parser.start, parser.end)));
+        found.push(toHex(parser.buffer.subarray(parser.start, parser.end)));
         continue;
       }
       if (parser.start !== start || parser.end !== end) found.push('no frame, but start or end has moved');
@@ -134,26 +134,26 @@ function framesOf({ FrameLengthError }: FramingModule, parser: FrameParser, most
 
 function goOn(table: Table, { chunkBytes, taken }: Step): unknown {
   const { module, attempt, arrivedBytes } = table;
-  table.parser ??= attempt.make('parser', module.FrameParser, MAX_FRAME_BYTES);
+  table.parser ??= attempt.construct('parser', module.FrameParser, MAX_FRAME_BYTES);
   const { parser } = table;
   const chunk = Buffer.from(STREAM.subarray(arrivedBytes, arrivedBytes + chunkBytes));
   table.arrivedBytes += chunk.length;
   parser.push(chunk);
   const frames = framesOf(module, parser, taken);
-  parser.holdRest();
+  parser.saveRemainder();
   // As the network does.
   chunk.fill(0xdb);
-  return { frames, heldBytes: parser.heldBytesCount };
+  return { frames, heldBytes: parser.bufferedBytes };
 }
 
 function readBack({ module, attempt }: Table, { steps, cutBytes }: Step): unknown {
   const written = steps.map(
     ({ type, err, value }) => `${int(type)} 00 ${int(err)} ${value === null ? '' : int(value)}`,
   );
-  const bytes = bytesOf(...written, LAST_HEADER, cutBytes === 0 ? '0000002a' : '');
+  const bytes = fromHex(...written, LAST_HEADER, cutBytes === 0 ? '0000002a' : '');
   const archive = new BinaryInputArchive(bytes, 0, bytes.length - cutBytes);
   const missing = cutBytes === 0 ? '; an int stands behind them' : `; the last ${cutBytes} bytes are missing`;
-  attempt.did(`readSteps: ${stepsText(steps)}${missing}`);
+  attempt.record(`readSteps: ${stepsText(steps)}${missing}`);
   let index = 0;
   const read = module.readSteps<string>(archive, (type, before) => {
     const hasRecord = steps[index++]?.value !== null;

@@ -11,7 +11,7 @@ function pushInChunks(bytes: Buffer, chunkBytes: number): void {
   for (let at = 0; at < bytes.length; at += chunkBytes) {
     parser.push(bytes.subarray(at, at + chunkBytes));
     while (parser.next());
-    parser.holdRest();
+    parser.saveRemainder();
   }
 }
 
@@ -27,7 +27,7 @@ export default [
     name: 'a byte costs the same in a large frame as in a small one',
     invariant: SAME_COST,
     points: 2,
-    of: 'bytes',
+    unit: 'bytes',
     sizes: [100_000, 400_000, 1_600_000],
     limit: 1.5,
     prepare: (size) => {

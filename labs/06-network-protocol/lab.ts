@@ -12,7 +12,7 @@ export default defineLab({
       id: '06.1',
       title: 'The next frame',
       hints: [
-        'Between `at` and `limit` of `memory` lie the bytes that nobody has looked at. There may be none, half of a length, half of a frame, or many frames.',
+        'Between `position` and `limit` of `buffer` lie the bytes that nobody has looked at. There may be none, half of a length, half of a frame, or many frames.',
         'Ask in this order: is the length there, is it believable, is the whole frame there? Only then move.',
         'If you wait for the whole frame before you look at its length, a peer that announces two gigabytes makes you hold two gigabytes.',
       ],
@@ -21,8 +21,8 @@ export default defineLab({
       id: '06.2',
       title: 'Bytes that wait for the rest',
       hints: [
-        'Two memories: the chunk, which is only lent to you, and `held`, which is yours. `memory` is one or the other.',
-        'With nothing held, the chunk is read where it lies. With something held, the new bytes go behind it. What is left in the end has to be at the beginning of `held`, and `heldBytes` says how much it is.',
+        'Two memories: the chunk, which is only lent to you, and `pending`, which is yours. `buffer` is one or the other.',
+        'With nothing held, the chunk is read where it lies. With something held, the new bytes go behind it. What is left in the end has to be at the beginning of `pending`, and `pendingBytes` says how much it is.',
         'There may be whole frames in what is held: the caller stops early when it does not want more for now, and then pushes an empty chunk to go on.',
         'Making new memory of just the right size for each chunk copies everything again for each chunk. Let it grow by doubling. And a copy within one Buffer is copyWithin.',
       ],

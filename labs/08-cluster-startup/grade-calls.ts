@@ -2,12 +2,12 @@
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { Script, TICK_MS, voteFor } from './grade-script.js';
 
 type MachineModule = typeof import('#08-cluster-startup/peer-state-machine.js');
 
-const GAPS = { elected: '08.1', look: '08.2', act: '08.3', pauseMs: '08.4', live: '08.5', stop: '08.6' } as const;
+const GAPS = { elected: '08.1', look: '08.2', act: '08.3', backoffMs: '08.4', live: '08.5', stop: '08.6' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const SEARCH_ENDS = ['returns', 'tells, then returns', 'is shut down', 'fails'] as const;
 const ROLE_ENDS = ['ends', 'fails', 'can not begin', 'has a disk that fails'] as const;
@@ -35,12 +35,12 @@ interface Table {
   readonly make: () => Script;
 }
 
-export const LIFE_GAME: Game<MachineModule, Table, Step> = {
-  begin: ({ PeerStateMachine: Machine }, attempt: Attempt) => {
+export const LIFE_GAME: ComparisonSpec<MachineModule, Table, Step> = {
+  setup: ({ PeerStateMachine: Machine }, attempt: Attempt) => {
     const make = (): Script => new Script(attempt, { observerElectionDelayMs: 50, Machine });
     return { script: null, life: null, make };
   },
-  draw: (random) => ({
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     leader: oneOf(random, [1n, 3n]),
     isObserver: random.integer(3) === 0,
@@ -51,14 +51,16 @@ export const LIFE_GAME: Game<MachineModule, Table, Step> = {
     ms: oneOf(random, TIMES_MS),
   }),
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => {
+  apply: (table, step) => {
     if (step.call === 'live') return live(table, step);
     if (step.call === 'stop') return stop(table, step);
-    if (step.call === 'pauseMs') return pausesMs(table, step);
+    if (step.call === 'backoffMs') return pausesMs(table, step);
     return callOne(table, step);
   },
-  simpler: (step) => [
-    ...closerTo<Step>({ isObserver: false, searchEnd: 'returns', roleEnd: 'ends', state: 'following', ms: 0 })(step),
+  simplify: (step) => [
+    ...simplifyToward<Step>({ isObserver: false, searchEnd: 'returns', roleEnd: 'ends', state: 'following', ms: 0 })(
+      step,
+    ),
     ...(step.lastedMs.length > 1
       ? step.lastedMs.map((_, index) => ({ ...step, lastedMs: step.lastedMs.toSpliced(index, 1) }))
       : []),
@@ -70,7 +72,7 @@ export const LIFE_GAME: Game<MachineModule, Table, Step> = {
 function pausesMs(table: Table, { state, lastedMs }: Step): number[] {
   table.script ??= table.make();
   const { machine } = table.script;
-  return lastedMs.map((ms) => machine.pauseMs(state, ms));
+  return lastedMs.map((ms) => machine.backoffMs(state, ms));
 }
 
 async function callOne(table: Table, step: Step): Promise<unknown> {
@@ -87,7 +89,7 @@ async function callOne(table: Table, step: Step): Promise<unknown> {
   }
   const vote = call === 'act' ? script.vote : null;
   if (call === 'act' && vote === null) return undefined;
-  const work = watched(vote === null ? machine.look() : machine.act(voteFor(vote.leader, vote.state)));
+  const work = watched(vote === null ? machine.lookForLeader() : machine.runRole(voteFor(vote.leader, vote.state)));
   const before = await script.after();
   if (vote === null) endSearch(script, step);
   else endRole(script, step);

@@ -2,7 +2,7 @@
 
 import { NetworkError, type Random } from '#00-introduction/world.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
-import { PeerStateMachine, type PeerStateParts } from '#08-cluster-startup/peer-state-machine.js';
+import { type PeerStateDependencies, PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
 import type { Election, Role } from '#08-cluster-startup/role.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import { serverId } from '#14-leader-election/server-id.js';
@@ -53,24 +53,24 @@ export class Script {
     this.role = role;
     const { clock, log } = this.simulation.machine('server').world;
     const begin = (vote: Vote): Role => this.makeRole(vote);
-    const parts: PeerStateParts = {
+    const parts: PeerStateDependencies = {
       world: { clock, log, random: random ?? { integer: (below) => below - 1 } },
       id: serverId(1n),
       role: () => this.role,
-      makeElection: () => this.makeElection(),
+      createElection: () => this.makeElection(),
       roles: { leading: begin, following: begin, observing: begin },
       tickTimeMs: TICK_MS,
       observerElectionDelayMs,
     };
     const delay = observerElectionDelayMs === 0 ? '' : `, observers wait up to ${observerElectionDelayMs} ms`;
-    this.machine = attempt.make('machine', Machine, shownAs(`server 1, a tick is ${TICK_MS} ms${delay}`, parts));
+    this.machine = attempt.construct('machine', Machine, shownAs(`server 1, a tick is ${TICK_MS} ms${delay}`, parts));
   }
 
   /** Changes what this server is. */
   configure(role: PeerRole): void {
     if (role === this.role) return;
     this.role = role;
-    this.attempt.did(`server 1 is configured as ${role === 'observer' ? 'an' : 'a'} ${role}`);
+    this.attempt.record(`server 1 is configured as ${role === 'observer' ? 'an' : 'a'} ${role}`);
   }
 
   /** What goes on by itself from now on; should it fail, the check does. */
@@ -84,38 +84,38 @@ export class Script {
   /** Lets everything happen that can happen within a time. @returns what did */
   async after(forMs = 0): Promise<string[]> {
     await this.simulation.runFor(forMs);
-    if (forMs > 0) this.attempt.did(`${forMs} ms have passed`);
+    if (forMs > 0) this.attempt.record(`${forMs} ms have passed`);
     if (this.failure) throw this.failure.error;
     return this.happened.splice(0);
   }
 
   /** Ends the search. */
   elect(leader: bigint): void {
-    this.attempt.did(`the election is won by server ${leader}`);
+    this.attempt.record(`the election is won by server ${leader}`);
     this.search?.resolve(voteFor(leader));
     this.search = null;
   }
 
   shutDown(): void {
-    this.attempt.did('the election says that it was shut down');
+    this.attempt.record('the election says that it was shut down');
     for (const election of this.elections) election.isShut = true;
     this.search?.resolve(null);
     this.search = null;
   }
 
   failSearch(error: Error): void {
-    this.attempt.did(`the election fails: ${error.name}`);
+    this.attempt.record(`the election fails: ${error.name}`);
     this.search?.reject(error);
     this.search = null;
   }
 
   endRole(): void {
-    this.attempt.did('the role ends');
+    this.attempt.record('the role ends');
     this.acting?.resolve();
   }
 
   failRole(error: Error): void {
-    this.attempt.did(`the role fails: ${error.name}`);
+    this.attempt.record(`the role fails: ${error.name}`);
     this.acting?.reject(error);
   }
 
@@ -129,13 +129,13 @@ export class Script {
 
   /** That of the machine, which is looked at and not noted. */
   get vote(): Vote | null {
-    return this.attempt.quietly(() => this.machine.vote);
+    return this.attempt.withoutRecording(() => this.machine.vote);
   }
 
   /** The state, and under which vote. */
   get told(): string {
     const { vote } = this;
-    const state = this.attempt.quietly(() => this.machine.state);
+    const state = this.attempt.withoutRecording(() => this.machine.state);
     return `${state}, ${vote ? `its vote is for server ${vote.leader}, ${vote.state}` : 'no vote'}`;
   }
 
@@ -146,7 +146,7 @@ export class Script {
 
   private happens(what: string): void {
     this.happened.push(what);
-    this.attempt.did(what);
+    this.attempt.record(what);
   }
 
   private makeElection(): Election {

@@ -43,18 +43,18 @@ function expectError(attempt: Attempt, error: unknown, type: new (...args: never
 
 unit({ gap: '08.2', name: 'whom the election returns is elected', invariant: AT_ONCE }, async (attempt) => {
   const script = new Script(attempt);
-  const looking = script.begin(script.machine.look());
+  const looking = script.begin(script.machine.lookForLeader());
   attempt.equal(await script.after(), ['election 1 looks'], 'what happened');
   script.elect(3n);
   await looking;
   attempt.equal(script.machine.state, 'following', 'the state');
-  void script.begin(script.machine.look());
+  void script.begin(script.machine.lookForLeader());
   attempt.equal(await script.after(), ['election 1 looks'], 'what happened when it looked once more');
 });
 
 unit({ gap: '08.2', name: 'who was elected already is not elected again', invariant: AT_ONCE }, async (attempt) => {
   const script = new Script(attempt);
-  const looking = script.begin(script.machine.look());
+  const looking = script.begin(script.machine.lookForLeader());
   await script.after();
   script.machine.elected(voteFor(1n));
   script.elect(1n);
@@ -65,7 +65,7 @@ unit({ gap: '08.2', name: 'who was elected already is not elected again', invari
 unit({ gap: '08.2', name: 'an election that was shut down is replaced', invariant: GOES_ON }, async (attempt) => {
   const script = new Script(attempt);
   for (const number of [1, 2]) {
-    const looking = script.begin(script.machine.look());
+    const looking = script.begin(script.machine.lookForLeader());
     attempt.equal(await script.after(), [`election ${number} looks`], 'what happened');
     script.shutDown();
     await looking;
@@ -78,7 +78,7 @@ unit({ gap: '08.2', name: 'an election that was shut down is replaced', invarian
 unit({ gap: '08.3', name: 'the role of the state runs to its end', invariant: ONE_ROLE }, async (attempt) => {
   const script = new Script(attempt);
   script.machine.elected(voteFor(3n));
-  const acting = script.begin(script.machine.act(voteFor(3n, 'following')));
+  const acting = script.begin(script.machine.runRole(voteFor(3n, 'following')));
   attempt.equal(await script.after(100 * TICK_MS), ['following under 3 begins'], 'what happened');
   attempt.equal(script.machine.state, 'following', 'the state');
   script.endRole();
@@ -91,7 +91,7 @@ unit({ gap: '08.3', name: 'the role of the state runs to its end', invariant: ON
 unit({ gap: '08.3', name: 'a disk that fails is the end', invariant: GOES_ON }, async (attempt) => {
   const script = new Script(attempt);
   script.machine.elected(voteFor(1n));
-  const acting = script.machine.act(voteFor(1n, 'leading')).catch((error: unknown) => error);
+  const acting = script.machine.runRole(voteFor(1n, 'leading')).catch((error: unknown) => error);
   await script.after();
   script.failRole(new DiskError('EIO', '/data/version-2/log.1'));
   expectError(attempt, await acting, DiskError);
@@ -101,15 +101,15 @@ unit({ gap: '08.3', name: 'a disk that fails is the end', invariant: GOES_ON }, 
 
 unit({ gap: '08.4', name: 'no pause after a role that has lasted', invariant: NO_STORM }, (attempt) => {
   const { machine } = new Script(attempt);
-  attempt.equal(machine.pauseMs('following', TICK_MS), 0);
-  attempt.equal(machine.pauseMs('leading', 1000 * TICK_MS), 0);
+  attempt.equal(machine.backoffMs('following', TICK_MS), 0);
+  attempt.equal(machine.backoffMs('leading', 1000 * TICK_MS), 0);
 });
 
 unit({ gap: '08.4', name: 'a random time below 100 ms after a short one', invariant: NO_STORM }, (attempt) => {
   const drawn: number[] = [];
   const random = { integer: (below: number): number => drawn.push(below) };
   const { machine } = new Script(attempt, { random });
-  attempt.equal(machine.pauseMs('leading', TICK_MS - 1), 1);
+  attempt.equal(machine.backoffMs('leading', TICK_MS - 1), 1);
   attempt.equal(drawn, [100], 'below what a random number was drawn');
 });
 
@@ -172,7 +172,7 @@ async function ensemble(
   attempt: SimulatedAttempt,
   options: { participants?: number; observers?: number } = {},
 ): Promise<SimulatedEnsemble> {
-  const zoo = attempt.watch(new SimulatedEnsemble({ ...options, seed: attempt.seed }));
+  const zoo = attempt.observe(new SimulatedEnsemble({ ...options, seed: attempt.seed }));
   await zoo.settle(zoo.startAll());
   return zoo;
 }
@@ -181,7 +181,7 @@ async function ensemble(
 async function expectAgreement(attempt: SimulatedAttempt, zoo: SimulatedEnsemble): Promise<void> {
   await zoo.untilAgreed(undefined, { withinMs: 60 * ENSEMBLE_TICK_MS }).catch(() => {});
   const states = Object.entries(zoo.states()).map(([name, state]) => `${name} ${state}`);
-  attempt.holds(zoo.isAgreed(), 'that all servers that run have one leader', states.join(', '));
+  attempt.assert(zoo.isAgreed(), 'that all servers that run have one leader', states.join(', '));
 }
 
 /** How often a machine has logged something, and when. */
@@ -198,7 +198,7 @@ simulated(
     for (let round = 0; round < 4; round++) {
       await expectAgreement(attempt, zoo);
       const member = round % 2 === 0 ? zoo.leader : zoo.members[attempt.random.integer(3)];
-      attempt.did(`${member?.machine.name} crashes`);
+      attempt.record(`${member?.machine.name} crashes`);
       member?.crash();
       await expectAgreement(attempt, zoo);
       await zoo.settle(zoo.startAll());
@@ -216,9 +216,9 @@ simulated(
     seeds: 3,
   },
   async (attempt) => {
-    const zoo = attempt.watch(new SimulatedEnsemble({ seed: attempt.seed }));
+    const zoo = attempt.observe(new SimulatedEnsemble({ seed: attempt.seed }));
     const { world } = zoo.member(3).machine;
-    attempt.did('another program listens on the port for followers of zoo3');
+    attempt.record('another program listens on the port for followers of zoo3');
     const other = await zoo.settle(
       world.network.listen({ host: '', port: QUORUM_PORT }, (connection) => {
         connection.setHandler({ data: () => {}, closed: () => {} });
@@ -228,8 +228,8 @@ simulated(
     await zoo.settle(zoo.startAll());
     await zoo.simulation.runFor(20 * ENSEMBLE_TICK_MS);
     const failure = zoo.member(3).failure?.message;
-    attempt.holds(failure === undefined, 'that zoo3 goes on', `it has stopped itself: ${failure}`);
-    attempt.did('the other program is gone');
+    attempt.assert(failure === undefined, 'that zoo3 goes on', `it has stopped itself: ${failure}`);
+    attempt.record('the other program is gone');
     await zoo.settle(other.close());
     await expectAgreement(attempt, zoo);
   },
@@ -242,18 +242,18 @@ simulated(
     for (let round = 0; round < 3; round++) {
       await expectAgreement(attempt, zoo);
       const member = zoo.members[attempt.random.integer(3)];
-      attempt.did(`${member?.machine.name} is cut off for a while`);
+      attempt.record(`${member?.machine.name} is cut off for a while`);
       zoo.simulation.network.isolate(member?.machine.name ?? '');
       await zoo.simulation.runFor(30 * ENSEMBLE_TICK_MS);
       const alone = member?.state;
-      attempt.holds(alone === 'looking', `that ${member?.machine.name}, which hears nobody, looks`, `it is ${alone}`);
+      attempt.assert(alone === 'looking', `that ${member?.machine.name}, which hears nobody, looks`, `it is ${alone}`);
       zoo.simulation.network.heal();
       await zoo.simulation.runFor(5 * ENSEMBLE_TICK_MS);
     }
     await expectAgreement(attempt, zoo);
     for (const { machine } of zoo.members) {
       const failed = loggedMs(zoo, machine.name, /has failed/).length;
-      attempt.holds(failed === 0, `that no role of ${machine.name} fails`, `${failed} have, as the log says`);
+      attempt.assert(failed === 0, `that no role of ${machine.name} fails`, `${failed} have, as the log says`);
     }
   },
 );
@@ -266,7 +266,7 @@ simulated(
     await zoo.simulation.runFor(5 * ENSEMBLE_TICK_MS);
     const leader = zoo.leader;
     const others = zoo.members.filter((member) => member !== leader);
-    attempt.did(`${leader?.machine.name} crashes`);
+    attempt.record(`${leader?.machine.name} crashes`);
     leader?.crash();
     await zoo.simulation.runFor(ENSEMBLE_TICK_MS / 4);
     const waitsMs = (role: string): number[] =>
@@ -278,12 +278,12 @@ simulated(
         );
     attempt.equal(waitsMs('participant'), [0, 0], 'how long the followers waited');
     const observers = waitsMs('observer');
-    attempt.holds(
+    attempt.assert(
       observers.every((waitMs) => waitMs < 200),
       'that observers wait less than 200 ms',
       observers.join(', '),
     );
-    attempt.holds(new Set(observers).size > 1, 'that observers wait for different times', observers.join(', '));
+    attempt.assert(new Set(observers).size > 1, 'that observers wait for different times', observers.join(', '));
   },
 );
 
@@ -294,14 +294,14 @@ simulated(
     for (let round = 0; round < 5; round++) {
       await zoo.simulation.runFor(attempt.random.integer(round === 0 ? 300 : 20_000));
       const member = zoo.members[attempt.random.integer(4)];
-      attempt.did(`${member?.machine.name} is stopped, and started again at once`);
+      attempt.record(`${member?.machine.name} is stopped, and started again at once`);
       await zoo.settle(member?.stop() ?? Promise.reject());
       await zoo.settle(member?.start() ?? Promise.reject());
     }
     await expectAgreement(attempt, zoo);
     for (const { machine } of zoo.members) {
       const troubles = loggedMs(zoo, machine.name, /port is in use|trying again/).length;
-      attempt.holds(
+      attempt.assert(
         troubles === 0,
         `that the ports of ${machine.name} are free when it starts`,
         `${troubles} were not`,

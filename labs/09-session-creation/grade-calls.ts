@@ -4,8 +4,8 @@ import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import type { HandshakeServer } from '#09-session-creation/session-handshake.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { hexOf } from '../runner/checks/bytes.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { toHex } from '../runner/checks/bytes.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 
 type HandshakeModule = typeof import('#09-session-creation/session-handshake.js');
 
@@ -85,9 +85,9 @@ interface Table {
   readonly attempt: Attempt;
 }
 
-export const HANDSHAKE_GAME: Game<HandshakeModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt }),
-  draw: (random) => {
+export const HANDSHAKE_GAME: ComparisonSpec<HandshakeModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt }),
+  generate: (random) => {
     const server = oneOf(random, SERVERS);
     const given = (): string => `${byteOf(server + random.integer(2))} ${oneOf(random, GIVEN)}`;
     return {
@@ -107,8 +107,8 @@ export const HANDSHAKE_GAME: Game<HandshakeModule, Table, Step> = {
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  play,
-  simpler: closerTo<Step>({
+  apply,
+  simplify: simplifyToward<Step>({
     server: 1,
     count: '0000001000 0000',
     startMs: 0x1000,
@@ -123,26 +123,26 @@ export const HANDSHAKE_GAME: Game<HandshakeModule, Table, Step> = {
   }),
 };
 
-function play({ module, attempt }: Table, step: Step): unknown {
+function apply({ module, attempt }: Table, step: Step): unknown {
   const { call, server, startMs, timeoutMs, isReadOnly } = step;
   const id = idOf(`${byteOf(server)} ${step.count}`);
   switch (call) {
     case 'firstSessionId':
       return partsOf(attempt.function(call, module.firstSessionId)(startMs, server));
     case 'nextSessionId':
-      attempt.did(`nextSessionId of ${partsOf(id)}`);
+      attempt.record(`nextSessionId of ${partsOf(id)}`);
       return partsOf(module.nextSessionId(id));
     case 'serverIdOf':
-      attempt.did(`serverIdOf ${partsOf(id)}`);
+      attempt.record(`serverIdOf ${partsOf(id)}`);
       return module.serverIdOf(id);
     case 'firstSessionIdAfter':
       return firstAfter(module, attempt, step);
     case 'sessionPassword':
-      attempt.did(`sessionPassword of ${partsOf(id)}`);
-      return hexOf(module.sessionPassword(id));
+      attempt.record(`sessionPassword of ${partsOf(id)}`);
+      return toHex(module.sessionPassword(id));
     case 'isSessionPassword': {
       const of = step.session === 'no session' ? NO_SESSION : id;
-      attempt.did(`isSessionPassword of ${partsOf(of)}: ${step.password}`);
+      attempt.record(`isSessionPassword of ${partsOf(of)}: ${step.password}`);
       return module.isSessionPassword(of, PASSWORDS[step.password](module.sessionPassword(of)));
     }
     case 'negotiatedTimeoutMs':
@@ -151,11 +151,11 @@ function play({ module, attempt }: Table, step: Step): unknown {
       return decide(module, attempt, step);
     case 'connectResponse': {
       const session = step.session === 'no session' ? null : { id, timeoutMs: 6000 };
-      attempt.did(
+      attempt.record(
         `connectResponse: ${session ? partsOf(id) : 'it is over'}${isReadOnly ? ', the server is read-only' : ''}`,
       );
       const { sessionId: of, passwd, ...others } = module.connectResponse(session, isReadOnly);
-      return { ...others, session: partsOf(of), password: passwd && hexOf(passwd) };
+      return { ...others, session: partsOf(of), password: passwd && toHex(passwd) };
     }
   }
 }
@@ -167,7 +167,7 @@ function firstAfter({ firstSessionIdAfter }: HandshakeModule, attempt: Attempt, 
     ...open.map((parts) => `${parts} is open`),
     ...last.map((parts) => `${parts} was the last in the logs`),
   ];
-  attempt.did(`server ${server} starts at 0x1000 ms; in its data: ${found.join(', ') || 'nothing'}`);
+  attempt.record(`server ${server} starts at 0x1000 ms; in its data: ${found.join(', ') || 'nothing'}`);
   const history = {
     sessionTimeoutsMs: new Map(open.map((parts) => [idOf(parts), 6000])),
     lastSessions: new Map(last.map((parts) => [Number.parseInt(parts, 16), idOf(parts)])),
@@ -196,10 +196,10 @@ function decide({ decideHandshake, sessionPassword }: HandshakeModule, attempt: 
       return asked === SESSIONS['a session that is closing'] ? { isClosing: true } : undefined;
     },
   };
-  attempt.did(`a ${isReadOnly ? 'read-only ' : ''}server has applied zxid 0x10, and allows 4000 to 40000 ms`);
+  attempt.record(`a ${isReadOnly ? 'read-only ' : ''}server has applied zxid 0x10, and allows 4000 to 40000 ms`);
   const wishes = `asks for ${timeoutMs} ms${mayBeReadOnly ? ', and is content with reading' : ''}`;
   const comes = session === 'no session' ? 'without a session' : `with ${session} and ${password}`;
-  attempt.did(`a client that has seen 0x${zxidSeen.toString(16)} comes ${comes}, ${wishes}`);
+  attempt.record(`a client that has seen 0x${zxidSeen.toString(16)} comes ${comes}, ${wishes}`);
   return decideHandshake(request, server);
 }
 

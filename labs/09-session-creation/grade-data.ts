@@ -24,7 +24,7 @@ export async function putData(attempt: SimulatedAttempt, data: Data, what: strin
     file.writeNow(bytes, 0);
     file.close();
   }
-  attempt.did(what);
+  attempt.record(what);
   await zoo.settle(zoo.restart());
   return before;
 }

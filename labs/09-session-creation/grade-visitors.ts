@@ -3,8 +3,8 @@ import { Buffer } from 'node:buffer';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { bytesOf, framed, hexOf, int, long } from '../runner/checks/bytes.js';
-import { RawPeer } from '../runner/checks/raw-client.js';
+import { framed, fromHex, int, long, toHex } from '../runner/checks/bytes.js';
+import { RawClient } from '../runner/checks/raw-client.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 export const TICK_MS = 1000;
@@ -45,14 +45,14 @@ export const closeSession = (xid: number): string => framed(int(xid) + int(OpCod
 
 /** A connection with a first frame of its own. */
 export class Visitor {
-  readonly peer: RawPeer;
+  readonly peer: RawClient;
   private readonly attempt: SimulatedAttempt;
 
   constructor(attempt: SimulatedAttempt, name: string, visit: Visit = {}) {
     const { id = 0n, password = NO_PASSWORD, timeoutMs = 10_000, lastZxidSeen = 0n } = visit;
     const bytes = password === null ? int(-1) : int(password.length) + Buffer.from(password).toString('hex');
     this.attempt = attempt;
-    this.peer = new RawPeer(attempt, name);
+    this.peer = new RawClient(attempt, name);
     this.peer.send(framed([int(0), long(lastZxidSeen), int(timeoutMs), long(id), bytes, '00'].join('')));
   }
 
@@ -64,7 +64,7 @@ export class Visitor {
       id: answer.readBigInt64BE(8),
       password: answer.subarray(20, 36),
     };
-    this.attempt.holds(
+    this.attempt.assert(
       granted.timeoutMs > 0,
       'the client gets a session',
       `the answer that says expired: ${described(answer)}`,
@@ -75,8 +75,8 @@ export class Visitor {
   /** Expects the answer that says that the session is over, and the end of the connection. */
   async expectExpired(): Promise<void> {
     const got = await this.answer();
-    const expected = bytesOf(int(0), int(0), long(0n), int(16), '00'.repeat(16), '00');
-    this.attempt.holds(
+    const expected = fromHex(int(0), int(0), long(0n), int(16), '00'.repeat(16), '00');
+    this.attempt.assert(
       got.equals(expected),
       `the answer that says expired: ${described(expected)}`,
       `the answer: ${described(got)}`,
@@ -92,13 +92,13 @@ export class Visitor {
 
   /** Expects that the session can be used, now. */
   async expectServed(what: string): Promise<void> {
-    this.peer.send(RawPeer.ping());
-    const reply = await this.peer.frame();
+    this.peer.send(RawClient.ping());
+    const reply = await this.peer.readFrame();
     this.attempt.equal(reply.readInt32BE(0), -2, `the xid of the answer to a ping of ${what}`);
   }
 
   private async answer(): Promise<Buffer> {
-    const answer = await this.peer.frame();
+    const answer = await this.peer.readFrame();
     this.attempt.equal(answer.length, RESPONSE_BYTES, 'the length of the answer, in bytes');
     return answer;
   }
@@ -107,5 +107,5 @@ export class Visitor {
 /** A ConnectResponse in words. */
 function described(answer: Buffer): string {
   const [timeoutMs, id] = [answer.readInt32BE(4), BigInt.asUintN(64, answer.readBigInt64BE(8))];
-  return `time-out ${timeoutMs}, session 0x${id.toString(16)}, password ${hexOf(answer.subarray(20, 36))}`;
+  return `time-out ${timeoutMs}, session 0x${id.toString(16)}, password ${toHex(answer.subarray(20, 36))}`;
 }

@@ -18,7 +18,7 @@ export default [
     name: 'a start takes time in proportion to the sessions that are open',
     invariant: 'Each session in the data is looked at once.',
     points: 2,
-    of: 'sessions',
+    unit: 'sessions',
     sizes: [1000, 4000, 16_000],
     limit: 1.5,
     prepare: (size) => {

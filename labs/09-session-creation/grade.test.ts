@@ -17,7 +17,7 @@ import {
   sessionPassword,
 } from '#09-session-creation/session-handshake.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { bytesOf, hexOf } from '../runner/checks/bytes.js';
+import { fromHex, toHex } from '../runner/checks/bytes.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { HANDSHAKE_GAME, idOf, partsOf } from './grade-calls.js';
 import { dataOf, putData } from './grade-data.js';
@@ -40,7 +40,7 @@ function expectFirst(attempt: Attempt, startMs: number, serverId: number, parts:
 }
 
 function expectNext(attempt: Attempt, parts: string, nextParts: string): void {
-  attempt.did(`nextSessionId of ${parts}`);
+  attempt.record(`nextSessionId of ${parts}`);
   attempt.equal(partsOf(nextSessionId(idOf(parts))), nextParts);
 }
 
@@ -57,7 +57,7 @@ unit({ gap: '09.1', name: 'a time has 40 bits, and no more', invariant: NEVER_TW
 
 unit({ gap: '09.1', name: 'a number is signed, and has 64 bits', invariant: NEVER_TWICE }, (attempt) => {
   expectFirst(attempt, 5, 255, 'ff 0000000005 0000');
-  attempt.did('firstSessionId(5, 255)');
+  attempt.record('firstSessionId(5, 255)');
   attempt.equal<bigint>(firstSessionId(5, 255), -72_057_594_037_600_256n);
 });
 
@@ -82,7 +82,7 @@ unit({ gap: '09.1', name: 'two numbers are never given', invariant: NEVER_TWICE 
 unit({ gap: '09.1', name: 'the server stands in the top byte', invariant: NEVER_TWICE }, (attempt) => {
   for (const server of [0, 1, 127, 128, 255]) {
     const parts = `${server.toString(16).padStart(2, '0')} 0000000005 0003`;
-    attempt.did(`serverIdOf ${parts}`);
+    attempt.record(`serverIdOf ${parts}`);
     attempt.equal(serverIdOf(idOf(parts)), server);
   }
 });
@@ -92,7 +92,7 @@ unit({ gap: '09.1', name: 'the server stands in the top byte', invariant: NEVER_
 const NOTHING: SessionHistory = { sessionTimeoutsMs: new Map(), lastSessions: new Map(), lastTimeMs: 0 };
 
 function expectAfter(attempt: Attempt, what: string, history: Partial<SessionHistory>, parts: string): void {
-  attempt.did(`server 1 starts at 0x1000 ms; ${what}`);
+  attempt.record(`server 1 starts at 0x1000 ms; ${what}`);
   const got = firstSessionIdAfter({ ...NOTHING, ...history }, 0x1000, 1);
   attempt.equal(partsOf(got), parts, 'the first number');
 }
@@ -136,23 +136,23 @@ const JAVAS: readonly (readonly [string, string])[] = [
 
 unit({ gap: '09.3', name: 'what Java computes', invariant: SAME_EVERYWHERE }, (attempt) => {
   for (const [parts, password] of JAVAS) {
-    attempt.did(`sessionPassword of ${parts}`);
-    attempt.equal(hexOf(sessionPassword(idOf(parts))), password);
+    attempt.record(`sessionPassword of ${parts}`);
+    attempt.equal(toHex(sessionPassword(idOf(parts))), password);
   }
 });
 
 unit({ gap: '09.3', name: 'the right password, and others', invariant: ITS_OWN }, (attempt) => {
   const [parts, right] = JAVAS[1] as (typeof JAVAS)[number];
   const isRight = (password: Buffer | null, what: string): boolean => {
-    attempt.did(`isSessionPassword of ${parts}: ${what}`);
+    attempt.record(`isSessionPassword of ${parts}: ${what}`);
     return isSessionPassword(idOf(parts), password);
   };
-  attempt.equal(isRight(bytesOf(right), 'its own'), true);
+  attempt.equal(isRight(fromHex(right), 'its own'), true);
   attempt.equal(isRight(sessionPassword(idOf('10 0001234568 0000')), 'that of another session'), false);
   attempt.equal(isRight(Buffer.alloc(16), 'zeros'), false);
   attempt.equal(isRight(null, 'none'), false);
   for (let at = 0; at < SESSION_PASSWORD_BYTES; at++) {
-    const other = bytesOf(right);
+    const other = fromHex(right);
     other.writeUInt8(other.readUInt8(at) ^ 1, at);
     attempt.equal(isRight(other, `its own, but for one bit of byte ${at}`), false);
   }
@@ -198,51 +198,51 @@ unit({ gap: '09.4', name: 'a time-out is put within bounds', invariant: WITHIN_B
     [40_001, 40_000],
   ] as const;
   for (const [askedMs, gotMs] of pairs) {
-    attempt.did(`${askedMs} ms are asked for; 4000 to 40000 are allowed`);
+    attempt.record(`${askedMs} ms are asked for; 4000 to 40000 are allowed`);
     attempt.equal(negotiatedTimeoutMs(askedMs, server), gotMs, 'the time-out');
   }
 });
 
 unit({ gap: '09.4', name: 'who comes without a session gets a new one', invariant: WITHIN_BOUNDS }, (attempt) => {
-  attempt.did('a client without a session asks for 6000 ms');
+  attempt.record('a client without a session asks for 6000 ms');
   attempt.equal(decideHandshake(newcomer, server), NEW, DECISION);
-  attempt.did('another one, without a password, asks for 50 000 ms');
+  attempt.record('another one, without a password, asks for 50 000 ms');
   const greedy = { ...newcomer, passwd: null, timeOut: 50_000 };
   attempt.equal(decideHandshake(greedy, server), { ...NEW, timeoutMs: 40_000 }, DECISION);
 });
 
 unit({ gap: '09.4', name: 'who has number and password gets the session back', invariant: ITS_OWN }, (attempt) => {
-  attempt.did('a client comes with number and password of a session, and asks for 6000 ms');
+  attempt.record('a client comes with number and password of a session, and asks for 6000 ms');
   const resumed = { kind: 'resumed', session: known, timeoutMs: 6000 } as const;
   attempt.equal(decideHandshake(returning(), server), resumed, DECISION);
 });
 
 unit({ gap: '09.4', name: 'to all others it is over', invariant: ITS_OWN }, (attempt) => {
-  attempt.did('a client comes with the number of a session, and the password of another one');
+  attempt.record('a client comes with the number of a session, and the password of another one');
   const otherId = idOf('01 0000002000 0000');
   const other = sessionPassword(otherId);
   attempt.equal(decideHandshake({ ...returning(), passwd: other }, server), { kind: 'expired' }, DECISION);
-  attempt.did('a client comes with number and password of a session that the server does not know');
+  attempt.record('a client comes with number and password of a session that the server does not know');
   const unknown = { ...returning(), sessionId: otherId, passwd: other };
   attempt.equal(decideHandshake(unknown, server), { kind: 'expired' }, DECISION);
 });
 
 unit({ gap: '09.4', name: 'who has seen more is sent elsewhere', invariant: NO_PAST }, (attempt) => {
-  attempt.did('the server has applied zxid 0x10; a new client has seen 0x11');
+  attempt.record('the server has applied zxid 0x10; a new client has seen 0x11');
   const ahead = { lastZxidSeen: zxid(0x11n) };
   attempt.equal(decideHandshake({ ...newcomer, ...ahead }, server), ELSEWHERE_BEHIND, DECISION);
-  attempt.did('so has a client that comes back to its session');
+  attempt.record('so has a client that comes back to its session');
   attempt.equal(decideHandshake({ ...returning(), ...ahead }, server), ELSEWHERE_BEHIND, DECISION);
 });
 
 unit({ gap: '09.4', name: 'a server that can only be read from', invariant: NEVER_WRONG }, (attempt) => {
-  attempt.did('the server is read-only, and a new client wants more');
+  attempt.record('the server is read-only, and a new client wants more');
   attempt.equal(decideHandshake(newcomer, readOnlyServer), ELSEWHERE_READ_ONLY, DECISION);
-  attempt.did('another one is content with that');
+  attempt.record('another one is content with that');
   attempt.equal(decideHandshake({ ...newcomer, readOnly: true }, readOnlyServer), NEW, DECISION);
-  attempt.did('and one wants its session back, and is content with that');
+  attempt.record('and one wants its session back, and is content with that');
   attempt.equal(decideHandshake({ ...returning(), readOnly: true }, readOnlyServer), ELSEWHERE_READ_ONLY, DECISION);
-  attempt.did('the server is not read-only; a new client would be content with that');
+  attempt.record('the server is not read-only; a new client would be content with that');
   attempt.equal(decideHandshake({ ...newcomer, readOnly: true }, server), NEW, DECISION);
 });
 
@@ -253,16 +253,16 @@ function expectAnswer(attempt: Attempt, ...[session, isReadOnly]: Parameters<typ
   const [timeOut, id] = session ? [session.timeoutMs, session.id] : [0, NO_SESSION];
   attempt.equal(answer, { protocolVersion: 0, timeOut, sessionId: id, readOnly: isReadOnly }, 'the answer');
   const password = session ? sessionPassword(id) : Buffer.alloc(16);
-  attempt.equal(passwd && hexOf(passwd), hexOf(password), 'the password in the answer');
+  attempt.equal(passwd && toHex(passwd), toHex(password), 'the password in the answer');
 }
 
 unit({ gap: '09.5', name: 'a session, with its password', invariant: TOLD_ALL }, (attempt) => {
-  attempt.did('the session has the number 01 0000001000 0000, and 6000 ms');
+  attempt.record('the session has the number 01 0000001000 0000, and 6000 ms');
   expectAnswer(attempt, { id: known.id, timeoutMs: 6000 }, false);
 });
 
 unit({ gap: '09.5', name: 'a session that is over', invariant: NEVER_WRONG }, (attempt) => {
-  attempt.did('the session is over');
+  attempt.record('the session is over');
   expectAnswer(attempt, null, false);
 });
 
@@ -277,13 +277,13 @@ simulated(
     const { sessionId: id } = alice;
     for (let i = 0; i < 3; i++) {
       await zoo.settle(alice.setData('/alice', `${i}`));
-      attempt.did('the connection of alice breaks');
+      attempt.record('the connection of alice breaks');
       zoo.simulation.network.breakConnections('alice', 'server');
       await zoo.simulation.runFor(1000 + attempt.random.integer(2000));
       attempt.equal(alice.state, 'SyncConnected', 'the state of alice, some time later');
     }
     attempt.equal(partsOf(alice.sessionId), partsOf(id), "the number of alice's session");
-    attempt.holds(zoo.server?.tree.get('/alice') !== undefined, 'her ephemeral node is still there', 'it is gone');
+    attempt.assert(zoo.server?.tree.get('/alice') !== undefined, 'her ephemeral node is still there', 'it is gone');
   },
 );
 
@@ -304,10 +304,10 @@ simulated(
     const carol = await zoo.settle(zoo.connect('carol'));
     zoo.machine.disk.faults.syncMs = [200, 300];
     await zoo.settle(carol.exists('/'));
-    attempt.did('the disk of the server is slow; alice closes her session');
+    attempt.record('the disk of the server is slow; alice closes her session');
     alice.peer.send(closeSession(1));
     await zoo.simulation.runFor(10 + attempt.random.integer(100));
-    attempt.did('before that is durable, somebody comes with its number and password');
+    attempt.record('before that is durable, somebody comes with its number and password');
     await new Visitor(attempt, 'bob', { id, password }).expectExpired();
   },
 );
@@ -323,7 +323,7 @@ simulated(
     const { sessionId: id } = alice;
     const current = await putData(attempt, old, 'the server is started on a copy of its data from before alice came');
     await zoo.simulation.runFor(2000 + attempt.random.integer(1000));
-    attempt.holds(alice.state !== 'Expired', 'alice is sent elsewhere', 'she was told that her session is over');
+    attempt.assert(alice.state !== 'Expired', 'alice is sent elsewhere', 'she was told that her session is over');
     await putData(attempt, current, 'the server is started on the right data');
     await zoo.simulation.runFor(3000);
     attempt.equal(alice.state, 'SyncConnected', 'the state of alice');
@@ -338,11 +338,11 @@ simulated(
     const alice = new Visitor(attempt, 'alice');
     const { id, password } = await alice.expectSession();
     const lastZxid = attempt.zoo.server?.tree.lastProcessedZxid ?? 0n;
-    attempt.did('bob has seen one transaction more than there is');
+    attempt.record('bob has seen one transaction more than there is');
     const ahead = { id, password, lastZxidSeen: lastZxid + 1n };
     await new Visitor(attempt, 'bob', ahead).expectSentElsewhere();
     await alice.expectServed('alice');
-    attempt.did('carol has seen exactly what there is');
+    attempt.record('carol has seen exactly what there is');
     const carol = new Visitor(attempt, 'carol', { id, password, lastZxidSeen: lastZxid });
     await carol.expectSession();
     await carol.expectServed('carol');
@@ -368,13 +368,13 @@ simulated(
       for (let i = 1 + (run % 2); i > 0; i--) {
         const visitor = new Visitor(attempt, 'alice');
         const { id } = await visitor.expectSession();
-        attempt.holds(!given.has(id), 'a number that no session has had', `${partsOf(id)} once more`);
+        attempt.assert(!given.has(id), 'a number that no session has had', `${partsOf(id)} once more`);
         given.add(id);
         last = id;
         if (i === 1 || attempt.random.integer(3) > 0) visitor.peer.send(closeSession(1));
         await zoo.simulation.runFor(20);
       }
-      attempt.did('the server is started again; its clock was set back to about the time in the last number');
+      attempt.record('the server is started again; its clock was set back to about the time in the last number');
       zoo.kill();
       zoo.machine.restart();
       const nowMs = zoo.machine.world.clock.wallMs();

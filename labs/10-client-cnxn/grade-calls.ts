@@ -1,6 +1,6 @@
 /** A program that asks, a server that answers, and connections that come and go, in any order. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { LoopUnderTest, type RequestsModule } from './grade-requests.js';
 
 const GAPS = {
@@ -40,9 +40,9 @@ interface Table {
   hasWatches: boolean;
 }
 
-export const REQUESTS_GAME: Game<RequestsModule, Table, Step> = {
-  begin: (module, attempt) => ({ loop: new LoopUnderTest(attempt, module), calls: 0, changes: 0, hasWatches: false }),
-  draw: (random) => ({
+export const REQUESTS_GAME: ComparisonSpec<RequestsModule, Table, Step> = {
+  setup: (module, attempt) => ({ loop: new LoopUnderTest(attempt, module), calls: 0, changes: 0, hasWatches: false }),
+  generate: (random) => ({
     what: oneOf(random, WHAT),
     count: 1 + random.integer(3),
     err: oneOf(random, [ErrorCode.OK, ErrorCode.OK, ErrorCode.NoNode]),
@@ -51,7 +51,7 @@ export const REQUESTS_GAME: Game<RequestsModule, Table, Step> = {
     isBehindEvent: random.integer(4) === 0,
   }),
   gapOf: ({ what }) => GAPS[what],
-  play: (table, step) => {
+  apply: (table, step) => {
     if (step.isBehindEvent) table.loop.event();
     try {
       return play(table, step);
@@ -59,14 +59,14 @@ export const REQUESTS_GAME: Game<RequestsModule, Table, Step> = {
       table.loop.endTurn();
     }
   },
-  look: ({ loop }) => ({
+  observe: ({ loop }) => ({
     'what was sent': loop.takeSent(),
     'what the program was told': loop.takeTold(),
     hasUnsent: loop.requests.hasUnsent,
-    awaitsReply: loop.requests.awaitsReply,
+    awaitsReply: loop.requests.hasInFlight,
     lastZxidSeen: loop.requests.lastZxidSeen,
   }),
-  simpler: closerTo<Step>({ count: 1, err: ErrorCode.OK, isCut: false, hasChange: true, isBehindEvent: false }),
+  simplify: simplifyToward<Step>({ count: 1, err: ErrorCode.OK, isCut: false, hasChange: true, isBehindEvent: false }),
 };
 
 function play(table: Table, { what, count, err, isCut, hasChange }: Step): unknown {

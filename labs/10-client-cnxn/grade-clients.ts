@@ -25,9 +25,9 @@ export async function answersFindTheirCallers(attempt: SimulatedAttempt): Promis
     const asked = Array.from({ length: 1 + random.integer(8) }, () => random.integer(names.length)).map(
       (index) => names[index] as string,
     );
-    attempt.did(`w1 reads ${asked.join(', ')}, without waiting`);
-    const answers = asked.map((path) => readText(w1, path, random.chance(0.2) ? 1 : undefined));
-    const breaks = random.chance(0.25);
+    attempt.record(`w1 reads ${asked.join(', ')}, without waiting`);
+    const answers = asked.map((path) => readText(w1, path, random.withProbability(0.2) ? 1 : undefined));
+    const breaks = random.withProbability(0.25);
     if (breaks) await breakAfter(attempt, random.integer(4));
     const excuses = [ErrorCode.RequestTimeout, ...(breaks ? [ErrorCode.ConnectionLoss] : [])].map(errorCodeName);
     for (const [index, path] of asked.entries()) {
@@ -45,24 +45,24 @@ export async function whatIsToldIsTrue(attempt: SimulatedAttempt): Promise<void>
   const { zoo, w1 } = await begin(attempt);
   const { random } = attempt;
   const told: Promise<string>[] = [];
-  zoo.simulation.network.conditions.refuseChance = REFUSE_CHANCE;
+  zoo.simulation.network.conditions.refuseProbability = REFUSE_CHANCE;
   for (let round = 0; round < 12; round++) {
     const first = told.length;
     for (let count = 1 + random.integer(5); count > 0; count--) {
       told.push(outcomeOf(w1.create(`/payout/order-${told.length}-`, '', { mode: CreateMode.persistentSequential })));
     }
-    attempt.did(`w1 adds the orders ${first} to ${told.length - 1}`);
+    attempt.record(`w1 adds the orders ${first} to ${told.length - 1}`);
     await breakAfter(attempt, random.integer(5));
     await zoo.simulation.runFor(random.integer(40));
   }
   const outcomes = await zoo.settle(Promise.all(told));
-  zoo.simulation.network.conditions.refuseChance = 0;
+  zoo.simulation.network.conditions.refuseProbability = 0;
   await zoo.simulation.runFor(QUIET_MS);
   const paths = zoo.nodes().map(({ path }) => path);
   for (const [order, outcome] of outcomes.entries()) {
     const times = paths.filter((path) => path.startsWith(`/payout/order-${order}-`)).length;
-    const { text, isTrue } = MEANING[outcome] ?? attempt.wrong('done, notDone or unknown', outcome, `order ${order}`);
-    if (!isTrue(times)) attempt.wrong(text, `${times} times`, `how often order ${order} is there, told "${outcome}"`);
+    const { text, isTrue } = MEANING[outcome] ?? attempt.fail('done, notDone or unknown', outcome, `order ${order}`);
+    if (!isTrue(times)) attempt.fail(text, `${times} times`, `how often order ${order} is there, told "${outcome}"`);
   }
 }
 
@@ -83,12 +83,12 @@ export async function nothingIsMissed(attempt: SimulatedAttempt): Promise<void> 
   await zoo.settle(Promise.all(paths.map((path) => follow(w1, path, copies))));
   for (let change = 1; change <= 15; change++) {
     const path = paths[random.integer(paths.length)] as string;
-    if (random.chance(0.4)) await breakAfter(attempt, random.integer(4));
-    attempt.did(`alice writes ${change} into ${path}`);
+    if (random.withProbability(0.4)) await breakAfter(attempt, random.integer(4));
+    attempt.record(`alice writes ${change} into ${path}`);
     await zoo.settle(alice.setData(path, `${change}`));
     await zoo.simulation.runFor(random.integer(20));
   }
-  attempt.did('nothing happens for a while');
+  attempt.record('nothing happens for a while');
   await zoo.simulation.runFor(QUIET_MS);
   for (const path of paths) {
     const { data } = await zoo.settle(alice.getData(path));

@@ -11,8 +11,8 @@ import { isPing, type PacketEntry, Transcript } from '#simulator/cluster/server/
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
-import { LivePicture } from '../runner/live/live-diagram.node.js';
-import { OVERHEARD_PORT, OverheardConnections } from '../runner/live/recording-proxy.node.js';
+import { LiveDiagram } from '../runner/live/live-diagram.node.js';
+import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
 
 const isApaches = peers.apacheServer.isInstalled();
 const YOURS = 'your client';
@@ -21,10 +21,10 @@ const SERVER = isApaches ? "Apache's server" : 'our server';
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 
 console.log(`\nA client with your file in it, and ${SERVER} …`);
-const picture = new LivePicture();
+const picture = new LiveDiagram();
 await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
-await using overheard = new OverheardConnections();
-const { entries } = new Transcript(overheard, OVERHEARD_PORT);
+await using overheard = new RecordingProxy();
+const { entries } = new Transcript(overheard, RECORDED_PORT);
 let drawn = 0;
 /** Which packet does not arrive, and ends the connection. */
 let isLost = (_packet: PacketEntry): boolean => false;
@@ -35,12 +35,12 @@ overheard.onEvent(() => {
     if (entry.kind !== 'packet' || isPing(entry)) continue;
     const breaks = isLost(entry);
     picture.message(entry.from, entry.to, entry.text, breaks);
-    if (breaks) overheard.breakAll();
+    if (breaks) overheard.closeConnections();
   }
 });
 
-const port = await overheard.between(YOURS, SERVER, server.port);
-picture.scene('Your client connects');
+const port = await overheard.addRoute(YOURS, SERVER, server.port);
+picture.section('Your client connects');
 const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
 const somebody = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 await somebody.create('/payout', '3');
@@ -58,19 +58,19 @@ async function order(path: string, lost: typeof isLost): Promise<void> {
   picture.event(YOURS, `has looked: it is ${(await client.exists(path)) ? '' : 'not '}there`);
 }
 
-picture.scene('The connection breaks before the server has heard of order 17');
+picture.section('The connection breaks before the server has heard of order 17');
 await order('/payout/order-17', ({ to, text }) => to === SERVER && text.startsWith('create'));
-picture.scene('It breaks before your client has heard of order 18');
+picture.section('It breaks before your client has heard of order 18');
 await order('/payout/order-18', ({ from }) => from === SERVER);
 
-picture.scene('It breaks, and does not come back until somebody has changed what your client watches');
+picture.section('It breaks, and does not come back until somebody has changed what your client watches');
 const changed = new Promise<void>((resolve) => {
   const watch = ({ type }: { readonly type: string }): void => {
     if (type === 'NodeDataChanged') resolve();
   };
   void client.getData('/payout', { watch }).then(async () => {
     isLost = () => true;
-    overheard.breakAll();
+    overheard.closeConnections();
     await somebody.setData('/payout', '4');
     picture.event(SERVER, 'somebody writes 4 into /payout');
     isLost = () => false;

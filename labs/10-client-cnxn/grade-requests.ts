@@ -60,28 +60,28 @@ export class LoopUnderTest {
   /** The program makes calls. */
   call(...names: readonly string[]): void {
     for (const name of names) {
-      this.attempt.did(`the program calls ${name}`);
+      this.attempt.record(`the program calls ${name}`);
       this.add(name, (archive) => archive.writeInt(0));
     }
   }
 
   /** One with an argument that can't be written. */
   callWrongly(name: string): void {
-    this.attempt.did(`the program calls ${name}, with an argument that no request can be made of`);
+    this.attempt.record(`the program calls ${name}, with an argument that no request can be made of`);
     this.add(name, () => {
       throw new RangeError('no such number');
     });
   }
 
   giveUp(name: string): void {
-    this.attempt.did(`the program gives ${name} up`);
-    this.packets.get(name)?.giveUp(new Error('given up'));
+    this.attempt.record(`the program gives ${name} up`);
+    this.packets.get(name)?.cancel(new Error('given up'));
   }
 
   /** Watches are set, on a connection that answers well. */
   watch(...paths: readonly string[]): void {
     for (const path of paths) {
-      this.attempt.did(`the program watches ${path}`);
+      this.attempt.record(`the program watches ${path}`);
       this.watches.register('data', path.padEnd(LONG_PATH_BYTES, '.'), () => {});
     }
   }
@@ -90,12 +90,14 @@ export class LoopUnderTest {
 
   /** @param takes so many requests, and then it is congested */
   send(takes = Number.POSITIVE_INFINITY): void {
-    this.attempt.did(`send(a socket${takes === Number.POSITIVE_INFINITY ? '' : ` that is congested after ${takes}`})`);
+    this.attempt.record(
+      `send(a socket${takes === Number.POSITIVE_INFINITY ? '' : ` that is congested after ${takes}`})`,
+    );
     this.requests.send(this.socket(takes));
   }
 
   restoreWatches(): void {
-    this.attempt.did('restoreWatches(a socket)');
+    this.attempt.record('restoreWatches(a socket)');
     this.requests.restoreWatches(this.socket(Number.POSITIVE_INFINITY));
   }
 
@@ -117,22 +119,22 @@ export class LoopUnderTest {
   }
 
   fail(): void {
-    this.attempt.did('fail(ConnectionLoss)');
+    this.attempt.record('fail(ConnectionLoss)');
     this.atServer.length = 0;
     this.requests.fail(ErrorCode.ConnectionLoss);
   }
 
   failNext(): void {
-    this.attempt.did("failNext(ConnectionLoss, 'its answer is too long')");
+    this.attempt.record("failNext(ConnectionLoss, 'its answer is too long')");
     this.atServer.shift();
     this.requests.failNext(ErrorCode.ConnectionLoss, 'its answer is too long');
   }
 
   /** An event comes, of which the program hears at the end of the turn. */
   event(): void {
-    this.attempt.did('an event comes');
+    this.attempt.record('an event comes');
     const event = { type: 'NodeDataChanged', state: 'SyncConnected', path: '/' } as const;
-    this.deliveries.tell(event, new Set([() => this.told.push('the event')]));
+    this.deliveries.queueEvent(event, new Set([() => this.told.push('the event')]));
   }
 
   endTurn(): void {
@@ -196,7 +198,7 @@ export class LoopUnderTest {
 
   private receive(xid: number, name: string, { zxid: at = 0, err = ErrorCode.OK, isCut = false }: Reply): string {
     const what = [err === ErrorCode.OK ? '' : errorCodeName(err), isCut ? 'cut off' : '', `zxid ${at}`].filter(Boolean);
-    this.attempt.did(`receive(the reply to ${name}: ${what.join(', ')})`);
+    this.attempt.record(`receive(the reply to ${name}: ${what.join(', ')})`);
     const body = Buffer.alloc(isCut ? 0 : 4);
     const archive = new BinaryInputArchive(body, 0, body.length, MAX_FRAME_BYTES);
     return this.requests.receive({ xid, zxid: zxid(BigInt(at)), err }, archive).request.operation;

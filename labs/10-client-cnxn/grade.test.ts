@@ -26,7 +26,7 @@ unit({ gap: '10.1', name: 'in the order of the calls, with numbers that go up', 
   loop.send();
   loop.expectSent('a', 'b', 'c');
   attempt.equal(loop.numbers, [1, 2, 3], 'their numbers');
-  attempt.equal(loop.requests.awaitsReply, true, 'awaitsReply');
+  attempt.equal(loop.requests.hasInFlight, true, 'hasInFlight');
 });
 
 unit({ gap: '10.1', name: 'what the server does not take waits', invariant: IN_ORDER }, (attempt) => {
@@ -66,7 +66,7 @@ unit({ gap: '10.2', name: 'the next reply is for the one that waits longest', in
   loop.expectTold('a: done');
   attempt.equal(loop.reply({ zxid: 8, err: ErrorCode.NoNode }), 'b');
   loop.expectTold('b: NoNode, notDone');
-  attempt.equal(loop.requests.awaitsReply, false, 'awaitsReply');
+  attempt.equal(loop.requests.hasInFlight, false, 'hasInFlight');
   attempt.equal(String(loop.requests.lastZxidSeen), '8', 'lastZxidSeen');
 });
 
@@ -96,7 +96,7 @@ unit({ gap: '10.3', name: 'one of them has a reason of its own', invariant: THE_
   loop.send();
   loop.failNext();
   loop.expectTold('a: ConnectionLoss: its answer is too long, unknown');
-  attempt.equal(loop.requests.awaitsReply, true, 'awaitsReply');
+  attempt.equal(loop.requests.hasInFlight, true, 'hasInFlight');
 });
 
 // ---------------------------------------------------------------------------------------- 10.4 no watch is lost

@@ -7,7 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: [],
   points: 23,
-  isOfClient: true,
+  isClientSide: true,
   gaps: [
     {
       id: '10.1',
@@ -40,7 +40,7 @@ export default defineLab({
       id: '10.4',
       title: 'No watch is lost',
       hints: [
-        '`setWatchesBatches(this.watches, since)` gives requests without the fields of a caller: `operation` and `readReply` are missing. `ignore` is there for what nobody wants to know.',
+        '`setWatchesBatches(this.watches, relativeZxid)` gives requests without the fields of a caller: `operation` and `readReply` are missing. `noop` is there for what nobody wants to know.',
         'Each reply to one of these requests moves `lastZxidSeen` on. If the connection breaks after the first of three, what have the watches in the third one heard of?',
         'A field has to remember the zxid until all are answered. Replies come in order: the last one says that all are. The second argument of `new Packet` is called when it has come.',
       ],

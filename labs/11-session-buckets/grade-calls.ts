@@ -1,6 +1,6 @@
 /** Everything that can be asked of an expiry queue, for random sequences. */
 import type { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 
 const GAPS = {
   bucketAfter: '11.1',
@@ -42,11 +42,11 @@ const LATE_MS = 10_000;
 /** Times on a border, just before it, and in between. */
 const TIMES_MS = [0, 0.25, 300, 700, 999.75, 1000, 1500, 2000, 5000];
 
-export const QUEUE_GAME: Game<typeof import('#11-session-buckets/expiry-queue.js'), Table, Step> = {
-  begin: ({ ExpiryQueue }, attempt) => {
-    return { queue: attempt.make('queue', ExpiryQueue<string>, INTERVAL_MS, 0), nowMs: 0, told: [] };
+export const QUEUE_GAME: ComparisonSpec<typeof import('#11-session-buckets/expiry-queue.js'), Table, Step> = {
+  setup: ({ ExpiryQueue }, attempt) => {
+    return { queue: attempt.construct('queue', ExpiryQueue<string>, INTERVAL_MS, 0), nowMs: 0, told: [] };
   },
-  draw: (random, index) => ({
+  generate: (random, index) => ({
     call: oneOf(random, CALLS),
     name: oneOf(random, NAMES),
     timeoutMs: oneOf(random, TIMES_MS),
@@ -54,16 +54,16 @@ export const QUEUE_GAME: Game<typeof import('#11-session-buckets/expiry-queue.js
     meanwhile: oneOf(random, MEANWHILE),
   }),
   gapOf: ({ call }) => GAPS[call],
-  play,
-  look,
-  simpler: (step) => [
+  apply,
+  observe,
+  simplify: (step) => [
     ...(step.meanwhile === 'nothing' ? [] : [{ ...step, meanwhile: 'nothing' } as const]),
     // Then no other step is needed for the time to pass.
     ...(step.atMs === LATE_MS ? [] : [{ ...step, atMs: LATE_MS }]),
   ],
 };
 
-function play(table: Table, { call, name, timeoutMs, atMs, meanwhile }: Step): unknown {
+function apply(table: Table, { call, name, timeoutMs, atMs, meanwhile }: Step): unknown {
   const { queue } = table;
   table.nowMs = Math.max(table.nowMs, atMs);
   const { nowMs } = table;
@@ -85,7 +85,7 @@ function play(table: Table, { call, name, timeoutMs, atMs, meanwhile }: Step): u
   return undefined;
 }
 
-function look({ queue, told }: Table): Record<string, unknown> {
+function observe({ queue, told }: Table): Record<string, unknown> {
   // Whether an empty bucket is kept is free.
   const waiting = queue.entries().filter(([, names]) => names.size > 0);
   return { 'who was told of': told, 'who waits in the buckets': waiting, 'queue.size': queue.size };

@@ -20,7 +20,7 @@ export async function join(attempt: SimulatedAttempt, name: string, sessionTimeo
 
 /** From now on nothing is heard of a client. */
 export function silentFrom(attempt: SimulatedAttempt, name: string): void {
-  attempt.did(`${name} loses its power`);
+  attempt.record(`${name} loses its power`);
   attempt.zoo.simulation.machine(name).crash();
 }
 
@@ -46,9 +46,9 @@ export async function expectGone(
     `the session of ${name} expires ${timeoutMs} to ${timeoutMs + tickTimeMs} ms after its last sign of life, ` +
     `${what} that arrived at ${heardMs.toFixed(1)} ms` +
     `${notBeforeMs > 0 ? ', or when the server is awake again' : ''}`;
-  attempt.holds(isGone(), expected, `it is still there ${Math.round(simulation.nowMs - heardMs)} ms after it`);
+  attempt.assert(isGone(), expected, `it is still there ${Math.round(simulation.nowMs - heardMs)} ms after it`);
   const afterMs = simulation.nowMs - heardMs;
-  attempt.holds(afterMs > timeoutMs, expected, `it has expired ${Math.round(afterMs)} ms after it`);
+  attempt.assert(afterMs > timeoutMs, expected, `it has expired ${Math.round(afterMs)} ms after it`);
 }
 
 /** A client comes, and dies as any other. */
@@ -64,7 +64,7 @@ export function expectExpired(attempt: SimulatedAttempt, count: number): void {
   const told = zoo.transcript.entries.filter(
     (entry) => entry.kind === 'log' && /session 0x\w+ expired/.test(entry.text),
   );
-  attempt.holds(
+  attempt.assert(
     told.length === count,
     `${count} ${count === 1 ? 'session has' : 'sessions have'} expired`,
     `${told.length} have`,

@@ -25,7 +25,7 @@ export default [
     name: 'a sign of life costs the same, however many sessions there are',
     invariant: 'What is done for each request does not depend on how many clients there are.',
     points: 2,
-    of: 'sessions',
+    unit: 'sessions',
     sizes: [500, 2000, 8000],
     limit: 1.5,
     prepare: (size) => {

@@ -15,14 +15,14 @@ const ALL_AT_ONCE = 'A bucket expires as a whole, once, and nothing of it is lef
 // ------------------------------------------------------------------------------- 11.1 the bucket of a time
 
 unit({ gap: '11.1', name: 'a time is in the bucket at the end of its interval', invariant: NEVER_EARLY }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   attempt.equal(queue.bucketAfter(1500), 2000);
   attempt.equal(queue.bucketAfter(1), 1000);
   attempt.equal(queue.bucketAfter(2999.5), 3000);
 });
 
 unit({ gap: '11.1', name: 'a time on the border begins the next interval', invariant: LATER }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   attempt.equal(queue.bucketAfter(2000), 3000);
   attempt.equal(queue.bucketAfter(0), 1000);
 });
@@ -30,7 +30,7 @@ unit({ gap: '11.1', name: 'a time on the border begins the next interval', invar
 // ------------------------------------------------------------------------------------ 11.2 a sign of life
 
 unit({ gap: '11.2', name: 'a new element waits in the bucket of its time-out', invariant: ONE_BUCKET }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   attempt.equal(queue.update('alice', 4000, 300), true);
   attempt.equal(queue.entries(), [[5000, new Set(['alice'])]]);
   attempt.equal(queue.size, 1);
@@ -39,7 +39,7 @@ unit({ gap: '11.2', name: 'a new element waits in the bucket of its time-out', i
 unit(
   { gap: '11.2', name: 'elements that expire in the same interval share a bucket', invariant: ONE_BUCKET },
   (attempt) => {
-    const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     queue.update('alice', 4000, 300);
     queue.update('bob', 4600, 0);
     attempt.equal(queue.update('alice', 4000, 700), true);
@@ -49,7 +49,7 @@ unit(
 );
 
 unit({ gap: '11.2', name: 'a sign of life moves an element to a later bucket', invariant: ONE_BUCKET }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   attempt.equal(queue.update('alice', 4000, 2300), true);
   attempt.equal(
@@ -63,7 +63,7 @@ unit({ gap: '11.2', name: 'a sign of life moves an element to a later bucket', i
 // ------------------------------------------------------------------------------ 11.3 a session that is closed
 
 unit({ gap: '11.3', name: 'an element that is removed is in no bucket', invariant: CLOSED_IS_CLOSED }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   queue.remove('alice');
   attempt.equal(queue.size, 0);
@@ -75,7 +75,7 @@ unit({ gap: '11.3', name: 'an element that is removed is in no bucket', invarian
 });
 
 unit({ gap: '11.3', name: 'removing what is not there is harmless', invariant: CLOSED_IS_CLOSED }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   queue.remove('bob');
   attempt.equal(queue.entries(), [[5000, new Set(['alice'])]]);
@@ -86,7 +86,7 @@ unit({ gap: '11.3', name: 'removing what is not there is harmless', invariant: C
 unit(
   { gap: '11.4', name: 'the time to wait is what is left until the next bucket', invariant: NEVER_EARLY },
   (attempt) => {
-    const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 300);
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 300);
     attempt.equal(queue.waitMs(300), 700);
     attempt.equal(queue.waitMs(999.5), 0.5);
     attempt.equal(queue.waitMs(1000), 0);
@@ -97,7 +97,7 @@ unit(
 unit(
   { gap: '11.4', name: 'a bucket is given when its time has come, and not before', invariant: NEVER_EARLY },
   (attempt) => {
-    const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     queue.update('alice', 1500, 0);
     queue.update('bob', 1700, 0);
     attempt.equal(queue.poll(999), []);
@@ -109,7 +109,7 @@ unit(
 );
 
 unit({ gap: '11.4', name: 'what was given is no longer in the queue', invariant: ALL_AT_ONCE }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 500, 0);
   attempt.equal(queue.poll(1000), ['alice']);
   attempt.equal(queue.size, 0);
@@ -121,7 +121,7 @@ unit({ gap: '11.4', name: 'what was given is no longer in the queue', invariant:
 // ------------------------------------------------------------------------------ 11.5 everything that is due
 
 unit({ gap: '11.5', name: 'each element that is due is told of once', invariant: ALL_AT_ONCE }, (attempt) => {
-  const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   for (const name of ['alice', 'bob', 'carol']) queue.update(name, 500, 0);
   queue.update('dave', 1500, 0);
   const told: string[] = [];
@@ -134,7 +134,7 @@ unit({ gap: '11.5', name: 'each element that is due is told of once', invariant:
 unit(
   { gap: '11.5', name: 'what is removed before its turn is not told of', invariant: CLOSED_IS_CLOSED },
   (attempt) => {
-    const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     for (const name of ['alice', 'bob']) queue.update(name, 500, 0);
     const told: string[] = [];
     queue.expireDue(1000, function removeBoth(name) {
@@ -149,7 +149,7 @@ unit(
 unit(
   { gap: '11.5', name: 'a sign of life of those that expire too is too late', invariant: ALL_AT_ONCE },
   (attempt) => {
-    const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     for (const name of ['alice', 'bob']) queue.update(name, 500, 0);
     const told: string[] = [];
     queue.expireDue(1000, function updateTheOther(name) {
@@ -163,7 +163,7 @@ unit(
 unit(
   { gap: '11.5', name: 'when an element is told of, it may come back as a new one', invariant: ONE_BUCKET },
   (attempt) => {
-    const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     queue.update('alice', 500, 0);
     queue.expireDue(1000, function comeBack(name) {
       attempt.equal(queue.update(name, 500, 1000), true);
@@ -195,7 +195,7 @@ simulated(
     }
     for (const [name, timeoutMs] of timeouts) await expectGone(attempt, name, timeoutMs);
     await zoo.simulation.runFor(30_000);
-    attempt.holds(
+    attempt.assert(
       zoo.server?.tree.get('/carol') !== undefined,
       'carol, who gives signs of life, keeps her session',
       'it has expired',
@@ -220,7 +220,7 @@ simulated(
     await zoo.simulation.runFor(2 * TICK_MS);
     silentFrom(attempt, 'alice');
     zoo.simulation.machine('alice').restart();
-    attempt.did('alice comes back, and asks for 3000 ms');
+    attempt.record('alice comes back, and asks for 3000 ms');
     await zoo.settle(zoo.connect('alice', { sessionTimeoutMs: 3000, session: { id, password } }));
     await zoo.simulation.runFor(attempt.random.integer(2000));
     silentFrom(attempt, 'alice');
@@ -242,7 +242,7 @@ simulated(
     const alice = await join(attempt, 'alice', 4000);
     await join(attempt, 'bob', 4000);
     silentFrom(attempt, 'bob');
-    attempt.did('alice closes her session');
+    attempt.record('alice closes her session');
     await zoo.settle(alice.close());
     await expectGone(attempt, 'bob', 4000);
     await zoo.simulation.runFor(10_000);
@@ -301,7 +301,7 @@ simulated(
     await zoo.settle(zoo.start());
     const names = Array.from({ length: 40 }, (_, index) => `client${index + 1}`);
     await zoo.settle(Promise.all(names.map((name) => zoo.connect(name, { sessionTimeoutMs: 4000 }))));
-    attempt.did(`all ${names.length} lose their power`);
+    attempt.record(`all ${names.length} lose their power`);
     for (const name of names) zoo.simulation.machine(name).crash();
     await zoo.simulation.runFor(20_000);
     expectExpired(attempt, names.length);
@@ -320,7 +320,7 @@ simulated(
     const tickTimeMs = 60_000;
     const zoo = attempt.server({ config: { tickTimeMs } });
     await zoo.settle(zoo.start());
-    attempt.did('nothing happens for 30 days');
+    attempt.record('nothing happens for 30 days');
     await zoo.simulation.runFor(30 * DAY_MS);
     await join(attempt, 'alice', 2 * tickTimeMs);
     silentFrom(attempt, 'alice');

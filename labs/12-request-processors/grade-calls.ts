@@ -13,12 +13,12 @@ import { create } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import type { TxnContext } from '#12-request-processors/operations/operation.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
-import type { DecidingState } from '#12-request-processors/server-state.js';
+import type { PrimaryState } from '#12-request-processors/server-state.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
 import { newState } from '#testing/fixtures/processor-fixtures.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 
 type ChangesModule = typeof import('#12-request-processors/outstanding-changes.js');
 
@@ -47,9 +47,9 @@ interface Step {
   readonly arrive: number;
 }
 
-export const CHANGES_GAME: Game<ChangesModule, Deciding, Step> = {
-  begin: (module, attempt) => new Deciding(module, attempt),
-  draw: (random) => ({
+export const CHANGES_GAME: ComparisonSpec<ChangesModule, Deciding, Step> = {
+  setup: (module, attempt) => new Deciding(module, attempt),
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     client: oneOf(random, ['alice', 'alice', 'alice', 'bob']),
     changes: Array.from({ length: 1 + random.integer(2) }, () => drawChanges(random)).flat(),
@@ -57,9 +57,9 @@ export const CHANGES_GAME: Game<ChangesModule, Deciding, Step> = {
     arrive: 1 + random.integer(3),
   }),
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => table.play(step),
-  look: (table) => table.look(),
-  simpler: (step) => [
+  apply: (table, step) => table.play(step),
+  observe: (table) => table.look(),
+  simplify: (step) => [
     ...(step.changes.length > 1
       ? step.changes.map((_, i) => ({ ...step, changes: step.changes.toSpliced(i, 1) }))
       : []),
@@ -104,10 +104,10 @@ class Deciding {
 
   play(step: Step): unknown {
     const { client, arrive } = step;
-    const session = this.state.open[client === 'alice' ? 0 : 1] as Session;
+    const session = this.state.openSessions[client === 'alice' ? 0 : 1] as Session;
     if (step.call === 'applied') return this.arrive(arrive);
     if (step.call !== 'ephemerals') return this.decide(step, session);
-    this.attempt.did(`ephemerals(the session of ${client})`);
+    this.attempt.record(`ephemerals(the session of ${client})`);
     return this.state.changes.ephemerals(session.id).sort();
   }
 
@@ -126,7 +126,7 @@ class Deciding {
     this.before = this.found();
     const { count } = this.state.changes;
     const at = zxid(++this.lastZxid);
-    this.attempt.did(`transaction ${at}: ${step.client} ${wordsOf(step)}`);
+    this.attempt.record(`transaction ${at}: ${step.client} ${wordsOf(step)}`);
     try {
       const { body, prepared } = this.bodyOf(step, { state: this.state, session, identities: [], zxid: at, timeMs: 0 });
       const header = { clientId: session.id, cxid: 0, zxid: at, time: 0, type: body.type };
@@ -164,7 +164,7 @@ class Deciding {
     const last = arrived.at(-1);
     if (last === undefined) return;
     for (const { header, body } of arrived) applyTxn(this.state.tree, header, body);
-    this.attempt.did(`applied(${last.header.zxid})`);
+    this.attempt.record(`applied(${last.header.zxid})`);
     this.state.changes.applied(last.header.zxid);
   }
 }
@@ -175,7 +175,9 @@ interface Found {
 }
 
 /** The tree has `/a` and `/b`. */
-function freshState({ OutstandingChanges }: ChangesModule): DecidingState & { readonly open: readonly Session[] } {
+function freshState({
+  OutstandingChanges,
+}: ChangesModule): PrimaryState & { readonly openSessions: readonly Session[] } {
   const state = newState(2);
   for (const path of ['/a', '/b']) state.tree.createNode(path, null, null, newStat(zxid(0n), 0, NO_SESSION), -1);
   return { ...state, changes: new OutstandingChanges(state.tree) };

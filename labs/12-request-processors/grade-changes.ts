@@ -43,7 +43,7 @@ export class ChangesUnderTest {
 
   /** Puts a node into the tree, with nothing under way. */
   inTree(path: string, owner: SessionId = NO_SESSION): void {
-    this.attempt.did(`the tree has ${path}${ownerText(owner)}`);
+    this.attempt.record(`the tree has ${path}${ownerText(owner)}`);
     this.tree.createNode(path, Buffer.alloc(0), null, newStat(zxid(0n), 0, owner), -1);
   }
 
@@ -56,7 +56,7 @@ export class ChangesUnderTest {
 
   addOne(at: Zxid, { path, version = 0, owner = NO_SESSION, exists = true }: Change): void {
     const what = exists ? `version ${version}${ownerText(owner)}` : 'it will not exist';
-    this.attempt.did(`add(${path} as transaction ${at} leaves it: ${what})`);
+    this.attempt.record(`add(${path} as transaction ${at} leaves it: ${what})`);
     const record: ChangeRecord = newRecord(at, Number(at) * 1000, path, null, null, owner);
     record.version = version;
     record.exists = exists;
@@ -67,7 +67,7 @@ export class ChangesUnderTest {
   decide(changes: readonly Change[], fails: ErrorCode | null = null): TxnBody {
     const at = this.next();
     const adds = changes.length === 0 ? 'adds no records' : `first adds the records of transaction ${at}:`;
-    this.attempt.did(`decide(a request that ${outcome(fails)}), which ${adds}`);
+    this.attempt.record(`decide(a request that ${outcome(fails)}), which ${adds}`);
     return this.changes.decide(() => {
       for (const change of changes) this.addOne(at, change);
       return end(fails);
@@ -78,7 +78,7 @@ export class ChangesUnderTest {
   decideSteps(steps: readonly (readonly Change[] | ErrorCode)[]): TxnBody[] {
     const at = this.next();
     const names = steps.map((step, index) => `step ${index + 1} ${outcome(typeof step === 'number' ? step : null)}`);
-    this.attempt.did(`decide(a multi: decideSteps(${names.join(', ')}))`);
+    this.attempt.record(`decide(a multi: decideSteps(${names.join(', ')}))`);
     let bodies: TxnBody[] = [];
     this.changes.decide(() => {
       bodies = this.changes.decideSteps(steps, (step) => {
@@ -92,13 +92,13 @@ export class ChangesUnderTest {
   }
 
   applied(at: Zxid): void {
-    this.attempt.did(`applied(${at})`);
+    this.attempt.record(`applied(${at})`);
     this.changes.applied(at);
   }
 
   /** Nodes come and go, and one is under way all the time. @param count how many come */
   neverIdle(count: number): void {
-    this.attempt.did(
+    this.attempt.record(
       `${count} times: a request fails that adds /f<i>, a transaction adds /n<i>, the next one deletes it; ` +
         'each arrives in the tree one later',
     );
@@ -127,7 +127,7 @@ export class ChangesUnderTest {
     const got = bodies.map((body) => (body.type === OpCode.error ? errorCodeName(body.record.err) : 'done'));
     const names = expected.map((each) => (each === 'done' ? each : errorCodeName(each)));
     if (got.join() !== names.join())
-      this.attempt.wrong(names.join('; '), got.join('; '), 'the transactions of the steps');
+      this.attempt.fail(names.join('; '), got.join('; '), 'the transactions of the steps');
   }
 
   /** @param version null: there is no such node */
@@ -135,7 +135,7 @@ export class ChangesUnderTest {
     const record = this.changes.find(path);
     const text = (found: number | null | undefined): string => (found == null ? 'no node' : `version ${found}`);
     const got = record === undefined ? null : record.version;
-    if (got !== version) this.attempt.wrong(text(version), text(got), `find('${path}')`);
+    if (got !== version) this.attempt.fail(text(version), text(got), `find('${path}')`);
   }
 
   /** So many records, and places in maps, can be reached from the object, by whatever way. */

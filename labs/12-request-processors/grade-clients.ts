@@ -11,7 +11,7 @@ import { CreateMode, isSequential } from '#06-network-protocol/znode/create-mode
 import { MultiException } from '#10-client-cnxn/client-errors.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { shownFiles } from '#simulator/cluster/server/data-views.js';
+import { toFileViews } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
@@ -98,7 +98,7 @@ export async function withOthersBetween(attempt: SimulatedAttempt, draws: readon
   const { zoo, patient, hasty } = await twins(attempt);
   const asked = drawn(attempt, draws);
   const expected = await oneByOne(zoo, patient, '/patient', asked);
-  attempt.did('the disk becomes slow, and carol writes without a break');
+  attempt.record('the disk becomes slow, and carol writes without a break');
   zoo.machine.disk.faults.syncMs = [2, 10];
   const carol = await zoo.settle(zoo.connect('carol'));
   await zoo.settle(carol.create('/carol'));
@@ -124,14 +124,14 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
   await zoo.settle(alice.create('/payout/leader', 'alice', ephemeral));
   await zoo.settle(alice.create('/payout/w1', 'alice', ephemeral));
   zoo.machine.disk.faults.syncMs = [5, 20];
-  attempt.did('alice asks for a multi that fails: create /payout/w4, and check a wrong version');
+  attempt.record('alice asks for a multi that fails: create /payout/w4, and check a wrong version');
   const refused = alice.multi([
     { op: 'create', path: '/payout/w4', mode: CreateMode.ephemeral },
     { op: 'check', path: '/payout', version: 9 },
   ]);
   const refusal = textOf(refused);
   await zoo.simulation.runFor(2);
-  attempt.did('bob deletes /payout/leader, and creates it for himself, and /payout/w4');
+  attempt.record('bob deletes /payout/leader, and creates it for himself, and /payout/w4');
   const ofBob = [
     bob.create('/payout/w4', 'bob', ephemeral),
     bob.delete('/payout/leader'),
@@ -139,7 +139,7 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
   ];
   const waitMs = random.integer(4);
   await zoo.simulation.runFor(waitMs);
-  attempt.did(
+  attempt.record(
     'alice deletes /payout/w1, creates /payout/w2 and again /payout/w2, deletes that, and closes her session',
   );
   const ofAlice = [
@@ -148,8 +148,8 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
     alice.create('/payout/w2', 'alice', ephemeral),
     alice.create('/payout/w3', 'alice', ephemeral),
     alice.delete('/payout/w2'),
-    ...(random.chance(0.5) ? [alice.create('/payout/w3/below', 'alice', ephemeral)] : []),
-    ...(random.chance(0.5) ? [alice.create('/payout/w2', 'alice', ephemeral)] : []),
+    ...(random.withProbability(0.5) ? [alice.create('/payout/w3/below', 'alice', ephemeral)] : []),
+    ...(random.withProbability(0.5) ? [alice.create('/payout/w2', 'alice', ephemeral)] : []),
   ];
   const settled = Promise.allSettled(ofAlice);
   const closed = alice.close();
@@ -206,7 +206,7 @@ async function inBursts(
   asked: readonly Asked[],
 ): Promise<string[]> {
   const { zoo, random } = attempt;
-  attempt.did(`${base.slice(1)} asks for the same, without waiting for the answers`);
+  attempt.record(`${base.slice(1)} asks for the same, without waiting for the answers`);
   const answers: Promise<string>[] = [];
   while (answers.length < asked.length) {
     const burst = asked.slice(answers.length, answers.length + 1 + random.integer(LARGEST_BURST));
@@ -224,11 +224,11 @@ async function compare(
 ): Promise<void> {
   const wrong = expected.findIndex((answer, index) => answers[index] !== answer);
   if (wrong >= 0) {
-    attempt.did(`what both have asked for until then, below /patient and below /hasty, and were told:`);
+    attempt.record(`what both have asked for until then, below /patient and below /hasty, and were told:`);
     for (let index = Math.max(0, wrong - BEFORE); index < wrong; index++) {
-      attempt.did(`${index + 1}. ${asked[index]?.text}: ${expected[index]}`);
+      attempt.record(`${index + 1}. ${asked[index]?.text}: ${expected[index]}`);
     }
-    attempt.wrong(
+    attempt.fail(
       `${expected[wrong]}, as for the one who waits`,
       `${answers[wrong]}`,
       `request ${wrong + 1} of hasty, ${asked[wrong]?.text}`,
@@ -242,17 +242,17 @@ async function compare(
 async function restart(attempt: SimulatedAttempt): Promise<void> {
   const { zoo } = attempt;
   const before = image(zoo, '/hasty');
-  attempt.did('the server is stopped and started again: it reads its log');
+  attempt.record('the server is stopped and started again: it reads its log');
   zoo.crash();
   await zoo.settle(zoo.restart());
   expectSameNodes(attempt, before, image(zoo, '/hasty'), 'after the restart');
   const other = zoo.transcript.entries.find(({ kind, text }) => kind === 'log' && text.includes('it should have'));
   if (other !== undefined) {
     const id = /after the transaction (0x\w+)/.exec(other.text)?.[1] ?? '';
-    const lines = shownFiles(zoo.machine.disk, '/data/version-2').flatMap((file) => file.lines);
+    const lines = toFileViews(zoo.machine.disk, '/data/version-2').flatMap((file) => file.lines);
     const line = lines.find((each) => each.includes(`  ${id}  `)) ?? '';
-    attempt.did(`in the log: ${id}${/ {2}cxid \d+( {2}.*?) {2}digest/.exec(line)?.[1] ?? ''}`);
-    attempt.wrong(
+    attempt.record(`in the log: ${id}${/ {2}cxid \d+( {2}.*?) {2}digest/.exec(line)?.[1] ?? ''}`);
+    attempt.fail(
       'the digest of the tree that is written beside it, and is computed from the records that it has added',
       'another one: there were records that should have been taken back, or some were missing',
       `the tree after transaction ${id}`,
@@ -270,7 +270,7 @@ function expectSameNodes(
   const others = got.filter((node) => !expected.includes(node));
   if (missing.length + others.length === 0) return;
   const text = (nodes: readonly string[]): string => (nodes.length === 0 ? 'none more' : nodes.join('; '));
-  attempt.wrong(text(missing), text(others), `the nodes of hasty that are not the same in the end, ${when}`);
+  attempt.fail(text(missing), text(others), `the nodes of hasty that are not the same in the end, ${when}`);
 }
 
 /** So many requests before the wrong answer are told. */

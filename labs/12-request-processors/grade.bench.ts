@@ -38,7 +38,7 @@ export default [
     name: 'a decision costs the same, however many requests are under way',
     invariant: 'What is done for one request does not depend on how many are under way.',
     points: 2,
-    of: 'requests',
+    unit: 'requests',
     sizes: [1000, 4000, 16_000],
     limit: 1.5,
     prepare: (size) => {
@@ -53,7 +53,7 @@ export default [
     name: 'a transaction that arrives in the tree costs the same, however many are under way',
     invariant: 'What is done for one request does not depend on how many are under way.',
     points: 2,
-    of: 'transactions',
+    unit: 'transactions',
     sizes: [1000, 4000, 16_000],
     limit: 1.5,
     prepare: (size) => {
@@ -69,7 +69,7 @@ export default [
     name: 'a server that is never idle does not slow down',
     invariant: 'A record does its work until its transaction is in the tree, and no longer.',
     points: 2,
-    of: 'transactions',
+    unit: 'transactions',
     sizes: [1000, 4000, 16_000],
     limit: 1.5,
     prepare: (size) => {

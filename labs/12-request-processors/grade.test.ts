@@ -45,7 +45,7 @@ unit(
 unit({ gap: '12.1', name: 'children that come are counted twice, in two ways', invariant: FUTURE }, (attempt) => {
   const test = new ChangesUnderTest(attempt);
   for (const at of [5n, 6n]) {
-    attempt.did(`addToChildCount(/payout as it is found, ${at}, 1)`);
+    attempt.record(`addToChildCount(/payout as it is found, ${at}, 1)`);
     test.changes.addToChildCount(test.changes.require('/payout'), zxid(at), 1);
   }
   const { childCount, cversion, pzxid, version } = test.changes.require('/payout');
@@ -58,7 +58,7 @@ unit({ gap: '12.1', name: 'children that come are counted twice, in two ways', i
 
 unit({ gap: '12.1', name: 'the number of those that came has 32 bits', invariant: FUTURE }, (attempt) => {
   const test = new ChangesUnderTest(attempt);
-  attempt.did('addToChildCount(/payout with cversion 2147483647, 1, 1)');
+  attempt.record('addToChildCount(/payout with cversion 2147483647, 1, 1)');
   test.changes.addToChildCount({ ...test.changes.require('/payout'), cversion: 2 ** 31 - 1 }, zxid(1n), 1);
   attempt.equal(test.changes.require('/payout').cversion, -(2 ** 31), "the cversion of find('/payout')");
 });
@@ -161,7 +161,7 @@ unit({ gap: '12.4', name: 'what has gone by is let go', invariant: IN_TREE }, (a
   attempt.equal(test.changes.count, 1, 'the count of records');
   const { held } = test;
   const what = 'the records that it holds, and the paths by which they are found';
-  if (held > 10_000) attempt.wrong('those of one, and some that wait to be let go', `${held}`, what);
+  if (held > 10_000) attempt.fail('those of one, and some that wait to be let go', `${held}`, what);
 });
 
 // -------------------------------------------------------------------------------- 12.5 what goes with a session
@@ -174,9 +174,9 @@ unit(
     test.inTree('/w2', BOB);
     test.add({ path: '/w3', owner: ALICE }, { path: '/payout', version: 1 });
     test.add({ path: '/w4', owner: BOB });
-    attempt.did('ephemerals(the session of alice)');
+    attempt.record('ephemerals(the session of alice)');
     attempt.equal(test.changes.ephemerals(ALICE).sort(), ['/w1', '/w3']);
-    attempt.did('ephemerals(the session of bob)');
+    attempt.record('ephemerals(the session of bob)');
     attempt.equal(test.changes.ephemerals(BOB).sort(), ['/w2', '/w4']);
   },
 );

@@ -14,7 +14,7 @@ export default defineLab({
       hints: [
         'There are two places to look: the records of what is under way, and the tree. Which of them knows better?',
         'A record that says that the node will not exist is an answer, too. The tree still has the node then, and is not to be asked.',
-        '`recordInTree` makes a record of a node of the tree, and `nextRecord` one to be changed. Before `add` puts a record into `newest`, `replaced` has to know what stood there.',
+        '`recordFromTree` makes a record of a node of the tree, and `nextRecord` one to be changed. Before `add` puts a record into `newest`, `replaced` has to know what stood there.',
         'Children that come are counted in cversion, those that go are not; both leave the zxid of their transaction in pzxid.',
       ],
     },

@@ -1,5 +1,5 @@
 /** A server that changes, a connection that comes and goes, and a copy that catches up, in any order. */
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { PaperServer, ROOT, type TreeModule } from './grade-paper-server.js';
 
 /**
@@ -15,7 +15,7 @@ const GAPS = {
   connect: '13.3',
   breaks: '13.3',
   oldServer: '13.3',
-  catchUp: '13.4',
+  refresh: '13.4',
   connectInPart: '13.4',
 } as const;
 
@@ -23,7 +23,7 @@ const GAPS = {
 const WHAT = [
   ...(['create', 'create', 'write', 'write', 'write', 'put', 'put', 'put', 'put'] as const),
   ...(['delete', 'delete', 'remove', 'connect', 'connect', 'breaks', 'oldServer'] as const),
-  ...(['catchUp', 'catchUp', 'catchUp', 'connectInPart'] as const),
+  ...(['refresh', 'refresh', 'refresh', 'connectInPart'] as const),
 ];
 const PATHS = [ROOT, `${ROOT}/w1`, `${ROOT}/w10`, `${ROOT}/w1/order-17`];
 
@@ -33,21 +33,21 @@ interface Step {
   readonly text: string;
 }
 
-export const TREE_GAME: Game<TreeModule, PaperServer, Step> = {
-  begin: (module, attempt) => {
+export const TREE_GAME: ComparisonSpec<TreeModule, PaperServer, Step> = {
+  setup: (module, attempt) => {
     const server = new PaperServer(attempt, module);
     for (const path of PATHS) server.create(path, '0');
     return server;
   },
-  draw: (random) => ({ what: oneOf(random, WHAT), path: oneOf(random, PATHS), text: `${random.integer(2)}` }),
+  generate: (random) => ({ what: oneOf(random, WHAT), path: oneOf(random, PATHS), text: `${random.integer(2)}` }),
   gapOf: ({ what }) => GAPS[what],
-  play: async (server, step) => {
+  apply: async (server, step) => {
     const result = await play(server, step);
     // Who is told of two branches may be told of either first.
     return { result, told: server.takeTold().sort() };
   },
-  look: (server) => ({ 'what the copy has': server.copy() }),
-  simpler: closerTo<Step>({ path: ROOT, text: '0' }),
+  observe: (server) => ({ 'what the copy has': server.copy() }),
+  simplify: simplifyToward<Step>({ path: ROOT, text: '0' }),
 };
 
 async function play(server: PaperServer, { what, path, text }: Step): Promise<unknown> {
@@ -70,22 +70,22 @@ async function play(server: PaperServer, { what, path, text }: Step): Promise<un
       return;
     case 'connect':
       server.connect();
-      return server.tree.catchUp();
+      return server.tree.refresh();
     case 'breaks':
       server.disconnect();
       return;
     case 'oldServer':
       server.createByOldServer(path);
-      return server.tree.catchUp();
+      return server.tree.refresh();
     case 'connectInPart':
-      server.attempt.did('nobody answers who asks for children');
+      server.attempt.record('nobody answers who asks for children');
       server.hasLists = false;
       server.connect();
-      await server.tree.catchUp();
+      await server.tree.refresh();
       server.hasLists = true;
       return;
-    case 'catchUp':
-      await server.tree.catchUp();
-      return server.tree.isBehind ? 'something is still to be read' : 'nothing is left to be read';
+    case 'refresh':
+      await server.tree.refresh();
+      return server.tree.hasDirtyPaths ? 'something is still to be read' : 'nothing is left to be read';
   }
 }

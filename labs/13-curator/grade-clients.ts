@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { openCache } from '#13-curator/tree-cache.js';
-import type { ShownNode } from '#simulator/cluster/server/data-views.js';
+import type { NodeView } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { Follower } from './grade-follower.js';
 
@@ -28,14 +28,14 @@ export async function followsTheTree(attempt: SimulatedAttempt, course: Course):
   const alice = await zoo.settle(zoo.connect('alice'));
   await zoo.settle(alice.ensurePath(`${ROOT}/a/b`));
   const w1 = await zoo.settle(zoo.connect('w1', { retryDelayMs: 20, sessionTimeoutMs: 20_000 }));
-  attempt.did(`w1 opens a cache of ${ROOT}`);
+  attempt.record(`w1 opens a cache of ${ROOT}`);
   const cache = await zoo.settle(openCache(w1, ROOT));
   const follower = new Follower(ROOT);
   const following = follow(cache.changes(), follower);
   for (let round = 0; round < ROUNDS; round++) {
-    const isAway = attempt.random.chance(course.breakChance);
+    const isAway = attempt.random.withProbability(course.breakChance);
     if (isAway) {
-      attempt.did('w1 loses its connection');
+      attempt.record('w1 loses its connection');
       zoo.simulation.network.breakConnections('w1', 'server');
       zoo.simulation.network.partition('w1', 'server');
     }
@@ -43,14 +43,14 @@ export async function followsTheTree(attempt: SimulatedAttempt, course: Course):
     await zoo.simulation.runFor(attempt.random.integer(4));
     if (isAway) zoo.simulation.network.heal();
     await zoo.simulation.runFor(attempt.random.integer(isAway ? 60 : 4));
-    for (const problem of follower.problems) attempt.wrong('changes that fit', problem, 'what w1 is told');
+    for (const problem of follower.problems) attempt.fail('changes that fit', problem, 'what w1 is told');
   }
-  attempt.did('nothing happens for a while');
+  attempt.record('nothing happens for a while');
   await zoo.simulation.runFor(QUIET_MS);
   const nodes = zoo.nodes().filter(({ path }) => path.startsWith(ROOT));
   const expected = linesOf(nodes.map((node) => [node.path, node]));
   attempt.equal(linesOf(cache), expected, 'what the cache has');
-  for (const problem of follower.problems) attempt.wrong('changes that fit', problem, 'what w1 is told');
+  for (const problem of follower.problems) attempt.fail('changes that fit', problem, 'what w1 is told');
   attempt.equal(linesOf(follower.copy()), expected, 'what somebody has who applies the changes');
   cache.close();
   await zoo.settle(following);
@@ -67,7 +67,7 @@ function change(attempt: SimulatedAttempt, alice: ZooKeeper, { withNewBranches }
   const path = ROOT + Array.from({ length: depth }, () => `/${NAMES[random.integer(NAMES.length)]}`).join('');
   const text = `${random.integer(1000)}`;
   const does = (what: string, run: Promise<unknown>): void => {
-    attempt.did(`alice ${what}`);
+    attempt.record(`alice ${what}`);
     run.catch((error: unknown) => {
       if (!(error instanceof KeeperException)) throw error;
     });
@@ -87,7 +87,7 @@ async function anew(alice: ZooKeeper, branch: string): Promise<void> {
   await alice.ensurePath(`${branch}/a`);
 }
 
-const linesOf = (nodes: Iterable<readonly [string, Pick<ShownNode, 'data' | 'stat'>]>): string[] =>
+const linesOf = (nodes: Iterable<readonly [string, Pick<NodeView, 'data' | 'stat'>]>): string[] =>
   Array.from(
     nodes,
     ([path, { data, stat }]) => `${path}=${Buffer.from(data ?? [])}, created by 0x${stat.czxid.toString(16)}`,

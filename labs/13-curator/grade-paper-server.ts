@@ -6,7 +6,7 @@ import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 import type { CachedTree, TreeSource } from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { inWords } from '../runner/report/format-value.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 import { Follower } from './grade-follower.js';
 
 export type TreeModule = typeof import('#13-curator/cached-tree.js');
@@ -39,16 +39,16 @@ export class PaperServer implements TreeSource {
 
   constructor(attempt: Attempt, { CachedTree }: TreeModule) {
     this.attempt = attempt;
-    const source = inWords(this, '<source>');
+    const source = withDisplayName(this, '<source>');
     const tell = (change: CacheChange): void => this.follower.take(change, this.tree.nodes);
-    this.tree = attempt.make('tree', CachedTree, ROOT, source, inWords(tell, '<tell>'));
+    this.tree = attempt.construct('tree', CachedTree, ROOT, source, withDisplayName(tell, '<tell>'));
   }
 
   // -------------------------------------------------------------------------------- what happens there
 
   create(path: string, text = ''): void {
     if (this.nodes.has(path) || (path !== ROOT && !this.nodes.has(parentOf(path)))) return;
-    this.attempt.did(`somebody creates ${path}`);
+    this.attempt.record(`somebody creates ${path}`);
     this.zxid++;
     this.nodes.set(path, { czxid: this.zxid, mzxid: this.zxid, text });
     this.notify('NodeCreated', path);
@@ -66,7 +66,7 @@ export class PaperServer implements TreeSource {
   set(path: string, text: string): void {
     const node = this.nodes.get(path);
     if (!node) return;
-    this.attempt.did(`somebody writes ${text} into ${path}`);
+    this.attempt.record(`somebody writes ${text} into ${path}`);
     this.nodes.set(path, { ...node, mzxid: ++this.zxid, text });
     this.notify('NodeDataChanged', path);
   }
@@ -75,7 +75,7 @@ export class PaperServer implements TreeSource {
   delete(path: string): void {
     if (!this.nodes.has(path)) return;
     for (const child of this.childrenOf(path)) this.delete(child);
-    this.attempt.did(`somebody deletes ${path}`);
+    this.attempt.record(`somebody deletes ${path}`);
     this.zxid++;
     this.nodes.delete(path);
     this.notify('NodeDeleted', path);
@@ -88,14 +88,14 @@ export class PaperServer implements TreeSource {
   }
 
   disconnect(): void {
-    this.attempt.did('the connection breaks');
+    this.attempt.record('the connection breaks');
     this.isConnected = false;
   }
 
   notify(type: EventTypeName, path: string | null): void {
     if (!this.isConnected) return;
     const words = `{ type: '${type}', path: ${path && `'${path}'`} }`;
-    this.tree.hear(inWords({ type, state: 'SyncConnected', path }, words));
+    this.tree.onEvent(withDisplayName({ type, state: 'SyncConnected', path }, words));
   }
 
   // ------------------------------------------------------------------------------------ what it answers
@@ -108,7 +108,7 @@ export class PaperServer implements TreeSource {
     const numChildren = this.childrenOf(path).length;
     const stat = { ...STAT, czxid: zxid(BigInt(czxid)), mzxid: zxid(BigInt(mzxid)), numChildren };
     const words = `<a node with the data "${text}", czxid ${czxid}, mzxid ${mzxid}>`;
-    return inWords({ data: Buffer.from(text), stat: { ...stat, dataLength: text.length } }, words);
+    return withDisplayName({ data: Buffer.from(text), stat: { ...stat, dataLength: text.length } }, words);
   }
 
   async readNode(path: string): Promise<CachedNode | null | undefined> {

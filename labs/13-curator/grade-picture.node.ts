@@ -11,8 +11,8 @@ import { isPing, type PacketEntry, Transcript } from '#simulator/cluster/server/
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
-import { LivePicture } from '../runner/live/live-diagram.node.js';
-import { OVERHEARD_PORT, OverheardConnections } from '../runner/live/recording-proxy.node.js';
+import { LiveDiagram } from '../runner/live/live-diagram.node.js';
+import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
 
 const isApaches = peers.apacheServer.isInstalled();
 const YOURS = 'your cache';
@@ -21,25 +21,25 @@ const SERVER = isApaches ? "Apache's server" : 'our server';
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 
 console.log(`\nA cache with your file in it, and ${SERVER} …`);
-const picture = new LivePicture();
+const picture = new LiveDiagram();
 await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
-await using overheard = new OverheardConnections();
-const { entries } = new Transcript(overheard, OVERHEARD_PORT);
+await using overheard = new RecordingProxy();
+const { entries } = new Transcript(overheard, RECORDED_PORT);
 let drawn = 0;
 /** Nothing gets through then, and each try ends the connection. */
 let isAway = false;
 overheard.onEvent(() => {
   const news = entries.slice(drawn).filter((entry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry));
   drawn = entries.length;
-  if (isAway && news.length > 0) overheard.breakAll();
+  if (isAway && news.length > 0) overheard.closeConnections();
   else for (const { from, to, text } of news) picture.message(from, to, text, false);
 });
 
-const port = await overheard.between(YOURS, SERVER, server.port);
+const port = await overheard.addRoute(YOURS, SERVER, server.port);
 const somebody = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 for (const path of ['/payout', '/payout/w1', '/payout/w2']) await somebody.create(path);
 
-picture.scene('Your cache is opened');
+picture.section('Your cache is opened');
 const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
 const cache = await openCache(client, '/payout');
 const changes = cache.changes();
@@ -57,13 +57,13 @@ async function untilTold(...texts: readonly string[]): Promise<void> {
 }
 await untilTold('initialized');
 
-picture.scene('Somebody writes into /payout/w1');
+picture.section('Somebody writes into /payout/w1');
 await somebody.setData('/payout/w1', 'order-17');
 await untilTold('changed /payout/w1');
 
-picture.scene('The connection breaks, and does not come back until w2 has been replaced, and w1 has an order');
+picture.section('The connection breaks, and does not come back until w2 has been replaced, and w1 has an order');
 isAway = true;
-overheard.breakAll();
+overheard.closeConnections();
 await client.until('suspended');
 await somebody.delete('/payout/w2');
 await somebody.create('/payout/w2');

@@ -59,13 +59,13 @@ unit({ gap: '13.2', name: 'what lies below a node goes before it', invariant: ON
 
 unit({ gap: '13.3', name: 'something is to be read after an event', invariant: EQUAL }, (attempt) => {
   const server = serverOf(attempt);
-  attempt.equal(server.tree.isBehind, false, 'isBehind');
+  attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
   server.connect();
-  attempt.equal(server.tree.isBehind, true, 'isBehind');
+  attempt.equal(server.tree.hasDirtyPaths, true, 'hasDirtyPaths');
   const another = serverOf(attempt);
   another.isConnected = true;
   another.create('/payout');
-  attempt.equal(another.tree.isBehind, true, 'isBehind');
+  attempt.equal(another.tree.hasDirtyPaths, true, 'hasDirtyPaths');
 });
 
 unit({ gap: '13.3', name: 'what was deleted is gone at once', invariant: EQUAL }, (attempt) => {
@@ -83,9 +83,9 @@ unit({ gap: '13.4', name: 'all that is there is found from the root', invariant:
   const server = serverOf(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17', '/payout/w2']) server.create(path);
   server.connect();
-  await server.tree.catchUp();
+  await server.tree.refresh();
   server.expectCopy('/payout/w1/order-17=', '/payout/w1=', '/payout/w2=', '/payout=');
-  attempt.equal(server.tree.isBehind, false, 'isBehind');
+  attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
 });
 
 unit({ gap: '13.4', name: 'parents are asked for first', invariant: ONCE }, async (attempt) => {
@@ -96,7 +96,7 @@ unit({ gap: '13.4', name: 'parents are asked for first', invariant: ONCE }, asyn
   server.isConnected = true;
   server.set('/payout/w1', '17');
   server.set('/payout', '8');
-  await server.tree.catchUp();
+  await server.tree.refresh();
   attempt.equal(server.asked.slice(0, 2), ['/payout', '/payout/w1'], 'what was asked for first');
 });
 
@@ -104,10 +104,10 @@ unit({ gap: '13.4', name: 'after a break no node is read twice', invariant: EQUA
   const server = serverOf(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w2']) server.create(path);
   server.connect();
-  await server.tree.catchUp();
+  await server.tree.refresh();
   server.asked.length = 0;
   server.connect();
-  await server.tree.catchUp();
+  await server.tree.refresh();
   const twice = server.asked.filter((path, index) => server.asked.indexOf(path) !== index);
   attempt.equal(twice, [], 'what was asked for twice');
 });
@@ -117,10 +117,10 @@ unit({ gap: '13.4', name: 'other data are no reason to list the children', invar
   server.create('/payout');
   server.create('/payout/w1');
   server.connect();
-  await server.tree.catchUp();
+  await server.tree.refresh();
   server.listed.length = 0;
   server.set('/payout', '8');
-  await server.tree.catchUp();
+  await server.tree.refresh();
   server.expectCopy('/payout/w1=', '/payout=8');
   attempt.equal(server.listed, [], 'whose children were asked for');
 });
@@ -129,7 +129,7 @@ unit({ gap: '13.4', name: 'no read waits for the answer to another', invariant: 
   const server = serverOf(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w2', '/payout/w3']) server.create(path);
   server.connect();
-  await server.tree.catchUp();
+  await server.tree.refresh();
   attempt.equal(server.mostUnderWay, 3, 'how many reads were under way at once');
 });
 
@@ -139,12 +139,12 @@ unit(
     const server = serverOf(attempt);
     server.create('/payout');
     server.connect();
-    await server.tree.catchUp();
+    await server.tree.refresh();
     server.set('/payout', '8');
     server.disconnect();
-    await server.tree.catchUp();
+    await server.tree.refresh();
     server.expectCopy('/payout=');
-    attempt.equal(server.tree.isBehind, true, 'isBehind');
+    attempt.equal(server.tree.hasDirtyPaths, true, 'hasDirtyPaths');
   },
 );
 

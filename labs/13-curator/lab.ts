@@ -7,7 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: [],
   points: 27,
-  isOfClient: true,
+  isClientSide: true,
   gaps: [
     {
       id: '13.1',
@@ -30,8 +30,8 @@ export default defineLab({
       id: '13.3',
       title: 'What an event means',
       hints: [
-        'An event does not say what is there now. So there is nothing to take in, only something to be read: `marked`.',
-        'After a break, which nodes may have changed? And which may have children that you have never heard of? That is what `unlisted` is for.',
+        'An event does not say what is there now. So there is nothing to take in, only something to be read: `dirty`.',
+        'After a break, which nodes may have changed? And which may have children that you have never heard of? That is what `needsListing` is for.',
         'The root may have been created while nobody told you. It is marked even if it is not in `nodes`.',
       ],
     },
@@ -39,9 +39,9 @@ export default defineLab({
       id: '13.4',
       title: 'Catching up',
       hints: [
-        'An event may come while you read. If you empty `marked` when the answers are there, its mark is lost, and so is the change.',
+        'An event may come while you read. If you empty `dirty` when the answers are there, its mark is lost, and so is the change.',
         '`undefined` is not `null`. One means that nobody has answered, the other that there is no node.',
-        'A child that you find in a list may have children, too: `look` can call itself.',
+        'A child that you find in a list may have children, too: `refreshPath` can call itself.',
         'Paths in the order of the alphabet have each parent before its children.',
       ],
     },

@@ -1,16 +1,16 @@
 /** Everything that can be asked about a configuration. */
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { configOf, ids, sid } from './grade-groups.js';
 
 type QuorumsModule = typeof import('#14-leader-election/quorums.js');
 
 const GAPS = {
   hasMajority: '14.1',
-  weightIn: '14.2',
-  findGroupMistake: '14.3',
-  isGroupWon: '14.4',
+  effectiveWeight: '14.2',
+  findGroupConfigError: '14.3',
+  hasGroupQuorum: '14.4',
   hasGroupMajority: '14.5',
   failuresTolerated: '14.6',
 } as const;
@@ -37,20 +37,20 @@ interface Step {
 const MOST_SERVERS = 8;
 const MOST_GROUPS = 4;
 
-export const QUORUM_GAME: Game<QuorumsModule, { module: QuorumsModule; attempt: Attempt }, Step> = {
-  begin: (module, attempt) => ({ module, attempt }),
-  draw: (random) => {
+export const QUORUM_GAME: ComparisonSpec<QuorumsModule, { module: QuorumsModule; attempt: Attempt }, Step> = {
+  setup: (module, attempt) => ({ module, attempt }),
+  generate: (random) => {
     const call = oneOf(random, CALLS);
     const groups = 1 + random.integer(MOST_GROUPS);
     const servers = Array.from({ length: 1 + random.integer(MOST_SERVERS) }, (_, index) =>
       drawServer(random, index + 1, groups),
     );
-    const about = 1 + random.integer(call === 'isGroupWon' ? groups : servers.length);
-    const mayBeWrong = call === 'weightIn' || call === 'findGroupMistake';
+    const about = 1 + random.integer(call === 'hasGroupQuorum' ? groups : servers.length);
+    const mayBeWrong = call === 'effectiveWeight' || call === 'findGroupConfigError';
     return { call, servers: mayBeWrong ? withMistake(random, servers, about) : servers, about };
   },
   gapOf: ({ call }) => GAPS[call],
-  play: ({ module, attempt }, { call, servers, about }) => {
+  apply: ({ module, attempt }, { call, servers, about }) => {
     const config = describe(servers);
     const agreed = ids(...servers.filter(({ hasAgreed }) => hasAgreed).map(({ id }) => id));
     switch (call) {
@@ -58,20 +58,20 @@ export const QUORUM_GAME: Game<QuorumsModule, { module: QuorumsModule; attempt: 
         const voters = servers.filter(({ role }) => role === 'voter').map(({ id }) => id);
         return attempt.function(call, module.hasMajority)(agreed, ids(...voters));
       }
-      case 'weightIn':
-        return attempt.function(call, module.weightIn)(config, sid(about));
-      case 'findGroupMistake':
+      case 'effectiveWeight':
+        return attempt.function(call, module.effectiveWeight)(config, sid(about));
+      case 'findGroupConfigError':
         // Of several any may be found.
-        return attempt.function(call, module.findGroupMistake)(config) === null ? 'no mistake' : 'a mistake';
-      case 'isGroupWon':
-        return attempt.function(call, module.isGroupWon)(agreed, config.groups.get(BigInt(about)) ?? [], config);
+        return attempt.function(call, module.findGroupConfigError)(config) === null ? 'no mistake' : 'a mistake';
+      case 'hasGroupQuorum':
+        return attempt.function(call, module.hasGroupQuorum)(agreed, config.groups.get(BigInt(about)) ?? [], config);
       case 'hasGroupMajority':
         return attempt.function(call, module.hasGroupMajority)(agreed, config);
       case 'failuresTolerated':
         return attempt.function(call, module.failuresTolerated)(config);
     }
   },
-  simpler: (step) =>
+  simplify: (step) =>
     step.servers.flatMap((server, index) => [
       ...(index === 0 ? [] : [{ ...step, servers: step.servers.toSpliced(index, 1) }]),
       ...(server.weight === null ? [] : [{ ...step, servers: step.servers.with(index, { ...server, weight: null }) }]),
@@ -80,7 +80,7 @@ export const QUORUM_GAME: Game<QuorumsModule, { module: QuorumsModule; attempt: 
 
 function drawServer(random: SeededRandom, id: number, groups: number): Server {
   const group = 1 + random.integer(groups);
-  const hasAgreed = random.chance(1 / 2);
+  const hasAgreed = random.withProbability(1 / 2);
   if (id === 1) return { id, role: 'voter', groups: [group], weight: oneOf(random, [null, 1, 2, 3]), hasAgreed };
   const role = oneOf(random, ['voter', 'voter', 'voter', 'observer'] as const);
   return role === 'voter'

@@ -13,7 +13,7 @@ export async function startEnsemble(
   attempt: SimulatedAttempt,
   options: Omit<SimulatedEnsembleOptions, 'seed'>,
 ): Promise<SimulatedEnsemble> {
-  const zoo = attempt.watch(new SimulatedEnsemble({ ...options, seed: attempt.seed }));
+  const zoo = attempt.observe(new SimulatedEnsemble({ ...options, seed: attempt.seed }));
   await zoo.settle(zoo.startAll());
   return zoo;
 }
@@ -29,11 +29,11 @@ export function cut(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, side: rea
   for (const one of machines.filter((name) => names.has(name))) {
     for (const other of machines.filter((name) => !names.has(name))) zoo.simulation.network.partition(one, other);
   }
-  attempt.did(`${[...names].join(', ')} and the others no longer hear each other`);
+  attempt.record(`${[...names].join(', ')} and the others no longer hear each other`);
 }
 
 export function crash(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, ids: readonly number[]): void {
-  attempt.did(`${ids.map((id) => `zoo${id}`).join(', ')} crash`);
+  attempt.record(`${ids.map((id) => `zoo${id}`).join(', ')} crash`);
   for (const id of ids) zoo.member(id).crash();
 }
 
@@ -48,7 +48,7 @@ export function expectLeaderAmong(attempt: SimulatedAttempt, zoo: SimulatedEnsem
     ids.length === 0
       ? leaders.length === 0
       : leaders.length === 1 && ids.some((id) => zoo.member(id).machine.name === leaders[0]);
-  attempt.holds(isSo, expected, got);
+  attempt.assert(isSo, expected, got);
 }
 
 /**
@@ -62,15 +62,15 @@ export async function cutAgainAndAgain(
 ): Promise<void> {
   const { simulation } = zoo;
   for (let round = 0; round < times; round++) {
-    const side = zoo.members.filter(() => attempt.random.chance(1 / 2)).map(({ id }) => Number(id));
+    const side = zoo.members.filter(() => attempt.random.withProbability(1 / 2)).map(({ id }) => Number(id));
     cut(attempt, zoo, side);
     await simulation.runFor(SETTLE_TICKS * TICK_MS);
     const leaders = zoo.leaders.map(({ machine }) => machine.name);
-    attempt.holds(leaders.length <= 1, 'at most one leader', `${leaders.join(' and ')} lead`);
-    attempt.did('all hear each other again');
+    attempt.assert(leaders.length <= 1, 'at most one leader', `${leaders.join(' and ')} lead`);
+    attempt.record('all hear each other again');
     simulation.network.heal();
     await simulation.runFor(NOTICE_TICKS * TICK_MS);
   }
   await settle(zoo);
-  attempt.holds(zoo.leader !== null, 'one leader in the end', `${zoo.leaders.length} of them`);
+  attempt.assert(zoo.leader !== null, 'one leader in the end', `${zoo.leaders.length} of them`);
 }

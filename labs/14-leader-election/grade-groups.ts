@@ -1,7 +1,7 @@
 /** Ensembles in groups, as the checks describe them. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { inWords } from '../runner/report/format-value.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
 export interface Described {
   readonly voters: readonly number[];
@@ -29,7 +29,7 @@ export function configOf({ voters, observers = [], groups = [], weights = {} }: 
     ...(observers.length > 0 ? [`observers ${observers.join(', ')}`] : []),
     ...linesOf({ voters, groups, weights }),
   ];
-  return inWords(config, `<${words.join('; ')}>`);
+  return withDisplayName(config, `<${words.join('; ')}>`);
 }
 
 /** What stands in zoo.cfg. */

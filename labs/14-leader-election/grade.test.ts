@@ -1,12 +1,12 @@
 /** The checks of lab 14, in the order of the text. Each unit check needs only gaps up to its own. */
 
 import {
+  effectiveWeight,
   failuresTolerated,
-  findGroupMistake,
+  findGroupConfigError,
   hasGroupMajority,
+  hasGroupQuorum,
   hasMajority,
-  isGroupWon,
-  weightIn,
 } from '#14-leader-election/quorums.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { QUORUM_GAME } from './grade-calls.js';
@@ -38,7 +38,7 @@ unit({ gap: '14.1', name: 'more than half of three, and of five', invariant: IN_
 // ------------------------------------------------------------------------------ 14.2 the weight of a vote
 
 unit({ gap: '14.2', name: 'a vote weighs what was configured, or else 1', invariant: BY_WEIGHT }, (attempt) => {
-  const weight = attempt.function('weightIn', weightIn);
+  const weight = attempt.function('effectiveWeight', effectiveWeight);
   const config = configOf({ voters: [1, 2, 4], observers: [3], groups: [[1, 2, 3, 4]], weights: { 2: 5, 4: 0 } });
   attempt.equal(weight(config, sid(2)), 5);
   attempt.equal(weight(config, sid(1)), 1);
@@ -51,11 +51,11 @@ unit({ gap: '14.2', name: 'a vote weighs what was configured, or else 1', invari
 /** @param key the line that is wrong; null when nothing is */
 function mistake(name: string, key: string | RegExp | null, described: Described): void {
   unit({ gap: '14.3', name, invariant: NO_MISTAKE }, (attempt) => {
-    const found = attempt.function('findGroupMistake', findGroupMistake)(configOf(described));
+    const found = attempt.function('findGroupConfigError', findGroupConfigError)(configOf(described));
     if (key === null) attempt.equal(found, null);
-    else if (found === null) attempt.wrong(`a mistake in ${key}`, 'none');
+    else if (found === null) attempt.fail(`a mistake in ${key}`, 'none');
     else if (typeof key === 'string') attempt.equal(found.key, key, 'the key of the mistake');
-    else attempt.holds(key.test(found.key), `the key of a weight`, found.key);
+    else attempt.assert(key.test(found.key), `the key of a weight`, found.key);
   });
 }
 
@@ -86,7 +86,7 @@ mistake('a server in two groups', 'group.2', {
 // ---------------------------------------------------------------------------------- 14.4 a group is won
 
 unit({ gap: '14.4', name: 'more than half of a group, by weight', invariant: BY_WEIGHT }, (attempt) => {
-  const won = attempt.function('isGroupWon', isGroupWon);
+  const won = attempt.function('hasGroupQuorum', hasGroupQuorum);
   const equal = configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]] });
   attempt.equal(won(ids(1, 3), [...ids(1, 2, 3)], equal), true);
   attempt.equal(won(ids(3), [...ids(1, 2, 3)], equal), false);
@@ -98,7 +98,7 @@ unit({ gap: '14.4', name: 'more than half of a group, by weight', invariant: BY_
 });
 
 unit({ gap: '14.4', name: 'servers of other groups do not help', invariant: BY_WEIGHT }, (attempt) => {
-  const won = attempt.function('isGroupWon', isGroupWon);
+  const won = attempt.function('hasGroupQuorum', hasGroupQuorum);
   const config = configOf({ voters: [1, 2, 3, 4, 5, 6], groups: THREE_BY_THREE.slice(0, 2) });
   attempt.equal(won(ids(1, 4, 5, 6), [...ids(1, 2, 3)], config), false);
 });
@@ -144,7 +144,7 @@ simulated(
     cut(attempt, zoo, [1, 2]);
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, []);
-    attempt.did('all hear each other again');
+    attempt.record('all hear each other again');
     zoo.simulation.network.heal();
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, [1, 2, 3, 4]);

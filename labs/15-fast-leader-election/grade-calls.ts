@@ -2,9 +2,9 @@
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
-import { voteText } from '#15-fast-leader-election/vote-format.js';
+import { formatVote } from '#15-fast-leader-election/vote-format.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { candidate, candidateOf, ensemble, roundOf, says, sid, withoutWeight } from './grade-elections.js';
 
 type ElectionModule = typeof import('#15-fast-leader-election/election-round.js');
@@ -13,10 +13,10 @@ const GAPS = {
   begin: '15.1',
   totalOrderPredicate: '15.1',
   hasQuorum: '15.2',
-  hearLooking: '15.3',
+  onLookingNotification: '15.3',
   remainingWaitMs: '15.4',
-  hearEstablished: '15.5',
-  owesAnswer: '15.6',
+  onEstablishedNotification: '15.5',
+  shouldReply: '15.6',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
@@ -68,15 +68,15 @@ interface Table {
   nowMs: number;
 }
 
-export const ROUND_GAME: Game<ElectionModule, Table, Step> = {
-  begin: (module, attempt) => {
+export const ROUND_GAME: ComparisonSpec<ElectionModule, Table, Step> = {
+  setup: (module, attempt) => {
     const round = roundOf(attempt, module.ElectionRound, 2, ...(CONFIGURATIONS[0] ?? []));
     return { module, attempt, round, configuration: 0, isOver: false, nowMs: 0 };
   },
-  draw: (random, index) => ({
+  generate: (random, index) => ({
     call:
       index > 0 && random.integer(3) > 0
-        ? oneOf(random, ['hearLooking', 'hearEstablished', 'remainingWaitMs'])
+        ? oneOf(random, ['onLookingNotification', 'onEstablishedNotification', 'remainingWaitMs'])
         : oneOf(random, CALLS),
     configuration: random.integer(CONFIGURATIONS.length),
     id: 1 + random.integer(4),
@@ -88,18 +88,18 @@ export const ROUND_GAME: Game<ElectionModule, Table, Step> = {
   }),
   sequences: 3000,
   gapOf: ({ call }) => GAPS[call],
-  play,
-  look: ({ round, isOver }) =>
+  apply,
+  observe: ({ round, isOver }) =>
     isOver
       ? {}
       : {
-          'the own vote': voteText(round.vote),
+          'the own vote': formatVote(round.vote),
           'the votes of this round': textsOf(round.votes),
-          'what is kept of those who have a leader': textsOf(round.established),
+          'what is kept of those who have a leader': textsOf(round.outOfElection),
         },
 };
 
-function play(table: Table, step: Step): unknown {
+function apply(table: Table, step: Step): unknown {
   const { module, attempt } = table;
   const { call, configuration, id, sender, vote, word, agree, atMs } = step;
   table.nowMs = Math.max(table.nowMs, atMs);
@@ -119,25 +119,25 @@ function play(table: Table, step: Step): unknown {
       const voters = SERVERS.filter((server) => round.isVoter(server));
       return round.hasQuorum(new Map(voters.map((server, index) => [server, agree[index] ? vote : word])), vote);
     }
-    case 'hearLooking':
-      return round.hearLooking(sender, vote);
+    case 'onLookingNotification':
+      return round.onLookingNotification(sender, vote);
     case 'remainingWaitMs': {
       const waitMs = round.remainingWaitMs(table.nowMs);
       table.isOver = waitMs === 0;
       return waitMs;
     }
-    case 'hearEstablished': {
-      const elected = round.hearEstablished(sender, word);
-      const result = elected && `${voteText(elected)}, in round ${round.electionEpoch}`;
+    case 'onEstablishedNotification': {
+      const elected = round.onEstablishedNotification(sender, word);
+      const result = elected && `${formatVote(elected)}, in round ${round.electionEpoch}`;
       table.isOver = elected !== null;
       return result;
     }
-    case 'owesAnswer': {
+    case 'shouldReply': {
       const me = { state: agree[0] ? vote.state : word.state, electionEpoch: 2n };
-      return attempt.function(call, module.owesAnswer)(me, agree[1] ? vote : word, agree[2] ?? false);
+      return attempt.function(call, module.shouldReply)(me, agree[1] ? vote : word, agree[2] ?? false);
     }
   }
 }
 
 const textsOf = (votes: ReadonlyMap<ServerId, Vote>): string[] =>
-  [...votes].map(([id, vote]) => `server ${id}: ${voteText(vote)}`).sort();
+  [...votes].map(([id, vote]) => `server ${id}: ${formatVote(vote)}`).sort();

@@ -8,13 +8,13 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { Candidate, ElectionRound } from '#15-fast-leader-election/election-round.js';
-import { candidateText, voteText } from '#15-fast-leader-election/vote-format.js';
-import { runPlan } from '#simulator/cluster/election/election-fault-run.js';
+import { formatCandidate, formatVote } from '#15-fast-leader-election/vote-format.js';
+import { runElectionPlan } from '#simulator/cluster/election/election-fault-run.js';
 import type { ElectionPlan, PlannedFault } from '#simulator/cluster/election/election-plan.js';
 import { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { inWords } from '../runner/report/format-value.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 
@@ -27,19 +27,19 @@ export function candidate(id: number, epoch: number, transactions: number): Cand
 /** Whom a vote is for. */
 export function candidateOf({ leader, zxid, peerEpoch }: Candidate): Candidate {
   const candidate = { leader, zxid, peerEpoch };
-  return inWords(candidate, candidateText(candidate));
+  return withDisplayName(candidate, formatCandidate(candidate));
 }
 
 /** What a server says: for whom, in which round, and what it is doing. */
 export function says(of: Candidate, round: number, state: PeerState = 'looking'): Vote {
   const { leader, zxid, peerEpoch } = of;
   const vote = { leader, zxid, peerEpoch, electionEpoch: BigInt(round), state, version: 2 };
-  return inWords(vote, voteText(vote));
+  return withDisplayName(vote, formatVote(vote));
 }
 
 /** Expects what a server says, or what it has kept of others: `round 1, votes 2 (epoch 1, zxid 0x10000000a)`. */
 export function expectVote(attempt: Attempt, got: Vote | undefined, expected: Vote | undefined, what: string): void {
-  attempt.equal(got && voteText(got), expected && voteText(expected), what);
+  attempt.equal(got && formatVote(got), expected && formatVote(expected), what);
 }
 
 /** Servers 1, 2, 3 … of whom the first ones vote. */
@@ -54,14 +54,14 @@ export function ensemble(voters: number, observers = 0, version = 0n): QuorumMaj
     };
   });
   const words = `${voters} voters${observers > 0 ? `, ${observers} observer${observers > 1 ? 's' : ''}` : ''}`;
-  return inWords(new QuorumMaj(servers, version), words);
+  return withDisplayName(new QuorumMaj(servers, version), words);
 }
 
 /** The same ensemble, where a server's vote does not count. */
 export function withoutWeight(of: ServerId, verifier: QuorumVerifier): QuorumVerifier {
   const other: QuorumVerifier = Object.create(verifier);
   const words = `${inspect(verifier)}, of whom server ${of} has no weight`;
-  return inWords(Object.assign(other, { weightOf: (id: ServerId) => (id === of ? 0 : 2) }), words);
+  return withDisplayName(Object.assign(other, { weightOf: (id: ServerId) => (id === of ? 0 : 2) }), words);
 }
 
 /** Server `id` in its first round, with a log of epoch 1 and ten transactions. */
@@ -73,7 +73,7 @@ export function roundOf(
 ): ElectionRound {
   const elector = { id: sid(id), initialVote: candidate(id, 1, 10), verifiers };
   const words = `server ${id} of ${verifiers.map((verifier) => inspect(verifier)).join(', and of ')}`;
-  return attempt.make('round', Round, inWords(elector, words), 1n);
+  return attempt.construct('round', Round, withDisplayName(elector, words), 1n);
 }
 
 /** What has to hold, and is looked at by name in every run. */
@@ -90,8 +90,8 @@ const EXPECTED: Readonly<Record<string, string>> = {
 
 /** Runs a plan, and expects that everything holds that has to. */
 export async function expectGood(attempt: SimulatedAttempt, plan: ElectionPlan): Promise<SimulatedElection> {
-  const { zoo, failure } = await runPlan(plan, {}, (created) => attempt.watch(created));
-  if (failure) attempt.wrong(EXPECTED[failure.invariant] ?? failure.invariant, failure.story);
+  const { zoo, failure } = await runElectionPlan(plan, {}, (created) => attempt.observe(created));
+  if (failure) attempt.fail(EXPECTED[failure.invariant] ?? failure.invariant, failure.details);
   return zoo;
 }
 
@@ -118,12 +118,12 @@ export function planOf(
     pastRounds: 0,
     ...member,
   }));
-  return { seed: attempt.seed, servers, network: 'ordinary', faults, lost: [] };
+  return { seed: attempt.seed, servers, network: 'ordinary', faults, permanentlyDown: [] };
 }
 
 /** An ensemble that the check runs by itself. */
 export function elect(attempt: SimulatedAttempt, plan: ElectionPlan): SimulatedElection {
-  return attempt.watch(new SimulatedElection(plan));
+  return attempt.observe(new SimulatedElection(plan));
 }
 
 /** Lets time pass, in which everything has to hold that always has to. */
@@ -136,7 +136,7 @@ async function watched(attempt: SimulatedAttempt, zoo: SimulatedElection, run: P
     await run;
   } catch (error) {
     if (!(error instanceof InvariantViolation)) throw error;
-    attempt.wrong(EXPECTED[error.invariant] ?? error.invariant, zoo.checker.story);
+    attempt.fail(EXPECTED[error.invariant] ?? error.invariant, zoo.checker.details);
   }
 }
 
@@ -151,5 +151,5 @@ export async function expectSettled(
 ): Promise<void> {
   const untilMs = zoo.simulation.nowMs + SETTLED_WITHIN_MS;
   await watched(attempt, zoo, zoo.simulation.run({ until: () => zoo.isSettled(except), untilMs }));
-  attempt.holds(zoo.isSettled(except), 'all are under one leader', zoo.statesText);
+  attempt.assert(zoo.isSettled(except), 'all are under one leader', zoo.stateSummary);
 }

@@ -5,12 +5,12 @@
  */
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { decodeNotification } from '#15-fast-leader-election/notification.js';
-import { shortVoteText } from '#15-fast-leader-election/vote-format.js';
+import { formatShortVote } from '#15-fast-leader-election/vote-format.js';
 import { VotingMember, type VotingMemberOptions } from '#testing/fixtures/voting-member.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { EnsembleUnderTest, eventually } from '#testing/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
-import { LivePicture } from '../runner/live/live-diagram.node.js';
+import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 
 const YOURS = 2;
 /** Of what is said in one scene. */
@@ -39,21 +39,21 @@ async function startNeighbour(zoo: EnsembleUnderTest, id: number): Promise<Neigh
 const decisions = (server: Neighbour): string[] => server.logText().match(DECIDED) ?? [];
 
 async function show(): Promise<void> {
-  const picture = new LivePicture(MOST_MESSAGES);
+  const picture = new LiveDiagram(MOST_MESSAGES);
   // Your server votes and no more: servers of Apache's that follow it wait so many ticks for its next word.
   await using zoo = await EnsembleUnderTest.plan([1, YOURS, 3], [], { initLimit: '120' });
   const yours = (log: VotingMemberOptions): Promise<VotingMember> =>
     VotingMember.start(zoo, YOURS, {
       ...log,
       connections: {
-        passed: (way, peer, message) => {
+        onMessage: (way, peer, message) => {
           const [from, to] = way === 'to' ? [YOURS, peer] : [peer, YOURS];
-          picture.message(nameOf(from), nameOf(to), shortVoteText(decodeNotification(message).vote));
+          picture.message(nameOf(from), nameOf(to), formatShortVote(decodeNotification(message).vote));
         },
       },
     });
 
-  picture.scene('Your server has the longest log. Server 1 starts, too');
+  picture.section('Your server has the longest log. Server 1 starts, too');
   await using first = await yours({ epoch: 1, zxid: 0x1_0000_0009n });
   await using one = await startNeighbour(zoo, 1);
   await eventually(
@@ -65,12 +65,12 @@ async function show(): Promise<void> {
   await eventually('server 1 comes to follow it', () => first.followers.includes(1), one.logText);
   picture.event(nameOf(1), 'comes to follow you');
 
-  picture.scene('Server 3 starts: it has the largest id, and comes too late for that');
+  picture.section('Server 3 starts: it has the largest id, and comes too late for that');
   await using three = await startNeighbour(zoo, 3);
   await eventually('server 3 comes to follow yours', () => first.followers.includes(3), three.logText);
   picture.event(nameOf(3), 'comes to follow you');
 
-  picture.scene('Your server is killed');
+  picture.section('Your server is killed');
   const before = new Map([one, three].map((server) => [server, decisions(server).length]));
   const leads = (server: Neighbour): boolean =>
     decisions(server)
@@ -85,7 +85,7 @@ async function show(): Promise<void> {
   const leader = leads(three) ? 3 : 1;
   picture.event(nameOf(leader), 'leads');
 
-  picture.scene('Your server comes back, with an empty log');
+  picture.section('Your server comes back, with an empty log');
   await using second = await yours({});
   await eventually(
     'yours follows',

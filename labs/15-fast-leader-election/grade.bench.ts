@@ -13,7 +13,7 @@ function hearAll(voters: number): void {
   const round = new ElectionRound({ id: me, initialVote: greatest, verifiers: [ensembleOf(voters)] }, 1n);
   const vote = says(greatest, 1);
   for (let id = 1; id < voters; id++) {
-    round.hearLooking(serverId(BigInt(id)), vote);
+    round.onLookingNotification(serverId(BigInt(id)), vote);
     round.remainingWaitMs(id);
   }
 }
@@ -31,7 +31,7 @@ export default [
     gap: '15.2',
     name: 'all votes of an election take time as the square of the servers, at most',
     invariant: CHEAP,
-    of: 'servers',
+    unit: 'servers',
     sizes: [50, 150, 450],
     limit: 2.4,
     prepare: (size) => {

@@ -2,8 +2,8 @@
 
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import { ElectionRound, owesAnswer, totalOrderPredicate } from '#15-fast-leader-election/election-round.js';
-import { makePlan, makeQuietPlan } from '#simulator/cluster/election/election-plan.js';
+import { ElectionRound, shouldReply, totalOrderPredicate } from '#15-fast-leader-election/election-round.js';
+import { createElectionPlan, createFaultFreePlan } from '#simulator/cluster/election/election-plan.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { ROUND_GAME } from './grade-calls.js';
@@ -106,7 +106,7 @@ unit({ gap: '15.2', name: 'a quorum is needed in each configuration', invariant:
 
 unit({ gap: '15.3', name: 'a better vote is taken over, and told', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  attempt.equal(round.hearLooking(sid(3), says(candidate(3, 1, 10), 1)), true);
+  attempt.equal(round.onLookingNotification(sid(3), says(candidate(3, 1, 10), 1)), true);
   expectVote(attempt, round.vote, says(candidate(3, 1, 10), 1), 'the own vote');
   expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 10), 1), 'the own vote as it is counted');
   expectVote(attempt, round.votes.get(sid(3)), says(candidate(3, 1, 10), 1), 'the vote of server 3');
@@ -114,23 +114,23 @@ unit({ gap: '15.3', name: 'a better vote is taken over, and told', invariant: ON
 
 unit({ gap: '15.3', name: 'a vote that is not better is only kept', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  attempt.equal(round.hearLooking(sid(1), says(candidate(1, 1, 10), 1)), false);
+  attempt.equal(round.onLookingNotification(sid(1), says(candidate(1, 1, 10), 1)), false);
   expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'the own vote');
   expectVote(attempt, round.votes.get(sid(1)), says(candidate(1, 1, 10), 1), 'the vote of server 1');
 });
 
 unit({ gap: '15.3', name: 'a vote of an earlier round is worth nothing', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  round.hearLooking(sid(1), says(candidate(1, 1, 10), 5));
-  attempt.equal(round.hearLooking(sid(3), says(candidate(3, 9, 99), 4)), false);
+  round.onLookingNotification(sid(1), says(candidate(1, 1, 10), 5));
+  attempt.equal(round.onLookingNotification(sid(3), says(candidate(3, 9, 99), 4)), false);
   expectVote(attempt, round.vote, says(candidate(2, 1, 10), 5), 'the own vote');
   expectVote(attempt, round.votes.get(sid(3)), undefined, 'the vote of server 3');
 });
 
 unit({ gap: '15.3', name: 'a later round begins with the initial vote', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(5));
-  round.hearLooking(sid(3), says(candidate(3, 2, 0), 1));
-  attempt.equal(round.hearLooking(sid(1), says(candidate(1, 1, 9), 4)), true);
+  round.onLookingNotification(sid(3), says(candidate(3, 2, 0), 1));
+  attempt.equal(round.onLookingNotification(sid(1), says(candidate(1, 1, 9), 4)), true);
   expectVote(attempt, round.vote, says(candidate(2, 1, 10), 4), 'the own vote');
   expectVote(attempt, round.votes.get(sid(1)), says(candidate(1, 1, 9), 4), 'the vote of server 1');
   expectVote(attempt, round.votes.get(sid(2)), says(candidate(2, 1, 10), 4), 'the own vote as it is counted');
@@ -139,7 +139,7 @@ unit({ gap: '15.3', name: 'a later round begins with the initial vote', invarian
 
 unit({ gap: '15.3', name: 'in a later round what was heard may be better', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  attempt.equal(round.hearLooking(sid(1), says(candidate(3, 1, 12), 4)), true);
+  attempt.equal(round.onLookingNotification(sid(1), says(candidate(3, 1, 12), 4)), true);
   expectVote(attempt, round.vote, says(candidate(3, 1, 12), 4), 'the own vote');
   expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 12), 4), 'the own vote as it is counted');
 });
@@ -148,7 +148,7 @@ unit(
   { gap: '15.3', name: 'a vote for somebody who has none counts for nothing', invariant: TWO_QUORUMS },
   (attempt) => {
     const round = roundOf(attempt, ElectionRound, 2, ensemble(3, 1));
-    attempt.equal(round.hearLooking(sid(1), says(candidate(4, 9, 99), 7)), false);
+    attempt.equal(round.onLookingNotification(sid(1), says(candidate(4, 9, 99), 7)), false);
     expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'the own vote');
     expectVote(attempt, round.votes.get(sid(1)), undefined, 'the vote of server 1');
   },
@@ -158,13 +158,13 @@ unit(
 
 unit({ gap: '15.4', name: 'without a quorum nobody waits for the end', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 3, ensemble(5));
-  round.hearLooking(sid(1), says(candidate(3, 1, 10), 1));
+  round.onLookingNotification(sid(1), says(candidate(3, 1, 10), 1));
   attempt.equal(round.remainingWaitMs(1000), null);
 });
 
 unit({ gap: '15.4', name: 'with a quorum the end comes after 200 ms', invariant: NOT_TOO_SOON }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 3, ensemble(3));
-  round.hearLooking(sid(1), says(candidate(3, 1, 10), 1));
+  round.onLookingNotification(sid(1), says(candidate(3, 1, 10), 1));
   attempt.equal(round.remainingWaitMs(1000), 200);
   attempt.equal(round.remainingWaitMs(1150.5), 49.5);
   attempt.equal(round.remainingWaitMs(1200), 0);
@@ -177,64 +177,68 @@ unit({ gap: '15.5', name: 'a quorum and its leader are believed', invariant: TWO
   const round = roundOf(attempt, ElectionRound, 1, ensemble(5));
   const follows = says(candidate(3, 1, 10), 7, 'following');
   const leads = says(candidate(3, 1, 10), 7, 'leading');
-  attempt.equal(round.hearEstablished(sid(3), leads), null);
-  attempt.equal(round.hearEstablished(sid(2), follows), null);
-  attempt.equal(round.hearEstablished(sid(4), follows), follows);
+  attempt.equal(round.onEstablishedNotification(sid(3), leads), null);
+  attempt.equal(round.onEstablishedNotification(sid(2), follows), null);
+  attempt.equal(round.onEstablishedNotification(sid(4), follows), follows);
   attempt.equal(round.electionEpoch, 7n, 'the round');
 });
 
 unit({ gap: '15.5', name: 'the leader’s round counts, also an earlier one', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
-  round.hearLooking(sid(2), says(candidate(2, 1, 10), 9));
+  round.onLookingNotification(sid(2), says(candidate(2, 1, 10), 9));
   const leads = says(candidate(3, 1, 10), 4, 'leading');
-  attempt.equal(round.hearEstablished(sid(2), says(candidate(3, 1, 10), 4, 'following')), null);
-  attempt.equal(round.hearEstablished(sid(3), leads), leads);
+  attempt.equal(round.onEstablishedNotification(sid(2), says(candidate(3, 1, 10), 4, 'following')), null);
+  attempt.equal(round.onEstablishedNotification(sid(3), leads), leads);
   attempt.equal(round.electionEpoch, 4n, 'the round');
 });
 
 unit({ gap: '15.5', name: 'in this round votes count as well', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
-  round.hearLooking(sid(2), says(candidate(3, 1, 10), 1));
+  round.onLookingNotification(sid(2), says(candidate(3, 1, 10), 1));
   const leads = says(candidate(3, 1, 10), 1, 'leading');
-  attempt.equal(round.hearEstablished(sid(3), leads), leads);
+  attempt.equal(round.onEstablishedNotification(sid(3), leads), leads);
   const other = roundOf(attempt, ElectionRound, 1, ensemble(3));
-  other.hearLooking(sid(2), says(candidate(3, 1, 10), 1));
-  attempt.equal(other.hearEstablished(sid(3), says(candidate(3, 1, 10), 2, 'leading')), null);
+  other.onLookingNotification(sid(2), says(candidate(3, 1, 10), 1));
+  attempt.equal(other.onEstablishedNotification(sid(3), says(candidate(3, 1, 10), 2, 'leading')), null);
   const follows = says(candidate(3, 1, 10), 1, 'following');
   const third = roundOf(attempt, ElectionRound, 1, ensemble(5));
-  attempt.equal(third.hearEstablished(sid(2), follows), null);
-  expectVote(attempt, third.established.get(sid(2)), follows, 'what is kept of server 2');
+  attempt.equal(third.onEstablishedNotification(sid(2), follows), null);
+  expectVote(attempt, third.outOfElection.get(sid(2)), follows, 'what is kept of server 2');
 });
 
 unit({ gap: '15.5', name: 'nobody is made to lead in a round of others', invariant: NOT_THE_DEAD }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
   for (const id of [2, 3]) {
-    attempt.equal(round.hearEstablished(sid(id), says(candidate(1, 1, 10), 5, 'following')), null);
+    attempt.equal(round.onEstablishedNotification(sid(id), says(candidate(1, 1, 10), 5, 'following')), null);
   }
-  attempt.equal(round.hearEstablished(sid(2), says(candidate(1, 1, 10), 1, 'following'))?.leader, 1n, 'the leader');
+  attempt.equal(
+    round.onEstablishedNotification(sid(2), says(candidate(1, 1, 10), 1, 'following'))?.leader,
+    1n,
+    'the leader',
+  );
 });
 
 unit({ gap: '15.5', name: 'the word of one without a vote counts for nothing', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3, 1));
   const leads = says(candidate(3, 1, 10), 7, 'leading');
-  attempt.equal(round.hearEstablished(sid(3), leads), null);
-  attempt.equal(round.hearEstablished(sid(4), says(candidate(3, 1, 10), 7, 'following')), null);
-  expectVote(attempt, round.established.get(sid(4)), undefined, 'the word of server 4');
-  attempt.equal(round.hearEstablished(sid(2), says(candidate(4, 1, 10), 7, 'following')), null);
-  expectVote(attempt, round.established.get(sid(2)), undefined, 'the word of server 2, for one without a vote');
+  attempt.equal(round.onEstablishedNotification(sid(3), leads), null);
+  attempt.equal(round.onEstablishedNotification(sid(4), says(candidate(3, 1, 10), 7, 'following')), null);
+  expectVote(attempt, round.outOfElection.get(sid(4)), undefined, 'the word of server 4');
+  attempt.equal(round.onEstablishedNotification(sid(2), says(candidate(4, 1, 10), 7, 'following')), null);
+  expectVote(attempt, round.outOfElection.get(sid(2)), undefined, 'the word of server 2, for one without a vote');
 });
 
 // ----------------------------------------------------------------------------------- 15.6 who gets an answer
 
 unit({ gap: '15.6', name: 'one that leads answers whoever is looking', invariant: ALL_HEAR }, (attempt) => {
-  const owes = attempt.function('owesAnswer', owesAnswer);
+  const owes = attempt.function('shouldReply', shouldReply);
   const me = { state: 'leading', electionEpoch: 5n } as const;
   for (const round of [1, 5, 9]) attempt.equal(owes(me, says(candidate(1, 1, 1), round), true), true);
   attempt.equal(owes(me, says(candidate(1, 1, 1), 9), false), true);
 });
 
 unit({ gap: '15.6', name: 'one that is looking answers those who are behind', invariant: ALL_HEAR }, (attempt) => {
-  const owes = attempt.function('owesAnswer', owesAnswer);
+  const owes = attempt.function('shouldReply', shouldReply);
   const me = { state: 'looking', electionEpoch: 5n } as const;
   attempt.equal(owes(me, says(candidate(1, 1, 1), 4), true), true);
   attempt.equal(owes(me, says(candidate(1, 1, 1), 4), false), true);
@@ -242,7 +246,7 @@ unit({ gap: '15.6', name: 'one that is looking answers those who are behind', in
 });
 
 unit({ gap: '15.6', name: 'who has a leader is not answered', invariant: SILENCE_COMES }, (attempt) => {
-  const owes = attempt.function('owesAnswer', owesAnswer);
+  const owes = attempt.function('shouldReply', shouldReply);
   for (const state of ['looking', 'leading'] as const) {
     const me = { state, electionEpoch: 5n };
     attempt.equal(owes(me, says(candidate(1, 1, 1), 4, 'following'), true), false);
@@ -271,7 +275,7 @@ simulated(
     const zoo = elect(attempt, { ...planOf(attempt, [{}, {}, {}, {}, {}]), network: 'calm' });
     await expectSettled(attempt, zoo);
     const told = zoo.transcript.entries.filter((entry) => entry.kind === 'message' && entry.vote !== null).length;
-    attempt.holds(told <= MOST_NOTIFICATIONS, `at most ${MOST_NOTIFICATIONS} notifications`, `${told} of them`);
+    attempt.assert(told <= MOST_NOTIFICATIONS, `at most ${MOST_NOTIFICATIONS} notifications`, `${told} of them`);
   },
 );
 
@@ -282,8 +286,8 @@ simulated(
     const zoo = elect(attempt, planOf(attempt, [{}, later, later], [{}, {}]));
     await runFor(attempt, zoo, 14_000);
     const leading = [...zoo.servers.values()].filter(({ state }) => state !== 'looking' && state !== 'down');
-    attempt.holds(leading.length === 0, 'nobody has a leader: of three voters one is there', zoo.statesText);
-    attempt.did('servers 2 and 3 start');
+    attempt.assert(leading.length === 0, 'nobody has a leader: of three voters one is there', zoo.stateSummary);
+    attempt.record('servers 2 and 3 start');
     await runFor(attempt, zoo, 1000);
     await expectSettled(attempt, zoo, [4, 5]);
   },
@@ -314,8 +318,8 @@ simulated(
 simulated(
   { gap: '15.4', name: 'who comes a moment later and is better leads', invariant: NOT_TOO_SOON, points: 2, seeds: 12 },
   async (attempt) => {
-    await expectGood(attempt, { ...makeQuietPlan(attempt.seed, { voters: 5, observers: 0 }), network: 'calm' });
-    attempt.did('each of them came before those before it had waited to the end');
+    await expectGood(attempt, { ...createFaultFreePlan(attempt.seed, { voters: 5, observers: 0 }), network: 'calm' });
+    attempt.record('each of them came before those before it had waited to the end');
   },
 );
 
@@ -331,11 +335,11 @@ simulated(
     const zoo = elect(attempt, planOf(attempt, [{}, {}, {}, {}, { startMs: 20_000, transactions: 99, pastRounds: 7 }]));
     await expectSettled(attempt, zoo, [5]);
     const { leader } = zoo;
-    attempt.did('server 5 starts: its log is longer, and it has been in later rounds');
+    attempt.record('server 5 starts: its log is longer, and it has been in later rounds');
     await runFor(attempt, zoo, 20_000);
     await expectSettled(attempt, zoo);
     const same = zoo.leader === leader;
-    attempt.holds(same, `server ${leader?.id} goes on leading`, `server ${zoo.leader?.id} leads`);
+    attempt.assert(same, `server ${leader?.id} goes on leading`, `server ${zoo.leader?.id} leads`);
   },
 );
 
@@ -347,16 +351,16 @@ simulated(
     const { leader } = zoo;
     if (leader === null) return;
     zoo.simulation.network.isolate(leader.name);
-    attempt.did(`server ${leader.id} is cut off. Server 5 starts, before the others have noticed`);
+    attempt.record(`server ${leader.id} is cut off. Server 5 starts, before the others have noticed`);
     zoo.server(5).start();
     for (let ms = 0; ms < 1500; ms += 50) {
       await runFor(attempt, zoo, 50);
-      const { state, stateText } = zoo.server(5);
-      attempt.holds(state === 'looking', 'server 5 looks, as long as it hears of nobody who leads', stateText);
+      const { state, stateDescription } = zoo.server(5);
+      attempt.assert(state === 'looking', 'server 5 looks, as long as it hears of nobody who leads', stateDescription);
     }
     await runFor(attempt, zoo, 20_000);
     await expectSettled(attempt, zoo, [Number(leader.id)]);
-    attempt.did('all hear each other again');
+    attempt.record('all hear each other again');
     zoo.simulation.network.heal();
     await expectSettled(attempt, zoo);
   },
@@ -370,7 +374,7 @@ simulated(
     await runFor(attempt, zoo, 10_000);
     await expectSettled(attempt, zoo);
     const back = zoo.server(1 + attempt.random.integer(2));
-    attempt.did(`server ${back.id} crashes, and comes back`);
+    attempt.record(`server ${back.id} crashes, and comes back`);
     back.crash();
     await runFor(attempt, zoo, 100);
     back.start();
@@ -394,7 +398,7 @@ simulated(
     const zoo = elect(attempt, planOf(attempt, [{}, late, late], [{ pastRounds: isAhead ? 5 : 0 }]));
     await runFor(attempt, zoo, 7900);
     const told = zoo.transcript.entries.filter((entry) => entry.kind === 'message' && entry.vote !== null).length;
-    attempt.holds(told <= most, `at most ${most} notifications in eight seconds`, `${told} of them`);
+    attempt.assert(told <= most, `at most ${most} notifications in eight seconds`, `${told} of them`);
     await runFor(attempt, zoo, 200);
     await expectSettled(attempt, zoo);
   },
@@ -409,7 +413,7 @@ simulated(
     seeds: 60,
   },
   async (attempt) => {
-    await expectGood(attempt, makePlan(attempt.seed));
+    await expectGood(attempt, createElectionPlan(attempt.seed));
   },
 );
 

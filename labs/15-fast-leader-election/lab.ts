@@ -31,7 +31,7 @@ export default defineLab({
       hints: [
         'Write the three cases one below the other: an earlier round, a later round, the same one. The first ends at once. What comes after the other two is nearly the same.',
         'In a later round everything begins anew: the number, the votes, and your own proposal, which is the initial vote again. Only then compare it with what you have heard.',
-        '`propose` changes your own vote, and counts it. The order matters: what you `propose` before the votes are cleared is gone.',
+        '`updateProposal` changes your own vote, and counts it. The order matters: what you `updateProposal` before the votes are cleared is gone.',
         'The sender’s vote is kept whether it was better or not. And the others must hear of you in each case in which you say something that they have not heard: another candidate, or another round.',
       ],
     },
@@ -39,7 +39,7 @@ export default defineLab({
       id: '15.4',
       title: 'When to stop waiting',
       hints: [
-        'You have no timer. All you can do is to remember since when there has been a quorum, and for which vote: `waiting`.',
+        'You have no timer. All you can do is to remember since when there has been a quorum, and for which vote: `finalizing`.',
         'Three cases: no quorum, a quorum for the vote that you are waiting for already, a quorum for another one.',
         'Votes are the same if `sameVote` says so: then the same candidate in another round is another vote. A quorum that is lost and comes back begins anew, so forget it when it is gone.',
       ],
@@ -50,7 +50,7 @@ export default defineLab({
       hints: [
         'Two collections, two chances. The word goes into the first only if its round is yours; into the second always.',
         'A quorum that says "we follow 3" may be right, or may not have noticed that 3 is gone. Who has to have spoken as well?',
-        '`isThere`: for another server look for its own last word among the votes. For yourself nobody’s word counts: ask whether the round is the one in which you are.',
+        '`checkLeader`: for another server look for its own last word among the votes. For yourself nobody’s word counts: ask whether the round is the one in which you are.',
         'If it was the second collection that has convinced you, the round of that vote is yours from now on.',
       ],
     },

@@ -1,27 +1,34 @@
 /** Leaders and learners that have been through anything, and what they say to each other when they meet. */
 
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { LeadersHistory, SyncPlan } from '#16-leader-follower-sync/synchronization.js';
+import type { SyncPlan, SyncTarget } from '#16-leader-follower-sync/synchronization.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { at, learnerText, Meeting, nameOf, namesOf, say, txn } from './grade-servers.js';
 
 type SyncModule = typeof import('#16-leader-follower-sync/synchronization.js');
 
 const GAPS = {
   planSync: '16.1',
-  bringUpToDate: '16.2',
-  commonHistory: '16.3',
-  followUntil: '16.4',
-  catchUp: '16.5',
+  syncFollower: '16.2',
+  beginSync: '16.3',
+  receiveTxnsUntil: '16.4',
+  syncWithLeader: '16.5',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 /** All that can be asked of the last one comes together there; the first one takes no time. */
-const DRAWN: readonly (keyof typeof GAPS)[] = [...CALLS, 'planSync', 'planSync', 'planSync', 'catchUp', 'catchUp'];
+const DRAWN: readonly (keyof typeof GAPS)[] = [
+  ...CALLS,
+  'planSync',
+  'planSync',
+  'planSync',
+  'syncWithLeader',
+  'syncWithLeader',
+];
 
 const LEADERS = [
   '1.1 1.2 1.3',
@@ -70,15 +77,15 @@ interface Table {
   readonly attempt: Attempt;
 }
 
-export const SYNC_GAME: Game<SyncModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt }),
-  draw,
+export const SYNC_GAME: ComparisonSpec<SyncModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt }),
+  generate,
   sequences: 60,
   gapOf: ({ call }) => GAPS[call],
-  play: ({ module, attempt }, step) => PLAY[step.call](module, attempt, step),
+  apply: ({ module, attempt }, step) => PLAY[step.call](module, attempt, step),
 };
 
-function draw(random: SeededRandom): Step {
+function generate(random: SeededRandom): Step {
   const proposed = random.integer(4);
   return {
     call: oneOf(random, DRAWN),
@@ -99,57 +106,57 @@ const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, ste
   planSync: (module, attempt, { leader, learner, isForgotten }) =>
     planFor(attempt, module, learner, leader, isForgotten),
 
-  bringUpToDate: async (module, attempt, { leader, learner }) => {
+  syncFollower: async (module, attempt, { leader, learner }) => {
     const meeting = await Meeting.begin();
     const database = await meeting.open('leader', leader);
     // It is logged, and not committed: nobody may hear of it yet.
     database.appendSerialized(txn('4.1'));
-    attempt.did(`a learner comes whose last one is ${learner}`);
-    const { sent } = attempt.function('bringUpToDate', module.bringUpToDate)(meeting.leader, database, at(learner));
+    attempt.record(`a learner comes whose last one is ${learner}`);
+    const { sent } = attempt.function('syncFollower', module.syncFollower)(meeting.leader, database, at(learner));
     await meeting.simulation.settle(sent);
     await meeting.simulation.runFor(10);
     return meeting.sent;
   },
 
-  commonHistory: async (module, attempt, { beginning }) => {
+  beginSync: async (module, attempt, { beginning }) => {
     const meeting = await Meeting.begin();
     const learner = await meeting.openLearner(OWN);
-    attempt.did(`the leader says ${beginning}`);
+    attempt.record(`the leader says ${beginning}`);
     void say(meeting.leader, beginning);
-    const commonHistory = attempt.function('commonHistory', module.commonHistory);
+    const commonHistory = attempt.function('beginSync', module.beginSync);
     const history = await meeting.simulation.settle(commonHistory(meeting.learner, learner));
     return `goes on after ${history && nameOf(history.lastZxid)}; has ${learnerText(learner)}`;
   },
 
-  followUntil: async (module, attempt, step) => {
+  receiveTxnsUntil: async (module, attempt, step) => {
     const meeting = await Meeting.begin();
     const history = new NotedHistory();
-    const proposed = new ProposedTxns(history.lastZxid);
+    const proposed = new PendingTxns(history.lastZxid);
     for (const words of ['PING', ...past(step), 'NEWLEADER', 'PING']) {
-      attempt.did(`the leader says ${words}`);
+      attempt.record(`the leader says ${words}`);
       void say(meeting.leader, words);
     }
-    const followUntil = attempt.function('followUntil', module.followUntil);
+    const followUntil = attempt.function('receiveTxnsUntil', module.receiveTxnsUntil);
     await meeting.simulation.settle(followUntil(meeting.learner, PacketType.newLeader, proposed, history));
-    const next = await meeting.simulation.settle(meeting.learner.next());
-    return { added: history.added, pending: namesOf(proposed.pending), 'the next packet': next.type };
+    const next = await meeting.simulation.settle(meeting.learner.readPacket());
+    return { added: history.added, pending: namesOf(proposed.uncommitted), 'the next packet': next.type };
   },
 
-  catchUp: async (module, attempt, step) => {
+  syncWithLeader: async (module, attempt, step) => {
     const meeting = await Meeting.begin();
     const learner = await meeting.openLearner(OWN);
-    const catchUp = attempt.function('catchUp', module.catchUp);
+    const catchUp = attempt.function('syncWithLeader', module.syncWithLeader);
     const heard: string[] = [];
     const speak = async (...all: string[]): Promise<void> => {
       for (const words of all) {
-        attempt.did(`the leader says ${words}`);
+        attempt.record(`the leader says ${words}`);
         await say(meeting.leader, words);
       }
     };
     const hear = async (): Promise<void> => {
-      const { type, zxid } = await meeting.leader.next();
+      const { type, zxid } = await meeting.leader.readPacket();
       heard.push(`type ${type}, ${nameOf(zxid)}`);
-      attempt.did('the leader hears an answer');
+      attempt.record('the leader hears an answer');
     };
     const leading = (async (): Promise<void> => {
       await speak(step.beginning, ...past(step), 'NEWLEADER');
@@ -158,11 +165,13 @@ const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, ste
       await speak(...present(step), 'UPTODATE');
       await hear();
     })();
-    const learning = catchUp(meeting.learner, learner, 2n).then((proposed) => proposed && namesOf(proposed.pending));
+    const learning = catchUp(meeting.learner, learner, 2n).then(
+      (proposed) => proposed && namesOf(proposed.uncommitted),
+    );
     const ended = learning.then(() => {});
     await meeting.simulation.settle(Promise.race([leading, ended]));
     if (step.failsAfter > 0 && heard.length === step.failsAfter) {
-      attempt.did("the learner's power fails, and it starts again");
+      attempt.record("the learner's power fails, and it starts again");
       return { heard, 'it has': learnerText(await meeting.afterPowerCut()) };
     }
     const pending = await meeting.simulation.settle(learning);
@@ -202,7 +211,7 @@ export function planFor(
     const index = isForgotten ? -1 : history.findLastIndex(({ zxid }) => zxid <= from);
     return index < 0 ? null : history.slice(index);
   };
-  attempt.did(
+  attempt.record(
     `planSync for a learner whose last one is ${learner}, when the leader has ${leader}${isForgotten ? ', and only its tree at hand' : ''}`,
   );
   return planText(planSync(at(learner), history.at(-1)?.zxid ?? at('0.0'), historyFrom));
@@ -210,12 +219,12 @@ export function planFor(
 
 function planText(plan: SyncPlan): string {
   if (plan.kind === 'snap') return 'SNAP';
-  const how = plan.kind === 'diff' ? 'DIFF' : `TRUNC to ${nameOf(plan.last)}`;
+  const how = plan.kind === 'diff' ? 'DIFF' : `TRUNC to ${nameOf(plan.truncZxid)}`;
   return plan.missing.length === 0 ? how : `${how}, then ${namesOf(plan.missing)}`;
 }
 
 /** Notes what is added to it. */
-export class NotedHistory implements LeadersHistory {
+export class NotedHistory implements SyncTarget {
   readonly lastZxid = at('1.3');
   readonly added: string[] = [];
 
@@ -223,7 +232,7 @@ export class NotedHistory implements LeadersHistory {
     this.added.push(nameOf(zxid));
   }
 
-  makeDurable(): Promise<void> {
+  persist(): Promise<void> {
     return Promise.resolve();
   }
 }

@@ -6,23 +6,23 @@ import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 3;
 
-await using zoo = await RealEnsemble.plan({ yours: YOURS });
+await using zoo = await RealEnsemble.plan({ learnerId: YOURS });
 console.log(`\nYour file among ${zoo.nameOf(1)} and ${zoo.nameOf(2)} …`);
 
-zoo.scene('Yours leads');
+zoo.section('Yours leads');
 await zoo.start(1, YOURS);
-await zoo.ask(YOURS, 'create /payout', (client) => client.create('/payout', 'batch=7'));
-zoo.scene('Server 2 comes late, with an empty disk');
+await zoo.request(YOURS, 'create /payout', (client) => client.create('/payout', 'batch=7'));
+zoo.section('Server 2 comes late, with an empty disk');
 await zoo.start(2);
-zoo.scene('Server 1 is away while a batch is paid');
+zoo.section('Server 1 is away while a batch is paid');
 await zoo.kill(1);
-await zoo.ask(YOURS, 'set /payout to batch=8', (client) => client.setData('/payout', 'batch=8'));
+await zoo.request(YOURS, 'set /payout to batch=8', (client) => client.setData('/payout', 'batch=8'));
 await zoo.start(1);
-zoo.scene('Yours is away while another one is paid');
+zoo.section('Yours is away while another one is paid');
 await zoo.kill(YOURS);
-await zoo.goOn();
-await zoo.ask(1, 'set /payout to batch=9', (client) => client.setData('/payout', 'batch=9'));
+await zoo.waitForLeader();
+await zoo.request(1, 'set /payout to batch=9', (client) => client.setData('/payout', 'batch=9'));
 await zoo.start(YOURS);
-await zoo.ask(YOURS, 'get /payout', async (client) => String((await client.getData('/payout')).data));
+await zoo.request(YOURS, 'get /payout', async (client) => String((await client.getData('/payout')).data));
 console.log(['', ...zoo.lines(), ''].join('\n'));
 process.exit(0);

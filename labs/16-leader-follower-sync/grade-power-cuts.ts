@@ -1,8 +1,8 @@
 /** A learner catches up, and its power fails after any of the things that it does with its disk. */
 
-import { catchUp } from '#16-leader-follower-sync/synchronization.js';
+import { syncWithLeader } from '#16-leader-follower-sync/synchronization.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
-import { MachineCrashed } from '#simulator/world/machine-incarnation.js';
+import { MachineCrashedError } from '#simulator/world/machine-incarnation.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { EPOCH, Meeting, nodesOf, say } from './grade-servers.js';
 
@@ -22,32 +22,32 @@ export const CASES = BEGINNINGS.length * MOST_STEPS;
 export async function failSomewhere(attempt: SimulatedAttempt): Promise<void> {
   const { has, leaderSays } = BEGINNINGS[attempt.seed % BEGINNINGS.length] as (typeof BEGINNINGS)[number];
   const steps = 1 + (Math.floor(attempt.seed / BEGINNINGS.length) % MOST_STEPS);
-  const meeting = attempt.watch(await Meeting.begin());
+  const meeting = attempt.observe(await Meeting.begin());
   const { simulation, leader } = meeting;
   const learner = await meeting.openLearner(has);
-  attempt.did(`the learner has ${has}`);
+  attempt.record(`the learner has ${has}`);
   const powerFails = meeting.failAfter(steps);
   let isAcknowledged = false;
   const leading = (async (): Promise<void> => {
     const past = ['PROPOSAL 2.1', 'COMMIT 2.1', 'PROPOSAL 2.2', 'COMMIT 2.2', 'NEWLEADER'];
     for (const words of [leaderSays, ...past]) await say(leader, words);
-    await leader.next();
+    await leader.readPacket();
     isAcknowledged = true;
     await say(leader, 'UPTODATE');
   })();
   leading.catch(() => {});
-  const learning = catchUp(meeting.learner, learner, EPOCH).catch((error: unknown) => {
+  const learning = syncWithLeader(meeting.learner, learner, EPOCH).catch((error: unknown) => {
     // In the middle of a call.
-    if (!(error instanceof MachineCrashed)) throw error;
+    if (!(error instanceof MachineCrashedError)) throw error;
   });
   await simulation.settle(Promise.race([learning, powerFails]));
-  attempt.did('its power fails, and it starts again');
+  attempt.record('its power fails, and it starts again');
   const { database, epochs } = await meeting.afterPowerCut().catch((error: unknown) => {
-    if (error instanceof EpochFileError) attempt.wrong('the server starts again', error.message);
+    if (error instanceof EpochFileError) attempt.fail('the server starts again', error.message);
     throw error;
   });
   const left = nodesOf(database);
   const what = `what the learner has, in epoch ${epochs.current}`;
   if (epochs.current === EPOCH || isAcknowledged) attempt.equal(left, LEADERS, what);
-  else attempt.holds(left.startsWith(COMMON), `${COMMON}, which may have been acknowledged`, left || 'nothing');
+  else attempt.assert(left.startsWith(COMMON), `${COMMON}, which may have been acknowledged`, left || 'nothing');
 }

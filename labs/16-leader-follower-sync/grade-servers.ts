@@ -5,13 +5,13 @@ import { sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
-import { sendTree } from '#16-leader-follower-sync/snapshot-stream.js';
+import { sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import {
-  applyTo,
+  applyTransaction,
   type Database,
   type DatabaseSettings,
   openDatabase,
@@ -20,9 +20,9 @@ import {
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { connectedPair } from '#testing/fixtures/channel-pair.js';
+import { connectChannelPair } from '#testing/fixtures/channel-pair.js';
 import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
-import { inWords } from '../runner/report/format-value.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
 /** The transaction `2.3`: the third one of epoch 2. */
 export function at(name: string): Zxid {
@@ -38,7 +38,7 @@ export function txn(name: string): LoggedTxn {
   const header = { clientId: sessionId(1n), cxid: 1, zxid: id, time: 0, type: OpCode.create };
   const record = { path: `/${name}`, data: Buffer.alloc(0), acl: OPEN_ACL, ephemeral: false, parentCVersion: 1 };
   const bytes = encodeTransaction({ header, body: { type: OpCode.create, record }, digest: null });
-  return inWords({ zxid: id, bytes }, name);
+  return withDisplayName({ zxid: id, bytes }, name);
 }
 
 export const namesOf = (txns: readonly LoggedTxn[]): string => txns.map(({ zxid: id }) => nameOf(id)).join(' ');
@@ -69,19 +69,19 @@ export class Meeting {
 
   private constructor(
     transcript: QuorumTranscript,
-    { simulation, leader, learner }: Awaited<ReturnType<typeof connectedPair>>,
+    { simulation, leader, learner }: Awaited<ReturnType<typeof connectChannelPair>>,
   ) {
     this.transcript = transcript;
     this.simulation = simulation;
-    this.leader = inWords(leader, 'the connection with the learner');
-    this.learner = inWords(learner, 'the connection with the leader');
-    learner.believe(Number.MAX_SAFE_INTEGER);
+    this.leader = withDisplayName(leader, 'the connection with the learner');
+    this.learner = withDisplayName(learner, 'the connection with the leader');
+    learner.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
   }
 
   static async begin(): Promise<Meeting> {
     const simulation = new Simulation({ seed: 1 });
     const transcript = new QuorumTranscript(simulation, 2888);
-    return new Meeting(transcript, await connectedPair(simulation));
+    return new Meeting(transcript, await connectChannelPair(simulation));
   }
 
   /** What the leader has sent: `PROPOSAL 2.3`. */
@@ -99,7 +99,7 @@ export class Meeting {
       database.applyCommitted(logged, decodeTransaction(logged.bytes));
     }
     database.commitNow();
-    return inWords(database, `a database with ${history || 'nothing'}`);
+    return withDisplayName(database, `a database with ${history || 'nothing'}`);
   }
 
   /** A learner that has promised to take part in epoch 2, and was in epoch 1 before. */
@@ -109,7 +109,7 @@ export class Meeting {
     const epochs = Epochs.load(world, FOLDER, at(history.split(' ').at(-1) || '0.0'));
     epochs.setAccepted(EPOCH);
     disk.faults.syncMs = SLOW_DISK_MS;
-    return inWords({ database, epochs, world }, `a server with ${history || 'nothing'}`);
+    return withDisplayName({ database, epochs, world }, `a server with ${history || 'nothing'}`);
   }
 
   /** Settles when the learner has done so many things with its disk. Its power fails then. */
@@ -162,13 +162,13 @@ export async function say(channel: QuorumChannel, words: string): Promise<void> 
   const number = name === '' ? epochZxid(EPOCH) : at(name);
   const bytes = ['PROPOSAL', 'INFORM'].includes(type) ? txn(name).bytes : null;
   channel.send(encodePacket(TYPES[type] as number, number, bytes));
-  if (type === 'SNAP') await sendTree(channel, treeOf(inTree));
+  if (type === 'SNAP') await sendSnapshot(channel, treeOf(inTree));
 }
 
 const TYPES = Object.fromEntries(Object.entries(PacketType).map(([name, type]) => [name.toUpperCase(), type]));
 
 function treeOf(names: readonly string[]): TreeAndSessions {
   const data = { tree: DataTree.fresh({ extendedTypes: true, digest: true }), sessionTimeoutsMs: new Map() };
-  for (const name of names) applyTo(data, decodeTransaction(txn(name).bytes));
+  for (const name of names) applyTransaction(data, decodeTransaction(txn(name).bytes));
   return data;
 }

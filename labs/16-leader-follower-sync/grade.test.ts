@@ -1,17 +1,17 @@
 /** The checks of lab 16, in the order of the text. Each unit check needs only gaps up to its own. */
 
 import {
-  bringUpToDate,
-  catchUp,
-  commonHistory,
-  followUntil,
+  beginSync,
   planSync,
+  receiveTxnsUntil,
+  syncFollower,
+  syncWithLeader,
 } from '#16-leader-follower-sync/synchronization.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { expectPromisesKept } from '../runner/checks/ensemble-checks.js';
+import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
 import { NotedHistory, planFor, SYNC_GAME } from './grade-calls.js';
 import { CASES, failSomewhere } from './grade-power-cuts.js';
 import { at, learnerText, Meeting, nameOf, namesOf, say } from './grade-servers.js';
@@ -40,8 +40,8 @@ unit(
   async (attempt) => {
     const meeting = await Meeting.begin();
     const database = await meeting.open('leader', '1.1 1.2 1.3');
-    attempt.did('a learner comes whose last one is 1.2');
-    attempt.function('bringUpToDate', bringUpToDate)(meeting.leader, database, at('1.2'));
+    attempt.record('a learner comes whose last one is 1.2');
+    attempt.function('syncFollower', syncFollower)(meeting.leader, database, at('1.2'));
     await meeting.simulation.runFor(10);
     attempt.equal(meeting.sent, ['DIFF 1.3', 'PROPOSAL 1.3', 'COMMIT 1.3'], 'what the learner is sent');
   },
@@ -52,9 +52,9 @@ unit(
 unit({ gap: '16.3', name: 'a learner goes back as far as it is told', invariant: ONE_HISTORY }, async (attempt) => {
   const meeting = await Meeting.begin();
   const learner = await meeting.openLearner('1.1 1.2 1.3');
-  attempt.did('the leader says TRUNC 1.2');
+  attempt.record('the leader says TRUNC 1.2');
   await say(meeting.leader, 'TRUNC 1.2');
-  const common = attempt.function('commonHistory', commonHistory);
+  const common = attempt.function('beginSync', beginSync);
   const history = await meeting.simulation.settle(common(meeting.learner, learner));
   attempt.equal(history && nameOf(history.lastZxid), '1.2', 'the last transaction that it keeps');
   attempt.equal(learnerText(learner), '1.1 1.2, in epoch 1', 'what it has');
@@ -67,15 +67,15 @@ unit(
   async (attempt) => {
     const meeting = await Meeting.begin();
     const history = new NotedHistory();
-    const proposed = new ProposedTxns(history.lastZxid);
+    const proposed = new PendingTxns(history.lastZxid);
     for (const words of ['PROPOSAL 1.4', 'COMMIT 1.4', 'PROPOSAL 1.5', 'NEWLEADER']) {
-      attempt.did(`the leader says ${words}`);
+      attempt.record(`the leader says ${words}`);
       await say(meeting.leader, words);
     }
-    const follow = attempt.function('followUntil', followUntil);
+    const follow = attempt.function('receiveTxnsUntil', receiveTxnsUntil);
     await meeting.simulation.settle(follow(meeting.learner, PacketType.newLeader, proposed, history));
     attempt.equal(history.added, ['1.4'], 'what was added to the history');
-    attempt.equal(namesOf(proposed.pending), '1.5', 'what waits for its COMMIT');
+    attempt.equal(namesOf(proposed.uncommitted), '1.5', 'what waits for its COMMIT');
   },
 );
 
@@ -86,12 +86,14 @@ unit({ gap: '16.5', name: 'a learner makes the history its own', invariant: ON_D
   const { simulation, leader } = meeting;
   const learner = await meeting.openLearner('1.1 1.2');
   const words = ['DIFF 2.1', 'PROPOSAL 2.1', 'COMMIT 2.1', 'NEWLEADER', 'UPTODATE'];
-  attempt.did(`the leader says ${words.join(', ')}`);
+  attempt.record(`the leader says ${words.join(', ')}`);
   for (const each of words) await say(leader, each);
-  const proposed = await simulation.settle(attempt.function('catchUp', catchUp)(meeting.learner, learner, 2n));
-  attempt.equal(proposed && namesOf(proposed.pending), '', 'what waits for its COMMIT');
+  const proposed = await simulation.settle(
+    attempt.function('syncWithLeader', syncWithLeader)(meeting.learner, learner, 2n),
+  );
+  attempt.equal(proposed && namesOf(proposed.uncommitted), '', 'what waits for its COMMIT');
   attempt.equal(learnerText(learner), '1.1 1.2 2.1, in epoch 2', 'what it has');
-  const answers = [await simulation.settle(leader.next()), await simulation.settle(leader.next())];
+  const answers = [await simulation.settle(leader.readPacket()), await simulation.settle(leader.readPacket())];
   const texts = answers.map(({ type, zxid }) => (type === PacketType.ack ? `ACK ${nameOf(zxid)}` : `type ${type}`));
   attempt.equal(texts, ['ACK 2.0', 'ACK 2.0'], 'its answers');
 });
@@ -103,7 +105,7 @@ simulated(
   async (attempt) => {
     // Server 3 leads, and writes down what nobody else hears of.
     const script = [1, 2].map((to) => ({ kind: 'one-way partition', from: 3, to, atMs: 2000, forMs: 5000 }) as const);
-    await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed, { participants: 3, observers: 1, script }));
+    await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 1, script }));
   },
 );
 
@@ -115,7 +117,7 @@ simulated(
       { kind: 'power cut', atMs: 6000, forMs: 500 },
       { kind: 'power cut', atMs: 10_000, forMs: 500 },
     ] as const;
-    await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
+    await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
   },
 );
 
@@ -134,7 +136,7 @@ simulated(
   { gap: '16.5', name: 'the power fails while servers come back', invariant: ON_DISK, points: 2, seeds: 4 },
   async (attempt) => {
     const faults = ['interrupted start', 'crash', 'power cut'] as const;
-    await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed, { participants: 3, faults }));
+    await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, faults }));
   },
 );
 

@@ -23,7 +23,7 @@ export default defineLab({
       title: 'The leader sends it',
       hints: [
         '`planSync` says what to send. `database.historyFrom` is what it asks, and what is committed here is in `database.tree`.',
-        'Each packet is `channel.send(encodePacket(type, zxid, data))`. The bytes of a transaction are the data of its PROPOSAL; a COMMIT has none.',
+        'Each packet is `channel.send(encodePacket(type, zxid, snapshot))`. The bytes of a transaction are the data of its PROPOSAL; a COMMIT has none.',
         'A transaction that is logged may not be committed yet, and then it is not in the tree either. After which one should a learner go on that gets the tree?',
       ],
     },
@@ -32,8 +32,8 @@ export default defineLab({
       title: 'What the learner keeps',
       hints: [
         'Both kinds of history are written already, at the end of the file. What does each of them need?',
-        '`cutBackTo` says whether it could be done.',
-        'The old data stay where they are when a tree comes: `OtherHistory` replaces them when it is durable.',
+        '`truncateTo` says whether it could be done.',
+        'The old data stay where they are when a tree comes: `SnapshotSyncTarget` replaces them when it is durable.',
       ],
     },
     {
@@ -41,7 +41,7 @@ export default defineLab({
       title: 'What the leader commits',
       hints: [
         '`channel.readUntil(QuorumPacket.read, take)` hands over one packet after the other, until `take` returns true.',
-        '`proposed.propose` and `proposed.commit` know what this server has already. What do they return then?',
+        '`pendingTxns.propose` and `pendingTxns.commit` know what this server has already. What do they return then?',
         '`txnOf(packet)` is the transaction that a packet brings, and `decodeTransaction` reads its bytes.',
       ],
     },
@@ -52,7 +52,7 @@ export default defineLab({
         'There are four things to do at NEWLEADER: the transactions to the disk, the current epoch, the ACK, and going on. Cut the power between each two of them, and ask the server what it knows.',
         'What would the leader tell its clients after the ACK? What would the others believe of this server’s vote, by its current epoch?',
         'A call that returns a promise has only begun. `await` waits until it is done.',
-        '`epochs.prepare` comes before anything of the new epoch is written. And what comes after NEWLEADER belongs to the database, whatever the history was before.',
+        '`epochs.prepareCurrent` comes before anything of the new epoch is written. And what comes after NEWLEADER belongs to the database, whatever the history was before.',
       ],
     },
   ],

@@ -1,14 +1,14 @@
 /** Everything that can happen to a leader, in any order. */
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { LeaderUnderTest, type ProposalsModule } from './grade-leader.js';
 
 const GAPS = {
   propose: '17.1',
-  isDurable: '17.2',
+  hasQuorumAck: '17.2',
   acknowledged: '17.3',
-  proposeTo: '17.4',
+  sendOutstandingProposals: '17.4',
   forget: '17.4',
-  whenInStep: '17.5',
+  readBarrier: '17.5',
   answered: '17.5',
   pinged: '17.5',
   /** An ACK while somebody waits to be in step: it may say that a server follows. */
@@ -44,18 +44,18 @@ class Table {
     switch (call) {
       case 'propose':
         return leader.propose(++this.proposed);
-      case 'isDurable':
+      case 'hasQuorumAck':
         return leader.isDurable(counter);
       case 'acknowledged':
-        return leader.proposals.questionCount === 0 ? leader.acknowledged(server, counter) : undefined;
+        return leader.proposals.pendingSyncCount === 0 ? leader.acknowledged(server, counter) : undefined;
       case 'overtakes':
         return leader.acknowledged(server, counter);
-      case 'proposeTo':
+      case 'sendOutstandingProposals':
         return leader.proposeTo();
       case 'forget':
         // Whether who has gone is still one of those who have answered is open.
-        return leader.proposals.questionCount === 0 ? leader.forget(server) : undefined;
-      case 'whenInStep':
+        return leader.proposals.pendingSyncCount === 0 ? leader.forget(server) : undefined;
+      case 'readBarrier':
         this.calls++;
         return leader.whenInStep(name);
       case 'answered': {
@@ -70,9 +70,9 @@ class Table {
   }
 }
 
-export const PROPOSALS_GAME: Game<ProposalsModule, Table, Step> = {
-  begin: (module, attempt) => new Table(new LeaderUnderTest(attempt, module)),
-  draw: (random) => ({
+export const PROPOSALS_GAME: ComparisonSpec<ProposalsModule, Table, Step> = {
+  setup: (module, attempt) => new Table(new LeaderUnderTest(attempt, module)),
+  generate: (random) => ({
     call: oneOf(random, random.integer(2) === 0 ? CALLS : ['propose', 'acknowledged', 'answered', 'overtakes']),
     server: oneOf(random, SERVERS),
     back: oneOf(random, [0, 0, 0, 1, 2]),
@@ -80,13 +80,13 @@ export const PROPOSALS_GAME: Game<ProposalsModule, Table, Step> = {
   }),
   sequences: 2000,
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => table.play(step),
-  look: ({ leader }) => ({
+  apply: (table, step) => table.play(step),
+  observe: ({ leader }) => ({
     'what the leader does': leader.take(),
     'what is outstanding': leader.pending,
     'what a PING says': leader.proposals.pingZxid,
   }),
-  simpler: (step) => [
+  simplify: (step) => [
     ...(step.back > 0 ? [{ ...step, back: 0 }] : []),
     ...(step.name === 'alice' ? [] : [{ ...step, name: 'alice' }]),
   ],

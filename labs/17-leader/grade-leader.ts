@@ -34,60 +34,60 @@ export class LeaderUnderTest {
       return `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`;
     });
     const leader = { id: serverId(1n), verifier: parseQuorum(lines.join('\n'), 'the check') };
-    attempt.did(`server 1 leads ${voters} servers that vote`);
+    attempt.record(`server 1 leads ${voters} servers that vote`);
     this.proposals = new Proposals<LoggedTxn>(leader, EPOCH, {
-      toFollowers: (packet) => this.does(`followers are sent ${textOf(packet)}`),
-      toObservers: (packet) => this.does(`observers are sent ${textOf(packet)}`),
+      sendToFollowers: (packet) => this.does(`followers are sent ${textOf(packet)}`),
+      sendToObservers: (packet) => this.does(`observers are sent ${textOf(packet)}`),
       log: (txn) => this.does(`begins to log ${counterOf(txn.zxid)}`),
       apply: (txn) => this.does(`applies ${counterOf(txn.zxid)}`),
     });
   }
 
   propose(counter: number): boolean {
-    this.attempt.did(`propose(transaction ${counter})`);
+    this.attempt.record(`propose(transaction ${counter})`);
     return this.proposals.propose({ zxid: numbered(counter), bytes: bytesOf(counter) });
   }
 
   noteDurable(server: number, counter: number): void {
-    this.attempt.did(`noteDurable(server ${server}, ${counter})`);
-    this.proposals.noteDurable(serverId(BigInt(server)), numbered(counter));
+    this.attempt.record(`recordAck(server ${server}, ${counter})`);
+    this.proposals.recordAck(serverId(BigInt(server)), numbered(counter));
   }
 
   isDurable(counter: number): boolean {
-    this.attempt.did(`isDurable(${counter})`);
-    return this.proposals.isDurable(numbered(counter));
+    this.attempt.record(`hasQuorumAck(${counter})`);
+    return this.proposals.hasQuorumAck(numbered(counter));
   }
 
   acknowledged(server: number, counter: number): void {
-    this.attempt.did(`acknowledged(server ${server}, ${counter})`);
-    this.proposals.acknowledged(serverId(BigInt(server)), numbered(counter));
+    this.attempt.record(`acknowledged(server ${server}, ${counter})`);
+    this.proposals.processAck(serverId(BigInt(server)), numbered(counter));
   }
 
   proposeTo(): void {
-    this.attempt.did('proposeTo(a follower that has come)');
-    this.proposals.proposeTo((packet) => this.does(`it is sent ${textOf(packet)}`));
+    this.attempt.record('sendOutstandingProposals(a follower that has come)');
+    this.proposals.sendOutstandingProposals((packet) => this.does(`it is sent ${textOf(packet)}`));
   }
 
   forget(server: number): void {
-    this.attempt.did(`forget(server ${server})`);
-    this.proposals.forget(serverId(BigInt(server)));
+    this.attempt.record(`forget(server ${server})`);
+    this.proposals.removeLearner(serverId(BigInt(server)));
   }
 
   whenInStep(name: string): void {
-    this.attempt.did(`whenInStep(tell ${name})`);
-    this.proposals.whenInStep(() => this.does(`${name} is told`));
+    this.attempt.record(`readBarrier(tell ${name})`);
+    this.proposals.readBarrier(() => this.does(`${name} is told`));
   }
 
   /** The PING with this call has come back. */
   answered(server: number, call: number): void {
-    this.attempt.did(`answered(server ${server}, call ${call})`);
-    this.proposals.answered(serverId(BigInt(server)), zxid(BigInt(call)));
+    this.attempt.record(`answered(server ${server}, call ${call})`);
+    this.proposals.onPingReply(serverId(BigInt(server)), zxid(BigInt(call)));
   }
 
   /** A PING with the number of a transaction has come back. */
   pinged(server: number, counter: number): void {
-    this.attempt.did(`answered(server ${server}, ${textOfNumber(numbered(counter))})`);
-    this.proposals.answered(serverId(BigInt(server)), numbered(counter));
+    this.attempt.record(`answered(server ${server}, ${textOfNumber(numbered(counter))})`);
+    this.proposals.onPingReply(serverId(BigInt(server)), numbered(counter));
   }
 
   /** What it has done since the last look. */
@@ -102,7 +102,7 @@ export class LeaderUnderTest {
   }
 
   get pending(): number[] {
-    return this.proposals.pending.map(({ zxid: number }) => counterOf(number));
+    return this.proposals.outstandingProposals.map(({ zxid: number }) => counterOf(number));
   }
 
   /** Followers and observers don't hear each other: who of them is told first is open. */

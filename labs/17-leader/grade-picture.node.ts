@@ -6,23 +6,23 @@ import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 3;
 
-await using zoo = await RealEnsemble.plan({ yours: YOURS });
+await using zoo = await RealEnsemble.plan({ learnerId: YOURS });
 console.log(`\nYour file leads ${zoo.nameOf(1)} and ${zoo.nameOf(2)} …`);
 
-zoo.scene('Yours and one more start. Both know the same, and yours has the greater number');
+zoo.section('Yours and one more start. Both know the same, and yours has the greater number');
 await zoo.start(1, YOURS);
-zoo.scene('A client of server 1 writes');
-await zoo.ask(1, 'create /payout', (client) => client.create('/payout', 'batch=7'));
-zoo.scene('Server 2 comes late');
+zoo.section('A client of server 1 writes');
+await zoo.request(1, 'create /payout', (client) => client.create('/payout', 'batch=7'));
+zoo.section('Server 2 comes late');
 await zoo.start(2);
-zoo.scene('Server 1 is killed: yours and server 2 are a quorum');
+zoo.section('Server 1 is killed: yours and server 2 are a quorum');
 await zoo.kill(1);
-await zoo.ask(2, 'set /payout to batch=8', (client) => client.setData('/payout', 'batch=8'));
-zoo.scene('Server 1 is back, and yours is killed');
+await zoo.request(2, 'set /payout to batch=8', (client) => client.setData('/payout', 'batch=8'));
+zoo.section('Server 1 is back, and yours is killed');
 await zoo.start(1);
 await zoo.kill(YOURS);
-await zoo.goOn();
-await zoo.ask(1, 'get /payout', async (client) => {
+await zoo.waitForLeader();
+await zoo.request(1, 'get /payout', async (client) => {
   await client.sync('/payout');
   return String((await client.getData('/payout')).data);
 });

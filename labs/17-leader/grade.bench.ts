@@ -11,7 +11,7 @@ export default [
     gap: '17.3',
     name: 'many writes under way are committed one by one, in proportion to their number',
     invariant: CHEAP,
-    of: 'writes',
+    unit: 'writes',
     sizes: [2000, 8000, 32_000],
     limit: 1.4,
     prepare: (size) => () => {

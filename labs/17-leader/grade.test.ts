@@ -4,7 +4,7 @@ import * as learners from '#17-leader/proposals.js';
 import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
+import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { PROPOSALS_GAME } from './grade-calls.js';
 import { committed, LAST, LeaderUnderTest } from './grade-leader.js';
 
@@ -174,18 +174,18 @@ unit({ gap: '17.5', name: 'a PING that only says that you live is no answer', in
 
 simulated(
   { gap: '17.3', name: 'where nothing goes wrong all servers have the same', invariant: IN_ORDER, points: 2, seeds: 3 },
-  (attempt) => expectShortRunToKeepPromises(attempt, { participants: 3, observers: 1, clients: 2, script: [] }),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, { participants: 3, observers: 1, clients: 2, script: [] }),
 );
 
 simulated(
   { gap: '17.2', name: 'what was acknowledged outlives its leader', invariant: ON_DISK, points: 2, seeds: 6 },
   (attempt) =>
-    expectShortRunToKeepPromises(attempt, { faults: ['crash the leader', 'isolate the leader', 'power cut'] }),
+    expectGuaranteesHoldInShortRun(attempt, { faults: ['crash the leader', 'isolate the leader', 'power cut'] }),
 );
 
 simulated(
   { gap: '17.4', name: 'followers come and go while clients write', invariant: ALL_HEAR, points: 2, seeds: 6 },
-  (attempt) => expectShortRunToKeepPromises(attempt, { faults: ['crash', 'break connections', 'slow disk'] }),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, { faults: ['crash', 'break connections', 'slow disk'] }),
 );
 
 /** A server that finds another leader than server 5, which learns of it late. */
@@ -206,7 +206,7 @@ simulated(
   },
   (attempt) => {
     const script = [2, 3, 4].flatMap(hearsNothingAndIsHeardLate);
-    return expectShortRunToKeepPromises(attempt, { participants: 5, observers: 0, clients: 2, script });
+    return expectGuaranteesHoldInShortRun(attempt, { participants: 5, observers: 0, clients: 2, script });
   },
 );
 
@@ -218,7 +218,7 @@ simulated(
     points: 3,
     seeds: 10,
   },
-  (attempt) => expectShortRunToKeepPromises(attempt, {}),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, {}),
 );
 
 compared(

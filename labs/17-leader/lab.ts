@@ -13,8 +13,8 @@ export default defineLab({
       title: 'A proposal',
       hints: [
         'Four things have to be remembered or done, and one may keep you from all of them. Which number does the next PING say?',
-        '`lastNumber` is a number that may still be given. `outstanding` is what you will commit from.',
-        'Packets are made by `encodePacket(PacketType.proposal, …)`. `broadcast.log` comes last: it is the slow one, and nobody waits for it here.',
+        '`maxZxid` is a number that may still be given. `outstanding` is what you will commit from.',
+        'Packets are made by `encodePacket(PacketType.proposal, …)`. `sink.log` comes last: it is the slow one, and nobody waits for it here.',
       ],
     },
     {
@@ -32,7 +32,7 @@ export default defineLab({
       hints: [
         'One ACK may be the last that several transactions have waited for. It may also be for one that has to wait for an earlier one.',
         'Look at the oldest that is outstanding, as long as a quorum has it on disk.',
-        'For each: `lastCommitted`, COMMIT to the followers, INFORM to the observers, `apply`. `settle` before the first, and after each of them.',
+        'For each: `lastCommittedZxid`, COMMIT to the followers, INFORM to the observers, `apply`. `releasePendingSyncs` before the first, and after each of them.',
       ],
     },
     {

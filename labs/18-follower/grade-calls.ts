@@ -1,5 +1,5 @@
 /** Everything that clients and a leader can do to a follower, in any order. */
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { type FollowerModule, FollowerUnderTest, type Wish } from './grade-follower.js';
 
 const GAPS = {
@@ -12,12 +12,12 @@ const GAPS = {
   revalidates: '18.3',
   revalidatesAnother: '18.3',
   touch: '18.4',
-  takeTouched: '18.4',
+  drainTouchedSessions: '18.4',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 /** What often belongs together. */
 const REQUESTS = ['asks', 'asks', 'answers'] as const;
-const SESSIONS = ['comesBack', 'revalidates', 'touch', 'takeTouched'] as const;
+const SESSIONS = ['comesBack', 'revalidates', 'touch', 'drainTouchedSessions'] as const;
 /** The last two have sessions of other servers. */
 const NAMES = ['alice', 'bob', 'carol', 'dave'];
 const WISHES: readonly Wish[] = ['reads', 'reads', 'writes', 'writes', 'syncs', 'leaves'];
@@ -68,15 +68,15 @@ class Table {
         return follower.revalidatesAnother();
       case 'touch':
         return follower.touch(name);
-      case 'takeTouched':
+      case 'drainTouchedSessions':
         return follower.nextToRevalidate === undefined ? follower.takeTouched() : undefined;
     }
   }
 }
 
-export const FOLLOWER_GAME: Game<FollowerModule, Table, Step> = {
-  begin: (module, attempt) => new Table(new FollowerUnderTest(attempt, module)),
-  draw: (random) => ({
+export const FOLLOWER_GAME: ComparisonSpec<FollowerModule, Table, Step> = {
+  setup: (module, attempt) => new Table(new FollowerUnderTest(attempt, module)),
+  generate: (random) => ({
     call: oneOf(random, oneOf(random, [CALLS, REQUESTS, SESSIONS])),
     name: oneOf(random, NAMES),
     wish: oneOf(random, WISHES),
@@ -86,12 +86,12 @@ export const FOLLOWER_GAME: Game<FollowerModule, Table, Step> = {
   }),
   sequences: 2000,
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => table.play(step),
-  look: ({ follower }) => ({
+  apply: (table, step) => table.play(step),
+  observe: ({ follower }) => ({
     'what comes of it': follower.take(),
     'the sessions that this server knows, with their time-outs': follower.known(),
   }),
-  simpler: (step) => [
+  simplify: (step) => [
     ...(step.name === 'alice' ? [] : [{ ...step, name: 'alice' }]),
     ...(step.wish === 'reads' ? [] : [{ ...step, wish: 'reads' as const }]),
   ],

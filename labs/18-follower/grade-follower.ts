@@ -17,7 +17,7 @@ import { exists, sync } from '#12-request-processors/operations/reads.js';
 import { closeSession } from '#12-request-processors/operations/session.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import type { LearnerChain } from '#18-follower/learner-commit-processor.js';
+import type { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
@@ -49,7 +49,7 @@ interface Asked {
 }
 
 export class FollowerUnderTest {
-  readonly chain: LearnerChain;
+  readonly chain: LearnerCommitProcessor;
   private readonly attempt: Attempt;
   private readonly state = newState(0);
   private readonly clients = new Map<string, Client>();
@@ -61,7 +61,7 @@ export class FollowerUnderTest {
   private version = 0;
   private done: string[] = [];
 
-  constructor(attempt: Attempt, { LearnerChain }: FollowerModule) {
+  constructor(attempt: Attempt, { LearnerCommitProcessor }: FollowerModule) {
     this.attempt = attempt;
     const { state } = this;
     state.tree.createNode(PATH, null, null, newStat(zxid(0n), 0, NO_SESSION), -1);
@@ -76,14 +76,14 @@ export class FollowerUnderTest {
     } as unknown as EnsembleMember;
     const owner = {
       state,
-      closeConnectionOf: (id: SessionId) => this.does(`the connection of ${this.nameOf(id)} is closed`),
-      batchDone: () => {},
+      closeSessionConnection: (id: SessionId) => this.does(`the connection of ${this.nameOf(id)} is closed`),
+      onBatchDone: () => {},
       fail: (error: unknown) => {
         throw error;
       },
     };
     const leader = { id: serverId(3n), send: (packet: Uint8Array) => this.hear(Buffer.from(packet)) };
-    this.chain = new LearnerChain('follower', member, owner, leader);
+    this.chain = new LearnerCommitProcessor('follower', member, owner, leader);
   }
 
   // ------------------------------------------------------------------------------------------- clients
@@ -98,7 +98,7 @@ export class FollowerUnderTest {
     const client = this.clients.get(name);
     if (client === undefined) throw new Error(`${name} has no session here`);
     const xid = ++client.lastXid;
-    this.attempt.did(`${name} ${wish} (request ${xid})`);
+    this.attempt.record(`${name} ${wish} (request ${xid})`);
     const record = wish === 'writes' ? setDataRequest(PATH, '') : { path: PATH, watch: false };
     const request = newRequest(client.session, OPERATIONS[wish], record, { requester: client.requester, xid });
     this.chain.submit({ ...request, awaitsCommit: wish !== 'reads' });
@@ -108,7 +108,7 @@ export class FollowerUnderTest {
   comesBack(name: string, timeoutMs: number): void {
     const session = this.chain.findSession(this.clients.get(name)?.session.id ?? strangerId(name));
     this.names.set(session.id, name);
-    this.attempt.did(`resume(the session of ${name}, ${timeoutMs})`);
+    this.attempt.record(`resume(the session of ${name}, ${timeoutMs})`);
     this.chain.resume(session, timeoutMs, (isOpen) => {
       this.does(`${name} ${isOpen ? 'has its session back' : 'hears that its session is over'}`);
       if (isOpen && !this.clients.has(name)) this.add(name, session);
@@ -118,7 +118,7 @@ export class FollowerUnderTest {
   touch(name: string): void {
     const client = this.clients.get(name);
     if (client === undefined) return;
-    this.attempt.did(`touch(the session of ${name})`);
+    this.attempt.record(`touch(the session of ${name})`);
     this.chain.touch(client.session);
   }
 
@@ -139,8 +139,8 @@ export class FollowerUnderTest {
     if (first === undefined) return;
     const { session, xid, opcode } = first;
     if (opcode === OpCode.sync) {
-      this.attempt.did('synced()');
-      this.chain.synced();
+      this.attempt.record('synced()');
+      this.chain.onSyncReply();
     } else this.commits(session, xid, opcode === OpCode.closeSession);
   }
 
@@ -172,17 +172,17 @@ export class FollowerUnderTest {
   }
 
   private revalidated(id: SessionId, isOpen: boolean): void {
-    this.attempt.did(`revalidated(the session of ${this.nameOf(id)}, ${isOpen})`);
+    this.attempt.record(`revalidated(the session of ${this.nameOf(id)}, ${isOpen})`);
     const archive = new BinaryOutputArchive(9);
     archive.writeLong(id);
     archive.writeBoolean(isOpen);
-    this.chain.revalidated(archive.bytes());
+    this.chain.onRevalidateReply(archive.bytes());
   }
 
   /** A session that is closed may be among them or not: the leader passes over it. */
   takeTouched(): string[] {
-    this.attempt.did('takeTouched()');
-    const archive = new BinaryInputArchive(this.chain.takeTouched());
+    this.attempt.record('drainTouchedSessions()');
+    const archive = new BinaryInputArchive(this.chain.drainTouchedSessions());
     const heard: string[] = [];
     while (archive.remainingBytes > 0) {
       const [id, timeoutMs] = [sessionId(archive.readLong()), archive.readInt()];
@@ -223,9 +223,9 @@ export class FollowerUnderTest {
       ? { type: OpCode.closeSession, record: { paths2Delete: [] } }
       : { type: OpCode.setData, record: { path: PATH, data: null, version: ++this.version } };
     const what = isEnd ? 'the end of the session' : `version ${this.version}`;
-    this.attempt.did(`committed(${what}, for request ${xid} of ${this.nameOf(session)})`);
+    this.attempt.record(`committed(${what}, for request ${xid} of ${this.nameOf(session)})`);
     const header = { clientId: session, cxid: xid, zxid: zxid(this.lastZxid), time: 0, type: body.type };
-    this.chain.committed({ zxid: header.zxid, bytes: encodeTransaction({ header, body, digest: null }) });
+    this.chain.commit({ zxid: header.zxid, bytes: encodeTransaction({ header, body, digest: null }) });
     if (!isEnd) return;
     this.clients.delete(this.nameOf(session));
     this.closed.add(session);

@@ -11,7 +11,7 @@ export default [
     gap: '18.2',
     name: 'many writes under way are answered in proportion to their number',
     invariant: CHEAP,
-    of: 'writes',
+    unit: 'writes',
     sizes: [1000, 4000, 16_000],
     limit: 1.4,
     prepare: (size) => () => {

@@ -2,7 +2,7 @@ import * as learners from '#18-follower/learner-commit-processor.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
+import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { FOLLOWER_GAME } from './grade-calls.js';
 import { FollowerUnderTest } from './grade-follower.js';
 
@@ -115,23 +115,23 @@ unit({ gap: '18.4', name: 'the leader is told who was heard, and not again', inv
 
 simulated(
   { gap: '18.2', name: 'clients of followers see what is committed', invariant: IN_ORDER, points: 2, seeds: 4 },
-  (attempt) => expectShortRunToKeepPromises(attempt, { participants: 3, observers: 1, clients: 3, script: [] }),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, { participants: 3, observers: 1, clients: 3, script: [] }),
 );
 
 simulated(
   { gap: '18.3', name: 'clients change servers, and go on', invariant: ONE_JUDGE, points: 2, seeds: 8 },
-  (attempt) => expectShortRunToKeepPromises(attempt, { clients: 3, faults: ['lost connections', 'crash', 'freeze'] }),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, { clients: 3, faults: ['lost connections', 'crash', 'freeze'] }),
 );
 
 simulated(
   { gap: '18.4', name: 'who only says that it lives keeps its session', invariant: ALIVE, points: 2, seeds: 3 },
   async (attempt) => {
-    const zoo = attempt.watch(new SimulatedEnsemble({ seed: attempt.seed }));
+    const zoo = attempt.observe(new SimulatedEnsemble({ seed: attempt.seed }));
     await zoo.settle(zoo.startAll());
     await zoo.untilAgreed();
     const follower = zoo.members.find(({ state }) => state === 'following');
     const client = await zoo.settle(zoo.connect('alice', { to: Number(follower?.id), sessionTimeoutMs: 6000 }));
-    attempt.did(`alice is connected to zoo${follower?.id}, and wants nothing for a minute`);
+    attempt.record(`alice is connected to zoo${follower?.id}, and wants nothing for a minute`);
     await zoo.simulation.runFor(60_000);
     attempt.equal(client.state, 'SyncConnected', 'what alice is');
   },
@@ -145,7 +145,7 @@ simulated(
     points: 3,
     seeds: 10,
   },
-  (attempt) => expectShortRunToKeepPromises(attempt, { clients: 3 }),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, { clients: 3 }),
 );
 
 compared(

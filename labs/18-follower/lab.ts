@@ -13,8 +13,8 @@ export default defineLab({
       title: 'A request',
       hints: [
         'There are three cases: the leader has to say something to it, it can be answered now, or it has to wait for another request of the same client.',
-        'Whoever waits is in `requester.order`, in the order in which the client has asked. Those for the leader are in a second queue besides: writes in `passedOn`, syncs in `awaitingSync`.',
-        '`requester.order.isIdle` says that nothing of this client is under way. `encodeRequest` makes the packet, and `final.read` answers.',
+        'Whoever waits is in `requester.order`, in the order in which the client has asked. Those for the leader are in a second queue besides: writes in `forwardedWrites`, syncs in `pendingSyncs`.',
+        '`requester.order.isIdle` says that nothing of this client is under way. `encodeRequestPacket` makes the packet, and `finalProcessor.processRead` answers.',
       ],
     },
     {
@@ -23,7 +23,7 @@ export default defineLab({
       hints: [
         'Apply first, then answer: who reads after the answer has to find what was written.',
         'Which request a transaction comes from is told by its header: `clientId` is the session, `cxid` the number of the request. Each client counts its requests by itself.',
-        'Only the oldest of `passedOn` can be meant. If it is another one, somebody else has asked for this transaction.',
+        'Only the oldest of `forwardedWrites` can be meant. If it is another one, somebody else has asked for this transaction.',
         'Two things depend on whether a client of this server has asked: its answer, and whether its connection is closed here when its session ends.',
       ],
     },
@@ -31,8 +31,8 @@ export default defineLab({
       id: '18.3',
       title: 'A session comes from another server',
       hints: [
-        'The answer comes later, in `revalidated`, and has no more in it than the id. What do you have to keep until then?',
-        '`resuming` is for that. What you push may do more than call `answer`: a session that is open goes into `known`.',
+        'The answer comes later, in `onRevalidateReply`, and has no more in it than the id. What do you have to keep until then?',
+        '`pendingRevalidations` is for that. What you push may do more than call `callback`: a session that is open goes into `knownSessions`.',
         'The packet is `encodePacket(PacketType.revalidate, zxid(-1n), …)`, and its data come from a `BinaryOutputArchive`.',
       ],
     },

@@ -1,5 +1,5 @@
 /** Everything that an observer can be told, in any order, and every ensemble that it can be in. */
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { type Ensemble, mastersIn, type ObserverModule, ObserverUnderTest, type PacketName } from './grade-observer.js';
 
 const GAPS = { masters: '19.1', informed: '19.2', reachesDisk: '19.2', take: '19.3' } as const;
@@ -45,9 +45,9 @@ class Table {
   }
 }
 
-export const OBSERVER_GAME: Game<ObserverModule, Table, Step> = {
-  begin: (module, attempt) => new Table(module, new ObserverUnderTest(attempt, module)),
-  draw: (random) => ({
+export const OBSERVER_GAME: ComparisonSpec<ObserverModule, Table, Step> = {
+  setup: (module, attempt) => new Table(module, new ObserverUnderTest(attempt, module)),
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     ahead: oneOf(random, [0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -2, 1]),
     isLong: random.integer(2) === 0,
@@ -63,9 +63,9 @@ export const OBSERVER_GAME: Game<ObserverModule, Table, Step> = {
   }),
   sequences: 2000,
   gapOf: ({ call, packet }) => (call === 'take' && packet === 'inform' ? '19.2' : GAPS[call]),
-  play: (table, step) => table.play(step),
-  look: ({ observer }) => ({ 'what comes of it': observer.take() }),
-  simpler: (step) => [
+  apply: (table, step) => table.play(step),
+  observe: ({ observer }) => ({ 'what comes of it': observer.take() }),
+  simplify: (step) => [
     ...(step.isLong ? [{ ...step, isLong: false }] : []),
     ...(step.ahead === 0 ? [] : [{ ...step, ahead: 0 }]),
   ],

@@ -5,12 +5,12 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import type { LearnerPlace } from '#18-follower/learner.js';
+import type { LearnerContext } from '#18-follower/learner.js';
 import type { Observer } from '#19-observer/observer.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { OutOfOrderError, ProposedTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import { OutOfOrderError, PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
 export type ObserverModule = typeof import('#19-observer/observer.js');
@@ -37,10 +37,10 @@ export class ObserverUnderTest {
     this.attempt = attempt;
     const place = {
       chain: {
-        committed: ({ zxid: number }: { zxid: bigint }) => this.does(`${nameOf(number)} takes effect`),
-        takeTouched: () => Buffer.from('alice and bob'),
-        revalidated: (data: Buffer) => this.does(`the chain hears of the session of ${data}`),
-        synced: () => this.does('the chain hears that it is in step'),
+        commit: ({ zxid: number }: { zxid: bigint }) => this.does(`${nameOf(number)} takes effect`),
+        drainTouchedSessions: () => Buffer.from('alice and bob'),
+        onRevalidateReply: (data: Buffer) => this.does(`the chain hears of the session of ${data}`),
+        onSyncReply: () => this.does('the chain hears that it is in step'),
       },
       log: {
         add: (txn: (typeof this.onTheWay)[0]) => {
@@ -48,33 +48,33 @@ export class ObserverUnderTest {
           this.does(`${nameOf(txn.zxid)} goes to the log`);
         },
       },
-      joined: {
+      upstream: {
         channel: { send: (packet: Uint8Array) => this.does(`it sends ${textOf(packet)}`) },
-        proposed: new ProposedTxns(numbered(0)),
+        pendingTxns: new PendingTxns(numbered(0)),
       },
     };
     // What an observer uses of its place, and no more.
-    this.observer = new Observer(place as unknown as LearnerPlace);
+    this.observer = new Observer(place as unknown as LearnerContext);
   }
 
   /** @param count 1 is the next one; @param length of its bytes */
   informed(count: number, isLong = false): void {
     const txn = { zxid: numbered(count), bytes: isLong ? LONG : Buffer.from('txn') };
     this.plays(`informed(${nameOf(txn.zxid)}${isLong ? ', which is 32 MiB long' : ''})`, () =>
-      this.observer.informed(txn),
+      this.observer.processInform(txn),
     );
   }
 
   /** The oldest of those that go to the disk is there. */
   reachesDisk(): void {
     const txn = this.onTheWay.shift();
-    if (txn) this.plays(`durable(${nameOf(txn.zxid)})`, () => this.observer.durable(txn));
+    if (txn) this.plays(`durable(${nameOf(txn.zxid)})`, () => this.observer.onLogged(txn));
   }
 
   hears(name: PacketName, count: number): void {
     const data = name === 'revalidate' ? Buffer.from('alice') : Buffer.from('txn');
     const packet = { type: PacketType[name], zxid: numbered(count), data, authinfo: null };
-    this.plays(`take(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () => this.observer.take(packet));
+    this.plays(`take(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () => this.observer.processPacket(packet));
   }
 
   /** What has come of it since the last look. */
@@ -90,7 +90,7 @@ export class ObserverUnderTest {
 
   private plays(what: string, run: () => void): void {
     if (this.isOver) return;
-    this.attempt.did(what);
+    this.attempt.record(what);
     try {
       run();
     } catch (error) {
@@ -126,7 +126,7 @@ export interface Ensemble {
 
 /** @returns what the learner's code says to that, as `place after delay`: first the followers, in any order */
 export function mastersIn(
-  { mastersOfObserver }: ObserverModule,
+  { observerMasterAddresses }: ObserverModule,
   ensemble: Ensemble,
   random = (below: number): number => below - 1,
 ): { readonly followers: string[]; readonly leader: string[] } {
@@ -140,12 +140,12 @@ export function mastersIn(
     return `server.${index + 1}=${hosts.join('|')}`;
   });
   const member = {
-    limits: { observerMasterPort: port, observerReconnectDelayMs: reconnectDelayMs, syncLimitTicks: 5 },
-    server: { tickTimeMs: 2000 },
+    quorumConfig: { observerMasterPort: port, observerReconnectDelayMs: reconnectDelayMs, syncLimitTicks: 5 },
+    serverConfig: { tickTimeMs: 2000 },
     world: { random: { integer: random } },
     verifier: parseQuorum(lines.join('\n'), 'the ensemble', { multiAddressEnabled: true }),
   };
-  const masters = mastersOfObserver(member as unknown as EnsembleMember, serverId(BigInt(leader)));
+  const masters = observerMasterAddresses(member as unknown as EnsembleMember, serverId(BigInt(leader)));
   const texts = masters.map(
     ({ address, delayMs = 0 }) => `${address.host}:${address.port}${delayMs > 0 ? ` after ${delayMs} ms` : ''}`,
   );

@@ -2,7 +2,7 @@ import * as observers from '#19-observer/observer.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
+import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { OBSERVER_GAME } from './grade-calls.js';
 import { type Ensemble, mastersIn, ObserverUnderTest } from './grade-observer.js';
@@ -17,7 +17,7 @@ const THREE: Ensemble = { voters: 3, observers: 0, addresses: 1, leader: 3, port
 
 function mastersOf(attempt: Attempt, ensemble: Ensemble): ReturnType<typeof mastersIn> {
   const port = ensemble.port > 0 ? `observerMasterPort is ${ensemble.port}` : 'there is no observerMasterPort';
-  attempt.did(`mastersOfObserver(a member of three servers, 3): ${port}`);
+  attempt.record(`observerMasterAddresses(a member of three servers, 3): ${port}`);
   return mastersIn(observers, ensemble);
 }
 
@@ -39,7 +39,7 @@ unit({ gap: '19.1', name: 'followers come first, and the leader last', invariant
 
 unit({ gap: '19.1', name: 'nobody hurries to a new leader', invariant: SPARED }, (attempt) => {
   const hasty = { ...THREE, reconnectDelayMs: 300 };
-  attempt.did(
+  attempt.record(
     'the highest random number comes up each time; observerReconnectDelayMs is 300, and syncLimit 5 ticks of 2 s',
   );
   attempt.equal(mastersOf(attempt, hasty).leader, ['zoo3:2888 after 299 ms'], 'the leader');
@@ -109,18 +109,18 @@ unit({ gap: '19.3', name: 'what nobody knows ends the connection', invariant: AS
 
 // ----------------------------------------------------------------------------------- an ensemble, simulated
 
-const TWO_OBSERVERS = { participants: 3, observers: 2, observed: 'either', clients: 3 } as const;
+const TWO_OBSERVERS = { participants: 3, observers: 2, observerSource: 'either', clients: 3 } as const;
 
 simulated(
   { gap: '19.2', name: 'clients of observers see what is committed', invariant: ONE_HISTORY, points: 2, seeds: 2 },
-  (attempt) => expectShortRunToKeepPromises(attempt, { ...TWO_OBSERVERS, script: [] }),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, { ...TWO_OBSERVERS, script: [] }),
 );
 
 const OBSERVERS = 12;
 
 /** Three servers that vote, and observers that may learn from the followers. */
 async function observersOfFollowers(attempt: SimulatedAttempt): Promise<SimulatedEnsemble> {
-  const zoo = attempt.watch(
+  const zoo = attempt.observe(
     new SimulatedEnsemble({ seed: attempt.seed, observers: OBSERVERS, peer: { observerMasterPort: 2191 } }),
   );
   await zoo.settle(zoo.startAll());
@@ -139,8 +139,7 @@ simulated(
         state === 'leading'
           ? [count === 0, 'none at the leader']
           : [count > 0 && count < OBSERVERS, 'some, and not all'];
-      if (!isRight)
-        attempt.wrong(expected, `${count} of ${OBSERVERS}`, `the observers that learn from ${machine.name}`);
+      if (!isRight) attempt.fail(expected, `${count} of ${OBSERVERS}`, `the observers that learn from ${machine.name}`);
     }
   },
 );
@@ -148,11 +147,11 @@ simulated(
 simulated(
   { gap: '19.3', name: 'who only says that it lives keeps its session', invariant: ALIVE, points: 2, seeds: 1 },
   async (attempt) => {
-    const zoo = attempt.watch(new SimulatedEnsemble({ seed: attempt.seed, observers: 1 }));
+    const zoo = attempt.observe(new SimulatedEnsemble({ seed: attempt.seed, observers: 1 }));
     await zoo.settle(zoo.startAll());
     await zoo.untilAgreed();
     const client = await zoo.settle(zoo.connect('alice', { to: 4, sessionTimeoutMs: 6000 }));
-    attempt.did('alice is connected to the observer zoo4, and wants nothing for a minute');
+    attempt.record('alice is connected to the observer zoo4, and wants nothing for a minute');
     await zoo.simulation.runFor(60_000);
     attempt.equal(client.state, 'SyncConnected', 'what alice is');
   },
@@ -166,7 +165,7 @@ simulated(
     points: 4,
     seeds: 6,
   },
-  (attempt) => expectShortRunToKeepPromises(attempt, TWO_OBSERVERS),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, TWO_OBSERVERS),
 );
 
 compared(

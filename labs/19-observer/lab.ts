@@ -22,8 +22,8 @@ export default defineLab({
       title: 'What is committed',
       hints: [
         'Nobody is asked, and nobody waits. So when does a transaction take effect: before or after it is on the disk of this server?',
-        '`proposed.propose(txn)` says whether this server lacks the transaction, and throws when one before it is missing. After it comes `proposed.commit(zxid)`, or the next one would have to wait.',
-        'Who does not wait for its disk can get ahead of it without end. Count the bytes that are on their way there: more in `informed`, fewer in `durable`.',
+        '`pendingTxns.propose(txn)` says whether this server lacks the transaction, and throws when one before it is missing. After it comes `pendingTxns.commit(zxid)`, or the next one would have to wait.',
+        'Who does not wait for its disk can get ahead of it without end. Count the bytes that are on their way there: more in `processInform`, fewer in `onLogged`.',
       ],
     },
     {

@@ -1,19 +1,19 @@
 /** Logs to which anything has happened, and whatever can be asked about them. */
 import { Buffer } from 'node:buffer';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import type { NoEntry } from '#20-data-files/txn-log-format.js';
+import type { NoEntryReason } from '#20-data-files/txn-log-format.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { changed, fileOf, logOf, windowOf } from './grade-logs.js';
 
 type ReaderModule = typeof import('#20-data-files/txn-log-reader.js');
 
-const GAPS = { findEntryEnd: '20.1', endingAt: '20.2', next: '20.3', end: '20.4', header: '20.5' } as const;
+const GAPS = { findEntryEnd: '20.1', classifyLogEnd: '20.2', next: '20.3', end: '20.4', header: '20.5' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 const ENTRIES = 4;
 const LONGEST_BODY_BYTES = 1000;
-const FOUND: readonly Exclude<NoEntry, 'end-of-file'>[] = [
+const FOUND: readonly Exclude<NoEntryReason, 'end-of-file'>[] = [
   'padding',
   'partial-entry',
   'unreasonable-length',
@@ -70,9 +70,9 @@ const DAMAGES: readonly (readonly number[])[] = [
   ...[30, 512, 1100].map((length) => new Array<number>(length).fill(0)),
 ];
 
-export const LOG_GAME: Game<ReaderModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt }),
-  draw: (random) => ({
+export const LOG_GAME: ComparisonSpec<ReaderModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt }),
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     dataBytes: oneOf(random, [20, 20, 700]),
     paddingBytes: oneOf(random, [0, 5, 100]),
@@ -93,16 +93,16 @@ export const LOG_GAME: Game<ReaderModule, Table, Step> = {
     headerHasZeros: random.integer(4) > 0,
   }),
   gapOf: ({ call }) => GAPS[call],
-  play: (table, step) => (step.call === 'endingAt' ? playEnding(table, step) : playLog(table, step)),
-  simpler: closerTo(SIMPLEST),
+  apply: (table, step) => (step.call === 'classifyLogEnd' ? playEnding(table, step) : playLog(table, step)),
+  simplify: simplifyToward(SIMPLEST),
   sequences: 250,
 };
 
 function playEnding({ module, attempt }: Table, { found, tail: kind, onTornTail, lacksSector }: Step): unknown {
   const mayCut = onTornTail === 'cut';
   const tail = kind === 'entries-follow' ? { kind, entryBytes: 500 } : { kind };
-  attempt.did(`endingAt('${found}', ${kind}, ${mayCut}, () => ${lacksSector})`);
-  return module.endingAt(found, tail, mayCut, () => lacksSector);
+  attempt.record(`classifyLogEnd('${found}', ${kind}, ${mayCut}, () => ${lacksSector})`);
+  return module.classifyLogEnd(found, tail, mayCut, () => lacksSector);
 }
 
 function playLog({ module, attempt }: Table, step: Step): unknown {
@@ -110,11 +110,11 @@ function playLog({ module, attempt }: Table, step: Step): unknown {
   const { bytes, boundaries } = call === 'header' ? logWithoutHeader(attempt, step) : damagedLog(attempt, step);
   if (call === 'findEntryEnd') {
     const startBytes = boundaries[entry] ?? 0;
-    attempt.did(`findEntryEnd(window, ${startBytes}, ${maxBodyBytes})`);
+    attempt.record(`findEntryEnd(window, ${startBytes}, ${maxBodyBytes})`);
     return module.findEntryEnd(windowOf(bytes), startBytes, maxBodyBytes);
   }
   const options = { isLastLog, onTornTail, checkPadding };
-  attempt.did(`reading it with ${JSON.stringify(options)}`);
+  attempt.record(`reading it with ${JSON.stringify(options)}`);
   const read: string[] = [];
   const place: Record<string, string> = {};
   const result = resultOf(() => {
@@ -142,11 +142,13 @@ function damagedLog(attempt: Attempt, step: Step): { readonly bytes: Buffer; rea
   const log = logOf(ENTRIES, dataBytes, paddingBytes, hasLogInside);
   const at = Math.min((log.boundaries[entry] ?? 0) + behindBytes, log.bytes.length);
   const bytes = changed(log.bytes, at, ...damage).subarray(0, leftBytes ?? log.bytes.length);
-  attempt.did(`a log with entries from ${log.boundaries.join(', ')} on, and ${paddingBytes} zeros`);
-  if (hasLogInside) attempt.did('the data of the last node are a copy of the log up to there');
+  attempt.record(`a log with entries from ${log.boundaries.join(', ')} on, and ${paddingBytes} zeros`);
+  if (hasLogInside) attempt.record('the data of the last node are a copy of the log up to there');
   if (damage.length > 0)
-    attempt.did(`at ${at} there are ${damage.length} other bytes: ${Buffer.from(damage.slice(0, 8)).toString('hex')}`);
-  if (leftBytes !== null) attempt.did(`the first ${bytes.length} bytes are left`);
+    attempt.record(
+      `at ${at} there are ${damage.length} other bytes: ${Buffer.from(damage.slice(0, 8)).toString('hex')}`,
+    );
+  if (leftBytes !== null) attempt.record(`the first ${bytes.length} bytes are left`);
   return { bytes, boundaries: log.boundaries };
 }
 
@@ -154,7 +156,7 @@ function logWithoutHeader(attempt: Attempt, step: Step): ReturnType<typeof damag
   const { headerBytes, headerHasZeros } = step;
   const { bytes, boundaries } = damagedLog(attempt, step);
   const others = new Array<number>(16 - headerBytes).fill(headerHasZeros ? 0 : 7);
-  attempt.did(`only ${headerBytes} bytes of its header are right; the others are ${headerHasZeros ? 0 : 7}`);
+  attempt.record(`only ${headerBytes} bytes of its header are right; the others are ${headerHasZeros ? 0 : 7}`);
   return { bytes: changed(bytes, Math.min(headerBytes, bytes.length), ...others), boundaries };
 }
 

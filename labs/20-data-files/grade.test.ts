@@ -2,8 +2,8 @@
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import { endingAt, findEntryEnd, readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { entriesOf } from '#commands/files/repair/raw-log-entries.js';
+import { classifyLogEnd, findEntryEnd, readTxnLog } from '#20-data-files/txn-log-reader.js';
+import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
@@ -22,7 +22,7 @@ const MAX_BODY_BYTES = 1000;
 // ------------------------------------------------------------------------------------------------- 20.1 one entry
 
 function look(attempt: Attempt, bytes: Buffer, startBytes: number, what: string): ReturnType<typeof findEntryEnd> {
-  attempt.did(`findEntryEnd(window, ${startBytes}, ${MAX_BODY_BYTES}) ${what}`);
+  attempt.record(`findEntryEnd(window, ${startBytes}, ${MAX_BODY_BYTES}) ${what}`);
   return findEntryEnd(windowOf(bytes), startBytes, MAX_BODY_BYTES);
 }
 
@@ -63,14 +63,14 @@ unit({ gap: '20.1', name: 'no length is believed that an entry can not have', in
   const long = changed(bytes, start + 8, 0x7f);
   attempt.equal(look(attempt, long, start, 'where the length is two thousand millions'), 'unreasonable-length');
   const bodyBytes = end - start - 13;
-  attempt.did(`findEntryEnd(window, ${start}, ${bodyBytes}) for an entry with a body of ${bodyBytes} bytes`);
+  attempt.record(`findEntryEnd(window, ${start}, ${bodyBytes}) for an entry with a body of ${bodyBytes} bytes`);
   attempt.equal(findEntryEnd(windowOf(bytes), start, bodyBytes), end);
 });
 
 // -------------------------------------------------------------------------------------- 20.2 an end, or damage
 
 unit({ gap: '20.2', name: 'half a write is the end of the last log', invariant: STARTS }, (attempt) => {
-  const called = attempt.function('endingAt', endingAt);
+  const called = attempt.function('classifyLogEnd', classifyLogEnd);
   attempt.equal(
     called('partial-entry', { kind: 'torn' }, true, () => false),
     'partial-entry',
@@ -82,7 +82,7 @@ unit({ gap: '20.2', name: 'half a write is the end of the last log', invariant: 
 });
 
 unit({ gap: '20.2', name: 'what was whole once is damaged', invariant: NO_SMALLER_TRUTH }, (attempt) => {
-  const called = attempt.function('endingAt', endingAt);
+  const called = attempt.function('classifyLogEnd', classifyLogEnd);
   const tail = { kind: 'entries-follow', entryBytes: 500 } as const;
   attempt.equal(
     called('checksum', tail, false, () => false),
@@ -96,7 +96,7 @@ unit({ gap: '20.3', name: 'each transaction comes once, with its place', invaria
   const { bytes, boundaries } = logOf(3);
   const log = readTxnLog(fileOf(bytes));
   for (const expected of [1, 2, 3]) {
-    attempt.did(`log.next(), for the ${['first', 'second', 'third'][expected - 1]} time`);
+    attempt.record(`log.next(), for the ${['first', 'second', 'third'][expected - 1]} time`);
     const entry = log.next();
     attempt.equal(Number(entry?.transaction.header.zxid), expected, 'the number of the transaction');
     attempt.equal([entry?.startBytes, entry?.endBytes], boundaries.slice(expected - 1, expected + 1), 'its place');
@@ -108,23 +108,23 @@ unit({ gap: '20.3', name: 'each transaction comes once, with its place', invaria
 unit({ gap: '20.4', name: 'a sound log ends with zeros, and can be appended to', invariant: STARTS }, (attempt) => {
   const { bytes, boundaries } = logOf(2, 20, 100);
   const log = readTxnLog(fileOf(bytes), { isLastLog: true, onTornTail: 'cut' });
-  attempt.did('a log of 2 entries and 100 zeros is read to its end');
+  attempt.record('a log of 2 entries and 100 zeros is read to its end');
   attempt.equal([...log].length, 2, 'how many entries were read');
-  attempt.equal(log.end, { reason: 'padding', endBytes: boundaries[2] ?? 0, needsCut: false }, 'log.end');
+  attempt.equal(log.end, { reason: 'padding', endBytes: boundaries[2] ?? 0, needsTruncation: false }, 'log.end');
 });
 
 unit({ gap: '20.4', name: 'a leftover has to be cut off', invariant: NO_SMALLER_TRUTH }, (attempt) => {
   const { bytes, boundaries } = logOf(2);
   const log = readTxnLog(fileOf(bytes.subarray(0, -3)), { isLastLog: true, onTornTail: 'cut' });
-  attempt.did('a log is read that lacks the last 3 bytes of its second entry');
+  attempt.record('a log is read that lacks the last 3 bytes of its second entry');
   attempt.equal([...log].length, 1, 'how many entries were read');
-  attempt.equal(log.end, { reason: 'partial-entry', endBytes: boundaries[1] ?? 0, needsCut: true }, 'log.end');
+  attempt.equal(log.end, { reason: 'partial-entry', endBytes: boundaries[1] ?? 0, needsTruncation: true }, 'log.end');
 });
 
 unit({ gap: '20.4', name: 'damage is an error, and no end', invariant: NO_SMALLER_TRUTH }, (attempt) => {
   const { bytes, boundaries } = logOf(3);
   const log = readTxnLog(fileOf(changed(bytes, (boundaries[1] ?? 0) + 40, 1)));
-  attempt.did('a byte of the second of 3 entries has changed; all are read');
+  attempt.record('a byte of the second of 3 entries has changed; all are read');
   attempt.throws(() => [...log], TxnLogError, 'reading it');
 });
 
@@ -134,14 +134,14 @@ unit({ gap: '20.5', name: 'a log that was being made has nothing in it', invaria
   const { bytes } = logOf(0);
   for (const left of [3, 0]) {
     const file = Buffer.concat([bytes.subarray(0, left), Buffer.alloc(100)]);
-    attempt.did(`the newest log has ${left} bytes of its header, and zeros`);
+    attempt.record(`the newest log has ${left} bytes of its header, and zeros`);
     const log = readTxnLog(fileOf(file), { isLastLog: true, onTornTail: 'cut' });
-    attempt.equal(log.end, { reason: 'no-header', endBytes: 0, needsCut: true }, 'log.end');
+    attempt.equal(log.end, { reason: 'no-header', endBytes: 0, needsTruncation: true }, 'log.end');
   }
 });
 
 unit({ gap: '20.5', name: 'another file is no log', invariant: NO_SMALLER_TRUTH }, (attempt) => {
-  attempt.did('the newest log begins with "some other", a zero, "file"');
+  attempt.record('the newest log begins with "some other", a zero, "file"');
   const read = () =>
     readTxnLog(fileOf(Buffer.from('some other\0file, and more')), { isLastLog: true, onTornTail: 'cut' });
   attempt.throws(read, TxnLogError, 'reading it');
@@ -174,7 +174,7 @@ async function writeUntilCrash(attempt: SimulatedAttempt, zoo: SimulatedServer, 
   });
   await zoo.simulation.runUntil(() => !zoo.machine.isRunning);
   stop();
-  attempt.did('the power fails while the server writes');
+  attempt.record('the power fails while the server writes');
   return acknowledged;
 }
 
@@ -223,10 +223,10 @@ simulated(
   async (attempt) => {
     const zoo = new SimulatedServer({ seed: attempt.seed });
     // It may give up here.
-    attempt.watch({ simulation: zoo.simulation, transcript: zoo.transcript });
+    attempt.observe({ simulation: zoo.simulation, transcript: zoo.transcript });
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
-    attempt.did('alice creates 20 nodes');
+    attempt.record('alice creates 20 nodes');
     for (let i = 0; i < 20; i++) await zoo.settle(alice.create(`/node-${i}`, 'data'));
     zoo.crash();
     zoo.machine.restart();
@@ -234,7 +234,11 @@ simulated(
     const refusal = await startOf(zoo);
     if (refusal !== null) return;
     const nodes = Array.from({ length: 20 }, (_, i) => `/node-${i}`).filter((path) => zoo.server?.tree.get(path));
-    attempt.holds(nodes.length === 20, 'it has all 20 nodes, or does not start', `it has started with ${nodes.length}`);
+    attempt.assert(
+      nodes.length === 20,
+      'it has all 20 nodes, or does not start',
+      `it has started with ${nodes.length}`,
+    );
   },
 );
 
@@ -242,7 +246,7 @@ simulated(
 function changeBit(attempt: SimulatedAttempt, disk: Disk, directory: string): void {
   const [log] = sortLogNames(disk.list(directory));
   const file = disk.open(`${directory}/${log?.name}`, 'write');
-  const places = [...entriesOf(file)].map(({ startBytes, endBytes }) => ({ startBytes, endBytes }));
+  const places = [...readRawEntries(file)].map(({ startBytes, endBytes }) => ({ startBytes, endBytes }));
   const { startBytes = 0, endBytes = 0 } = places[attempt.random.integer(places.length - 1)] ?? {};
   const at = startBytes + attempt.random.integer(endBytes - startBytes);
   const byte = new Uint8Array(1);
@@ -253,7 +257,7 @@ function changeBit(attempt: SimulatedAttempt, disk: Disk, directory: string): vo
   );
   file.syncNow();
   file.close();
-  attempt.did(`a bit at offset ${at} of ${log?.name} has changed; the entry there begins at ${startBytes}`);
+  attempt.record(`a bit at offset ${at} of ${log?.name} has changed; the entry there begins at ${startBytes}`);
 }
 
 compared({ gap: '20.3', name: 'whatever has happened to a log', invariant: AS_PROMISED, points: 5 }, LOG_GAME);

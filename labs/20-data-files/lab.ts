@@ -31,7 +31,7 @@ export default defineLab({
       title: 'From one to the next',
       hints: [
         '`findEntryEnd` returns a number, or a word.',
-        'Three fields remember where you are: `offset`, `lastZxid`, `ended`. When may each of them change?',
+        'Three fields remember where you are: `offset`, `lastZxid`, `logEnd`. When may each of them change?',
       ],
     },
     {
@@ -39,7 +39,7 @@ export default defineLab({
       title: 'The rest of the file',
       hints: [
         'Two cases need no look at the rest of the file. In one of them there is none; in the other nobody wants to look.',
-        '`needsCut` is for whoever appends to this file. What could happen if a leftover stayed behind a new entry?',
+        '`needsTruncation` is for whoever appends to this file. What could happen if a leftover stayed behind a new entry?',
       ],
     },
     {

@@ -2,9 +2,9 @@
 
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { PlaceInLine } from '#21-distributed-lock/lock-internals.js';
+import type { LockNode } from '#21-distributed-lock/lock-internals.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
 export type LineModule = typeof import('#21-distributed-lock/lock-internals.js');
@@ -16,13 +16,13 @@ const REST_MS = 300;
 const RETRY_DELAY_MS = 20;
 
 /** How somebody gets in line: with a node that was made for it, or all by the learner's code. */
-export type Way = 'reachFront' | 'takeTurn';
+export type Way = 'waitUntilAcquired' | 'acquireLock';
 
 interface Worker {
   way: Way;
   readonly client: ZooKeeper;
   state: string;
-  place: PlaceInLine | null;
+  place: LockNode | null;
   controller: AbortController;
 }
 
@@ -32,7 +32,7 @@ const HAS_IT = 'has the turn';
 const GONE = 'is told that its node is gone';
 
 export class LineUnderTest {
-  readonly zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK });
+  readonly zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
   private readonly attempt: Attempt;
   private readonly module: LineModule;
   private readonly workers = new Map<string, Worker>();
@@ -50,7 +50,13 @@ export class LineUnderTest {
     await zoo.settle(zoo.start());
     for (const name of names) {
       const client = await zoo.settle(zoo.connect(name, { retryDelayMs: RETRY_DELAY_MS }));
-      workers.set(name, { client, way: 'reachFront', state: OUTSIDE, place: null, controller: new AbortController() });
+      workers.set(name, {
+        client,
+        way: 'waitUntilAcquired',
+        state: OUTSIDE,
+        place: null,
+        controller: new AbortController(),
+      });
     }
     return line;
   }
@@ -62,24 +68,24 @@ export class LineUnderTest {
     const worker = this.worker(name);
     if (worker.state === WAITS || worker.state === HAS_IT) return;
     const { client } = worker;
-    worker.way = 'reachFront';
+    worker.way = 'waitUntilAcquired';
     await this.zoo.settle(client.ensurePath(DIRECTORY));
     const path = `${DIRECTORY}/_c_${idOf(name)}-${KIND}`;
     const mode = CreateMode.ephemeralSequential;
     const created = await this.zoo.settle(client.createWithStat(path, name, { mode }));
-    this.attempt.did(`${name} gets in line as ${created.path.slice(-15)}: reachFront(signal)`);
-    const place = new this.module.PlaceInLine(client, this.line(name), created);
+    this.attempt.record(`${name} gets in line as ${created.path.slice(-15)}: waitUntilAcquired(signal)`);
+    const place = new this.module.LockNode(client, this.line(name), created);
     worker.place = place;
-    this.follow(worker, async (signal) => ((await place.reachFront(signal)) ? place : null));
+    this.follow(worker, async (signal) => ((await place.waitUntilAcquired(signal)) ? place : null));
     await this.rest();
   }
 
   async takesTurn(name: string): Promise<void> {
     const worker = this.worker(name);
     if (worker.state === WAITS || worker.state === HAS_IT) return;
-    worker.way = 'takeTurn';
-    this.attempt.did(`${name} gets in line: takeTurn(client, line, signal)`);
-    this.follow(worker, (signal) => this.module.takeTurn(worker.client, this.line(name), signal));
+    worker.way = 'acquireLock';
+    this.attempt.record(`${name} gets in line: acquireLock(client, line, signal)`);
+    this.follow(worker, (signal) => this.module.acquireLock(worker.client, this.line(name), signal));
     await this.rest();
   }
 
@@ -88,8 +94,8 @@ export class LineUnderTest {
     const worker = this.worker(name);
     if (worker.place === null || worker.state !== HAS_IT) return true;
     const { signal } = worker.place;
-    this.attempt.did(`${name} leaves: leave()`);
-    await this.zoo.settle(worker.place.leave());
+    this.attempt.record(`${name} leaves: leave()`);
+    await this.zoo.settle(worker.place.release());
     worker.place = null;
     worker.state = OUTSIDE;
     await this.rest();
@@ -99,12 +105,12 @@ export class LineUnderTest {
   async givesUp(name: string): Promise<void> {
     const worker = this.worker(name);
     if (worker.state !== WAITS) return;
-    this.attempt.did(`${name} has no patience any more: its signal is aborted`);
+    this.attempt.record(`${name} has no patience any more: its signal is aborted`);
     worker.controller.abort(new Error('no patience any more'));
     await this.rest();
     const { place, way, client } = worker;
-    // Who uses nothing but `reachFront` is taken out by the check, if it has stopped waiting.
-    if (way === 'reachFront' && place && !this.isWaiting(name)) await this.zoo.settle(client.delete(place.path));
+    // Who uses nothing but `waitUntilAcquired` is taken out by the check, if it has stopped waiting.
+    if (way === 'waitUntilAcquired' && place && !this.isWaiting(name)) await this.zoo.settle(client.delete(place.path));
   }
 
   // ------------------------------------------------------------------------------------ what befalls them
@@ -113,27 +119,27 @@ export class LineUnderTest {
   async nodeGoes(name: string): Promise<void> {
     const path = this.zoo.nodes().find(({ data }) => String(data) === name)?.path;
     if (path === undefined) return;
-    this.attempt.did(`somebody deletes the node of ${name}`);
+    this.attempt.record(`somebody deletes the node of ${name}`);
     await this.zoo.settle(this.worker(name).client.delete(path));
     await this.rest();
   }
 
   /** Nobody was in it for a while, and the server has removed it. */
   async directoryGoes(): Promise<void> {
-    this.attempt.did(`${DIRECTORY} is removed, since it is empty`);
+    this.attempt.record(`${DIRECTORY} is removed, since it is empty`);
     const [worker] = this.workers.values();
     await this.zoo.settle(worker?.client.delete(DIRECTORY) ?? Promise.reject());
   }
 
   async losesConnection(name: string): Promise<void> {
-    this.attempt.did(`${name} loses its connection, and has another one soon`);
+    this.attempt.record(`${name} loses its connection, and has another one soon`);
     this.zoo.simulation.network.breakConnections(name, 'server');
     await this.rest();
   }
 
   /** Its program ends in good order. */
   async closes(name: string): Promise<void> {
-    this.attempt.did(`the client of ${name} is closed`);
+    this.attempt.record(`the client of ${name} is closed`);
     await this.zoo.settle(this.worker(name).client.close());
     await this.rest();
   }
@@ -170,7 +176,7 @@ export class LineUnderTest {
 
   /** The fencing token of somebody who has the turn. */
   tokenOf(name: string): bigint {
-    return (this.worker(name).place as PlaceInLine).token;
+    return (this.worker(name).place as LockNode).token;
   }
 
   /** Whether the server removes the directory when it was empty for a while. */
@@ -192,7 +198,7 @@ export class LineUnderTest {
   // ---------------------------------------------------------------------------------------------- helpers
 
   /** @param run gives the place with the turn, or null when the node is gone */
-  private follow(worker: Worker, run: (signal: AbortSignal) => Promise<PlaceInLine | null>): void {
+  private follow(worker: Worker, run: (signal: AbortSignal) => Promise<LockNode | null>): void {
     const controller = new AbortController();
     Object.assign(worker, { controller, state: WAITS });
     run(controller.signal).then(
@@ -208,12 +214,12 @@ export class LineUnderTest {
   }
 
   private line(name: string) {
-    const { lastBefore, numberOf } = this.module;
+    const { findPredecessor, sequenceNumberOf } = this.module;
     return {
       directory: DIRECTORY,
       name: KIND,
       data: name,
-      blocker: (names: readonly string[], own: string) => lastBefore(numberOf(own, KIND), names, [KIND]),
+      blocker: (names: readonly string[], own: string) => findPredecessor(sequenceNumberOf(own, KIND), names, [KIND]),
     };
   }
 

@@ -8,13 +8,13 @@ import { Mutex } from '#21-distributed-lock/mutex.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { isPing, Transcript } from '#simulator/cluster/server/transcript.js';
-import { withShortNames } from '#simulator/player/short-names.js';
+import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
-import { LivePicture } from '../runner/live/live-diagram.node.js';
-import { OVERHEARD_PORT, OverheardConnections } from '../runner/live/recording-proxy.node.js';
+import { LiveDiagram } from '../runner/live/live-diagram.node.js';
+import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
 
 const PATH = '/payout/lock';
 const isApaches = peers.apacheServer.isInstalled();
@@ -35,10 +35,10 @@ lock.release()
 `;
 
 console.log(`\nYour lock between your client and ${OTHER}, on ${SERVER} …`);
-const picture = new LivePicture();
+const picture = new LiveDiagram();
 await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
-await using overheard = new OverheardConnections();
-const { entries } = new Transcript(overheard, OVERHEARD_PORT);
+await using overheard = new RecordingProxy();
+const { entries } = new Transcript(overheard, RECORDED_PORT);
 let drawn = 0;
 overheard.onEvent(() => {
   for (; drawn < entries.length; drawn++) {
@@ -47,23 +47,23 @@ overheard.onEvent(() => {
   }
 });
 
-const port = await overheard.between(YOURS, SERVER, server.port);
+const port = await overheard.addRoute(YOURS, SERVER, server.port);
 const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
 const somebody = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 const mutex = new Mutex(client, PATH, YOURS);
 
-picture.scene('You take the lock');
+picture.section('You take the lock');
 const lock = await mutex.acquire();
 picture.event(YOURS, `has the lock, token ${lock.token}`);
 
-picture.scene(`${OTHER} waits for it, and you give it back`);
+picture.section(`${OTHER} waits for it, and you give it back`);
 const other = await startOther();
 await untilInLine(2);
 await lock.release();
 await other.hasIt;
 picture.event(OTHER, 'has the lock');
 
-picture.scene(`Now you wait for ${OTHER}`);
+picture.section(`Now you wait for ${OTHER}`);
 const waiting = mutex.acquire();
 await untilInLine(2);
 // Long enough for you to be seen waiting.
@@ -73,10 +73,10 @@ other.release();
 const again = await waiting;
 picture.event(YOURS, `has the lock, token ${again.token}`);
 
-picture.scene('Your connection breaks');
+picture.section('Your connection breaks');
 const { signal } = again;
 const told = new Promise((resolve) => signal.addEventListener('abort', resolve));
-overheard.breakAll();
+overheard.closeConnections();
 await told;
 picture.event(YOURS, 'is told that the lock may be lost');
 await again.release();
@@ -85,8 +85,8 @@ process.exit(0);
 
 async function startOther(): Promise<{ readonly hasIt: Promise<unknown>; release(): void }> {
   if (peers.kazoo.isInstalled()) {
-    const kazoo = converseWithKazoo(server.port, KAZOO_PROGRAM);
-    return { hasIt: kazoo.waitFor(/has it\n/), release: () => kazoo.type('let it go') };
+    const kazoo = spawnKazoo(server.port, KAZOO_PROGRAM);
+    return { hasIt: kazoo.waitFor(/has it\n/), release: () => kazoo.sendLine('let it go') };
   }
   const held = new Mutex(await connect(QUIET_WORLD, `127.0.0.1:${server.port}`), PATH).acquire();
   return { hasIt: held, release: () => void held.then((one) => one.release()) };
@@ -101,5 +101,5 @@ async function untilInLine(count: number): Promise<void> {
 
 /** Those of ours, and those of kazoo. */
 function withoutIds(text: string): string {
-  return withShortNames(text).replaceAll(/[0-9a-f]{32}/g, '…');
+  return abbreviateProtectedNames(text).replaceAll(/[0-9a-f]{32}/g, '…');
 }

@@ -1,7 +1,7 @@
 /** Programs whose locks are places in the learner's line, and a network that fails. */
 
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { LockUsers } from '#21-distributed-lock/simulation/lock-workload.js';
+import { LockWorkload } from '#21-distributed-lock/simulation/lock-workload.js';
 import { isPing } from '#simulator/cluster/server/transcript.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
@@ -23,14 +23,14 @@ export async function oneIsWoken(attempt: SimulatedAttempt): Promise<void> {
     locks.push(new Mutex(client, PATH, name).acquire());
     await zoo.simulation.runFor(REST_MS);
   }
-  attempt.did(`${names.at(-1)}, who waits, loses its connection, and has another one soon`);
+  attempt.record(`${names.at(-1)}, who waits, loses its connection, and has another one soon`);
   zoo.simulation.network.breakConnections(names.at(-1) as string, 'server');
   await zoo.simulation.runFor(REST_MS);
   for (const [index, name] of names.entries()) {
     const lock = await zoo.settle(locks[index] ?? Promise.reject());
     await zoo.simulation.runFor(REST_MS);
     attempt.equal(await whoSpeaks(zoo, REST_MS), [], 'who asks for anything while nothing happens');
-    attempt.did(`${name} gives the lock back, and ${names.length - index - 1} wait`);
+    attempt.record(`${name} gives the lock back, and ${names.length - index - 1} wait`);
     void lock.release();
     const woken = (await whoSpeaks(zoo, REST_MS)).filter((other) => other !== name);
     attempt.equal(
@@ -59,7 +59,7 @@ export async function oneNodeEach(attempt: SimulatedAttempt): Promise<void> {
   const [w1, w2] = [await zoo.settle(zoo.connect('w1')), await zoo.settle(zoo.connect('w2', { retryDelayMs: 20 }))];
   for (let round = 0; round < 8; round++) {
     const first = await zoo.settle(new Mutex(w1, PATH, 'w1').acquire());
-    attempt.did('w2 gets in line, and its connection breaks');
+    attempt.record('w2 gets in line, and its connection breaks');
     const second = new Mutex(w2, PATH, 'w2').acquire();
     await zoo.simulation.runFor(attempt.random.integer(8));
     zoo.simulation.network.breakConnections('w2', 'server');
@@ -77,7 +77,7 @@ export async function oneHasIt(attempt: SimulatedAttempt): Promise<void> {
   for (let trouble = 0; trouble < 40; trouble++) {
     await simulation.runFor(attempt.random.integer(400));
     const name = anyOf(attempt);
-    if (attempt.random.chance(0.1)) {
+    if (attempt.random.withProbability(0.1)) {
       simulation.network.partition(name, 'server');
       simulation.schedule(2 * SESSION_TIMEOUT_MS, () => simulation.network.heal(name));
     } else simulation.network.breakConnections(name, 'server');
@@ -86,7 +86,7 @@ export async function oneHasIt(attempt: SimulatedAttempt): Promise<void> {
   await calm(attempt, run);
   const { users } = run;
   attempt.equal(users.overlaps, 0, 'how often two had the lock, as far as their signals told them');
-  attempt.equal(users.refused, 0, 'how often somebody wrote with a lock that another one had had since');
+  attempt.equal(users.rejectedWrites, 0, 'how often somebody wrote with a lock that another one had had since');
 }
 
 /** Machines stand still for longer than a session lasts, and go on as if nothing had happened. */
@@ -99,19 +99,23 @@ export async function whoSleptIsStopped(attempt: SimulatedAttempt): Promise<void
   }
   await calm(attempt, run);
   attempt.equal(
-    users.mistaken,
+    users.staleHolderCount,
     0,
     'how often lock.signal told somebody that he has the lock, and another one had had it since',
   );
-  const { turns, taken } = users;
-  attempt.equal(turns.length - new Set(taken).size, 0, 'how often a change came through behind that of a later holder');
+  const { writerSequence, acceptedWrites } = users;
+  attempt.equal(
+    writerSequence.length - new Set(acceptedWrites).size,
+    0,
+    'how often a change came through behind that of a later holder',
+  );
 }
 
 // ---------------------------------------------------------------------------------------------------- helpers
 
 interface Run {
   readonly zoo: SimulatedAttempt['zoo'];
-  readonly users: LockUsers;
+  readonly users: LockWorkload;
   readonly work: Promise<unknown>;
   /** What the learner's code has thrown, and should not. */
   readonly errors: readonly unknown[];
@@ -121,8 +125,8 @@ async function begin(attempt: SimulatedAttempt): Promise<Run> {
   const zoo = attempt.server({ config: { tickTimeMs: 500 } });
   await zoo.settle(zoo.start());
   const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS, retryDelayMs: 100 });
-  const users = new LockUsers({ path: PATH, connect, note: (what) => attempt.did(what) });
-  const work = Promise.all(WORKERS.map((name) => users.work(name)));
+  const users = new LockWorkload({ path: PATH, connect, onProgress: (what) => attempt.record(what) });
+  const work = Promise.all(WORKERS.map((name) => users.runClient(name)));
   const errors: unknown[] = [];
   work.catch((error: unknown) => errors.push(error));
   return { zoo, users, work, errors };
@@ -133,7 +137,7 @@ async function calm(attempt: SimulatedAttempt, { zoo, users, work, errors }: Run
   await zoo.simulation.runFor(CALM_MS / 2);
   if (errors.length > 0) throw errors[0];
   const earlier = users.holders.length;
-  attempt.did('all is well for a while');
+  attempt.record('all is well for a while');
   await zoo.simulation.runFor(CALM_MS / 2);
   const holders = new Set(users.holders.slice(earlier));
   attempt.equal([...holders].sort(), WORKERS, `who gets the lock within ${CALM_MS / 2000} s in which all is well`);

@@ -22,18 +22,18 @@ const node = (worker: string, kind: string, number: number): string =>
 const NAMES = [node('w2', 'lock-', 8), node('w1', 'lock-', 7), node('w3', 'lock-', 9), 'somebody-elses'];
 
 unit({ gap: '21.1', name: 'the number counts, not the id before it', invariant: IN_ORDER }, (attempt) => {
-  const inOrder = attempt.function('inOrder', learners.inOrder);
+  const inOrder = attempt.function('sortBySequence', learners.sortBySequence);
   attempt.equal(inOrder(NAMES, ['lock-']), [node('w1', 'lock-', 7), node('w2', 'lock-', 8), node('w3', 'lock-', 9)]);
 });
 
 unit({ gap: '21.1', name: 'wait for the last one before you', invariant: ONE_WAKES }, (attempt) => {
-  const lastBefore = attempt.function('lastBefore', learners.lastBefore);
+  const lastBefore = attempt.function('findPredecessor', learners.findPredecessor);
   attempt.equal(lastBefore(9, NAMES, ['lock-']), node('w2', 'lock-', 8));
   attempt.equal(lastBefore(7, NAMES, ['lock-']), null);
 });
 
 unit({ gap: '21.1', name: 'who reads waits only for those who write', invariant: IN_ORDER }, (attempt) => {
-  const lastBefore = attempt.function('lastBefore', learners.lastBefore);
+  const lastBefore = attempt.function('findPredecessor', learners.findPredecessor);
   const names = [node('w1', '__WRIT__', 1), node('w2', '__READ__', 2), node('w3', '__READ__', 3)];
   attempt.equal(lastBefore(3, names, ['__WRIT__']), names[0] as string);
   attempt.equal(lastBefore(3, names, ['__WRIT__', '__READ__']), names[1] as string);
@@ -81,7 +81,7 @@ unit({ gap: '21.3', name: 'tokens grow, also in a new directory', invariant: TOK
   }
   const [first = 0n, second = 0n, third = 0n] = tokens;
   const isGrowing = first < second && second < third;
-  if (!isGrowing) attempt.wrong('each higher than the one before', tokens.join(', '), 'the tokens of w1, w2, w3');
+  if (!isGrowing) attempt.fail('each higher than the one before', tokens.join(', '), 'the tokens of w1, w2, w3');
 });
 
 unit({ gap: '21.3', name: 'a lost connection may be a lost turn', invariant: TOLD_IN_TIME }, async (attempt) => {

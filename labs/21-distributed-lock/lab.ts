@@ -7,25 +7,25 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: [],
   points: 28,
-  isOfClient: true,
+  isClientSide: true,
   gaps: [
     {
       id: '21.1',
       title: 'Whom to wait for',
       hints: [
-        'The names begin with ids, so sorting them as texts mixes the line up. `numberOf(name, kind)` gives the number, and null for a node of another kind.',
-        '`lastBefore` is not asked for the first one in line. If all waited for that one, all would wake up when it leaves.',
-        'The one who waits may be of a kind that is not in `kinds`: who wants to read waits only for those who write. So look for numbers that are lower than its own, not for its place in the list.',
+        'The names begin with ids, so sorting them as texts mixes the line up. `sequenceNumberOf(name, lockName)` gives the number, and null for a node of another kind.',
+        '`findPredecessor` is not asked for the first one in line. If all waited for that one, all would wake up when it leaves.',
+        'The one who waits may be of a kind that is not in `lockNames`: who wants to read waits only for those who write. So look for numbers that are lower than its own, not for its place in the list.',
       ],
     },
     {
       id: '21.2',
       title: 'Waiting',
       hints: [
-        'A loop: `this.look(signal)` tells who is there, `line.blocker(names, own)` who has to go first. When that one is gone, begin again: it may have given up in the middle of the line.',
+        'A loop: `this.listContenders(signal)` tells who is there, `lockSpec.blocker(names, ownName)` who has to go first. When that one is gone, begin again: it may have given up in the middle of the line.',
         'Whoever calls `this.wake()` wants you to look again: put the `resolve` of a promise there before you look. What happens between the look and the wait is not missed then. A watch should wake only the wait that it was set for.',
-        '`persist(client, run, signal)` asks again after a lost connection. The signal may be aborted while you wait for nothing but a watch: somebody has to wake you then, too.',
-        'Only when you see that it is your turn set `isFirst`. And only when `client.status` is `connected`: else the session may be ending while you look.',
+        '`withRetry(client, run, signal)` asks again after a lost connection. The signal may be aborted while you wait for nothing but a watch: somebody has to wake you then, too.',
+        'Only when you see that it is your turn set `isHeld`. And only when `client.status` is `connected`: else the session may be ending while you look.',
       ],
     },
     {
@@ -42,8 +42,8 @@ export default defineLab({
       title: 'Coming and leaving',
       hints: [
         'When the answer to a create is lost there may be a node of yours whose name you do not know. `protectedCreate` looks for it before it creates another one.',
-        'A node that stays behind stops everybody, for as long as your session lives. `deleteSurely` goes on until it is gone.',
-        'In `takeTurn`, whatever `reachFront` throws: the place has to be left. Its caller does not want to wait for that: `leaveSoon`.',
+        'A node that stays behind stops everybody, for as long as your session lives. `guaranteedDelete` goes on until it is gone.',
+        'In `acquireLock`, whatever `waitUntilAcquired` throws: the place has to be left. Its caller does not want to wait for that: `releaseInBackground`.',
       ],
     },
   ],

@@ -1,6 +1,6 @@
 /** Blocks that are reserved by several, a clock that gives the lowest number, and programs that wait, in any order. */
-import type { ReservedNumbers } from '#22-distributed-id/id-block-allocator.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import type { IdBlockAllocator } from '#22-distributed-id/id-block-allocator.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { type Mishap, type NumbersModule, OneNode, PATH } from './grade-node.js';
 import { StockUnderTest } from './grade-stock.js';
 
@@ -42,25 +42,25 @@ interface Step {
 
 interface Table {
   readonly node: OneNode;
-  readonly numbers: ReservedNumbers;
+  readonly numbers: IdBlockAllocator;
   readonly stock: StockUnderTest;
   readonly did: (what: string) => void;
 }
 
-export const NUMBERS_GAME: Game<NumbersModule, Table, Step> = {
-  begin: (module, attempt) => {
+export const NUMBERS_GAME: ComparisonSpec<NumbersModule, Table, Step> = {
+  setup: (module, attempt) => {
     const node = new OneNode(null);
-    const numbers = attempt.make('numbers', module.ReservedNumbers, node.client, PATH, BLOCK_SIZE);
-    return { node, numbers, stock: new StockUnderTest(attempt, module), did: (what) => attempt.did(what) };
+    const numbers = attempt.construct('numbers', module.IdBlockAllocator, node.client, PATH, BLOCK_SIZE);
+    return { node, numbers, stock: new StockUnderTest(attempt, module), did: (what) => attempt.record(what) };
   },
-  draw: (random) => ({
+  generate: (random) => ({
     what: oneOf(random, WHAT),
     lowest: 1 + random.integer(40),
     reach: random.integer(3) === 0 ? random.integer(20) : null,
     mishap: oneOf(random, MISHAPS),
   }),
   gapOf: ({ what }) => GAPS[what],
-  play: ({ node, numbers, stock, did }, { what, lowest, reach, mishap }) => {
+  apply: ({ node, numbers, stock, did }, { what, lowest, reach, mishap }) => {
     const range: [number, number?] = reach === null ? [lowest] : [lowest, lowest + reach];
     const few = 1 + (lowest % 4);
     switch (what) {
@@ -75,7 +75,7 @@ export const NUMBERS_GAME: Game<NumbersModule, Table, Step> = {
         did(`somebody else reserves ${lowest}: the node holds ${node.reserved}`);
         return;
       case 'take':
-        return numbers.take(...range);
+        return numbers.allocate(...range);
       case 'isLow':
         return numbers.isLow(lowest);
       case 'ask':
@@ -88,10 +88,10 @@ export const NUMBERS_GAME: Game<NumbersModule, Table, Step> = {
         return stock.giveUp(few);
     }
   },
-  look: ({ node, stock }) => ({
+  observe: ({ node, stock }) => ({
     'what the node holds': node.reserved,
     'what the programs were told': stock.takeTold(),
     'how many refills have begun': stock.refills,
   }),
-  simpler: closerTo<Step>({ lowest: 1, reach: null, mishap: null }),
+  simplify: simplifyToward<Step>({ lowest: 1, reach: null, mishap: null }),
 };

@@ -4,7 +4,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type * as learners from '#22-distributed-id/id-block-allocator.js';
-import { inWords } from '../runner/report/format-value.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
 export type NumbersModule = typeof learners;
 
@@ -55,7 +55,7 @@ export class OneNode {
         if (path === PATH) this.reserved ??= 0;
       },
     };
-    return inWords(client as unknown as ZooKeeper, 'client');
+    return withDisplayName(client as unknown as ZooKeeper, 'client');
   }
 
   private get stat(): { version: number } {

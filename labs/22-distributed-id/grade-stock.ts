@@ -1,7 +1,7 @@
 /** Programs that ask a supply for one number after the other, and a stock that is refilled when the check says so. */
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
-import type { Source, Supply } from '#22-distributed-id/id-block-allocator.js';
+import type { Prefetcher, PrefetchSource } from '#22-distributed-id/id-block-allocator.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type NumbersModule, OneNode, PATH } from './grade-node.js';
 
@@ -18,23 +18,23 @@ export class StockUnderTest {
   private mistake: Error | null = null;
   private underWay: { resolve: () => void; reject: (error: Error) => void }[] = [];
   private readonly patience: AbortController[] = [];
-  private readonly supply: Supply<number>;
+  private readonly supply: Prefetcher<number>;
   private readonly attempt: Attempt;
 
-  constructor(attempt: Attempt, { Supply }: NumbersModule) {
+  constructor(attempt: Attempt, { Prefetcher }: NumbersModule) {
     this.attempt = attempt;
-    const stock: Source<number> = {
-      take: () => (this.left > 0 ? this.takeLast() : null),
+    const stock: PrefetchSource<number> = {
+      tryNext: () => (this.left > 0 ? this.takeLast() : null),
       isLow: () => this.left < LOW,
       refill: () => {
         this.refills++;
-        attempt.did(`refill ${this.refills} begins`);
+        attempt.record(`refill ${this.refills} begins`);
         return new Promise<void>((resolve, reject) => {
           this.underWay.push({ resolve, reject });
         });
       },
     };
-    this.supply = new Supply(new OneNode(0).client, PATH, stock);
+    this.supply = new Prefetcher(new OneNode(0).client, PATH, stock);
   }
 
   /** So many programs ask for a number at once. */
@@ -43,7 +43,7 @@ export class StockUnderTest {
       const name = `program ${++this.asked}`;
       const controller = new AbortController();
       this.patience.push(controller);
-      this.attempt.did(`${name} asks`);
+      this.attempt.record(`${name} asks`);
       this.supply.next({ signal: controller.signal }).then(
         (number) => this.tell(`${name}: ${number}`),
         (error: Error) => {
@@ -59,7 +59,7 @@ export class StockUnderTest {
   /** All refills that are under way are done. */
   async arrive(count: number): Promise<void> {
     if (this.underWay.length === 0) return;
-    this.attempt.did(`${count} numbers arrive`);
+    this.attempt.record(`${count} numbers arrive`);
     this.left += count;
     for (const { resolve } of this.underWay.splice(0)) resolve();
     await this.promisesRunOn();
@@ -68,7 +68,7 @@ export class StockUnderTest {
   /** All refills that are under way fail. */
   async fail(): Promise<void> {
     if (this.underWay.length === 0) return;
-    this.attempt.did('the refill fails');
+    this.attempt.record('the refill fails');
     const about = { operation: 'setData', path: PATH, isSent: false, outcome: 'notDone' } as const;
     for (const { reject } of this.underWay.splice(0)) reject(new OperationError(ErrorCode.NoAuth, about));
     await this.promisesRunOn();
@@ -78,7 +78,7 @@ export class StockUnderTest {
   async giveUp(fromLast: number): Promise<void> {
     const controller = this.patience.at(-fromLast);
     if (!controller) return;
-    this.attempt.did(`program ${this.patience.length - fromLast + 1} gives up`);
+    this.attempt.record(`program ${this.patience.length - fromLast + 1} gives up`);
     controller.abort();
     await this.promisesRunOn();
   }

@@ -2,9 +2,9 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ConnectError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
-import { snowflakeParts, WORKERS } from '#22-distributed-id/snowflake.js';
+import { MAX_WORKERS, snowflakeParts } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
@@ -49,21 +49,21 @@ export async function manyAtOnce(attempt: SimulatedAttempt): Promise<void> {
       const isPatient = attempt.random.integer(4) > 0;
       count++;
       return sequence.next(isPatient ? {} : { timeoutMs: 1 }).catch((error: unknown) => {
-        if (isPatient || !isCode(error, ErrorCode.RequestTimeout)) throw error;
+        if (isPatient || !hasErrorCode(error, ErrorCode.RequestTimeout)) throw error;
         return GIVEN_UP;
       });
     });
-    attempt.did(`w1 needs ${calls.length} numbers at once`);
+    attempt.record(`w1 needs ${calls.length} numbers at once`);
     for (const order of await zoo.settle(Promise.all(calls))) {
       if (order === GIVEN_UP) continue;
-      if (typeof order !== 'number') attempt.wrong('a number', String(order), 'what next() gives');
+      if (typeof order !== 'number') attempt.fail('a number', String(order), 'what next() gives');
       noteNew(attempt, told, order, 'w1');
     }
   }
   const { stat } = await zoo.settle(client.getData(PATH));
   const most = Math.ceil(count / 5) + 2;
   if (stat.version > most)
-    attempt.wrong(`${most} at most`, `${stat.version}`, `how often 5 were reserved, for ${count} orders`);
+    attempt.fail(`${most} at most`, `${stat.version}`, `how often 5 were reserved, for ${count} orders`);
 }
 
 /** A worker whose clock is corrected again and again. */
@@ -77,12 +77,12 @@ export async function clocksJump(attempt: SimulatedAttempt): Promise<void> {
   for (let round = 0; round < 40; round++) {
     const byMs = attempt.random.integer(40) - 20;
     if (attempt.random.integer(3) === 0) {
-      attempt.did(`the clock of w1 jumps by ${byMs} ms`);
+      attempt.record(`the clock of w1 jumps by ${byMs} ms`);
       machine.jumpWallClock(byMs);
     }
     const id = await zoo.settle(ids.next());
     noteNew(attempt, made, id, 'w1');
-    if (id < last) attempt.wrong(`an id above ${inWords(last)}`, inWords(id), 'the next id');
+    if (id < last) attempt.fail(`an id above ${inWords(last)}`, inWords(id), 'the next id');
     last = id;
     await zoo.simulation.runFor(attempt.random.integer(4));
   }
@@ -95,7 +95,7 @@ export async function workersVanish(attempt: SimulatedAttempt): Promise<void> {
   const admin = await zoo.settle(zoo.connect('admin'));
   await zoo.settle(admin.ensurePath('/payout/ids/workers'));
   const taken = Array.from(
-    { length: WORKERS - FREE_NUMBERS },
+    { length: MAX_WORKERS - FREE_NUMBERS },
     (_, index) => `/payout/ids/workers/${index + FREE_NUMBERS}`,
   );
   await zoo.settle(admin.multi(taken.map((path) => ({ op: 'create' as const, path }))));
@@ -120,10 +120,10 @@ export async function workersVanish(attempt: SimulatedAttempt): Promise<void> {
     const machine = zoo.simulation.machine(name);
     const byMs = attempt.random.integer(2 * LONGEST_JUMP_MS) - LONGEST_JUMP_MS;
     if (attempt.random.integer(2) === 0) {
-      attempt.did(`${name} stands still for ${2 * SESSION_TIMEOUT_MS} ms`);
+      attempt.record(`${name} stands still for ${2 * SESSION_TIMEOUT_MS} ms`);
       machine.freeze(2 * SESSION_TIMEOUT_MS);
     } else {
-      attempt.did(`${name} loses its power; its clock is ${byMs} ms off when it is back`);
+      attempt.record(`${name} loses its power; its clock is ${byMs} ms off when it is back`);
       machine.crash();
       machine.jumpWallClock(byMs);
       machine.restart();
@@ -148,14 +148,14 @@ export async function nobodyWaits(attempt: SimulatedAttempt): Promise<void> {
     await zoo.settle(ids.next());
     const waitedMs = Math.round(zoo.simulation.nowMs - nowMs);
     if (waitedMs > 0)
-      attempt.wrong(
+      attempt.fail(
         'no time',
         `${waitedMs} ms`,
         `what an id takes, ${Math.round((nowMs - startMs) / 1000)} s after the first`,
       );
   }
   const { stat } = await zoo.settle(client.getData(`/payout/ids/times/${worker}`));
-  if (stat.version > 10) attempt.wrong('10 at most', `${stat.version}`, 'how often time was reserved in two minutes');
+  if (stat.version > 10) attempt.fail('10 at most', `${stat.version}`, 'how often time was reserved in two minutes');
 }
 
 // ---------------------------------------------------------------------------------------------------- helpers
@@ -175,8 +175,7 @@ async function makeIds(client: ZooKeeper, note: (id: bigint) => void): Promise<v
 
 function noteNew<T extends bigint | number>(attempt: SimulatedAttempt, made: Map<T, string>, id: T, who: string): void {
   const other = made.get(id);
-  if (other !== undefined)
-    attempt.wrong('a new one', `one that ${other} had before`, `the id ${inWords(id)} of ${who}`);
+  if (other !== undefined) attempt.fail('a new one', `one that ${other} had before`, `the id ${inWords(id)} of ${who}`);
   made.set(id, who);
 }
 
@@ -187,7 +186,7 @@ function inWords(id: bigint | number): string {
 }
 
 function unlessGone(error: unknown): null {
-  if (error instanceof ConnectError || isCode(error, ErrorCode.SessionExpired)) return null;
-  if (isCode(error, ErrorCode.RequestTimeout)) return null;
+  if (error instanceof ConnectError || hasErrorCode(error, ErrorCode.SessionExpired)) return null;
+  if (hasErrorCode(error, ErrorCode.RequestTimeout)) return null;
   throw error;
 }

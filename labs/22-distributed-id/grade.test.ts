@@ -16,7 +16,7 @@ const AS_PROMISED = 'Each method does what the comment above it says.';
 
 /** Blocks have 10 numbers. */
 const numbersOf = (attempt: Attempt, node: OneNode) =>
-  attempt.make('numbers', learners.ReservedNumbers, node.client, PATH, 10);
+  attempt.construct('numbers', learners.IdBlockAllocator, node.client, PATH, 10);
 
 // ------------------------------------------------------------------------------------ 22.1 a block is reserved
 
@@ -50,19 +50,19 @@ unit({ gap: '22.1', name: 'nothing is reserved too far ahead', invariant: NOBODY
 
 unit({ gap: '22.2', name: 'one after the other, until the block is used up', invariant: ONCE }, async (attempt) => {
   const numbers = numbersOf(attempt, new OneNode(30));
-  attempt.equal(numbers.take(1), null);
+  attempt.equal(numbers.allocate(1), null);
   await numbers.reserve(1);
-  for (let number = 31; number <= 40; number++) attempt.equal(numbers.take(1), number);
-  attempt.equal(numbers.take(1), null);
+  for (let number = 31; number <= 40; number++) attempt.equal(numbers.allocate(1), number);
+  attempt.equal(numbers.allocate(1), null);
 });
 
 unit({ gap: '22.2', name: 'a clock goes on meanwhile', invariant: ONCE }, async (attempt) => {
   const numbers = numbersOf(attempt, new OneNode(30));
   await numbers.reserve(1);
-  attempt.equal(numbers.take(35), 35);
-  attempt.equal(numbers.take(35), 36);
-  attempt.equal(numbers.take(40, 45), 40);
-  attempt.equal(numbers.take(41, 46), null);
+  attempt.equal(numbers.allocate(35), 35);
+  attempt.equal(numbers.allocate(35), 36);
+  attempt.equal(numbers.allocate(40, 45), 40);
+  attempt.equal(numbers.allocate(41, 46), null);
 });
 
 // ------------------------------------------------------------------------------------ 22.3 more is reserved in time
@@ -71,9 +71,9 @@ unit({ gap: '22.3', name: 'when half a block is used up', invariant: IN_TIME }, 
   const numbers = numbersOf(attempt, new OneNode(0));
   attempt.equal(numbers.isLow(1), true);
   await numbers.reserve(1);
-  for (let number = 1; number <= 5; number++) numbers.take(1);
+  for (let number = 1; number <= 5; number++) numbers.allocate(1);
   attempt.equal(numbers.isLow(1), false);
-  numbers.take(1);
+  numbers.allocate(1);
   attempt.equal(numbers.isLow(1), true);
 });
 

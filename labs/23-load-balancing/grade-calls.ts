@@ -1,5 +1,5 @@
 /** Lists that change, calls that end in all ways, and time that passes, in any order. */
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { type Ending, instance, type MembersModule, MembersUnderTest, REST_MS } from './grade-members.js';
 
 const GAPS = { update: '23.1', wait: '23.1', next: '23.2', ask: '23.3', end: '23.3' } as const;
@@ -21,9 +21,9 @@ interface Step {
 
 const HOW = ['there', 'there', 'there', 'away', 'away', 'not enabled', 'started again', 'with new data'] as const;
 
-export const MEMBERS_GAME: Game<MembersModule, MembersUnderTest, Step> = {
-  begin: (module, attempt) => new MembersUnderTest(attempt, module),
-  draw: (random, index) => ({
+export const MEMBERS_GAME: ComparisonSpec<MembersModule, MembersUnderTest, Step> = {
+  setup: (module, attempt) => new MembersUnderTest(attempt, module),
+  generate: (random, index) => ({
     what: index === 0 ? 'update' : oneOf(random, WHAT),
     list: IDS.map(() => oneOf(random, HOW)),
     ms: oneOf(random, [1, REST_MS - 1, REST_MS]),
@@ -32,9 +32,9 @@ export const MEMBERS_GAME: Game<MembersModule, MembersUnderTest, Step> = {
     which: random.integer(3),
   }),
   gapOf: ({ what }) => GAPS[what],
-  play: (table, step) => play(table, step),
-  look: (table) => ({ members: table.states }),
-  simpler: closerTo<Step>({ list: ['there', 'away', 'away'], ms: 1, id: 'w1', how: 'fails', which: 0 }),
+  apply: (table, step) => play(table, step),
+  observe: (table) => ({ members: table.states }),
+  simplify: simplifyToward<Step>({ list: ['there', 'away', 'away'], ms: 1, id: 'w1', how: 'fails', which: 0 }),
 };
 
 async function play(table: MembersUnderTest, { what, list, ms, id, how, which }: Step): Promise<unknown> {

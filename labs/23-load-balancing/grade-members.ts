@@ -1,5 +1,5 @@
 /** The learner's members, with calls that end when the check wants them to. */
-import type { Member, Members } from '#23-load-balancing/instance-pool.js';
+import type { InstancePool, PoolMember } from '#23-load-balancing/instance-pool.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
@@ -24,7 +24,7 @@ export const instance = (id: string, changes: Partial<ServiceInstance> = {}): Se
 });
 
 export class MembersUnderTest {
-  readonly members: Members;
+  readonly members: InstancePool;
   private readonly attempt: Attempt;
   private readonly calls: Call[] = [];
   private nowMs = 10_000;
@@ -33,9 +33,9 @@ export class MembersUnderTest {
   /** Among whom it had the choice last, and with which key. */
   private offered: string[] = [];
 
-  constructor(attempt: Attempt, { Members }: MembersModule) {
+  constructor(attempt: Attempt, { InstancePool }: MembersModule) {
     this.attempt = attempt;
-    this.members = new Members({
+    this.members = new InstancePool({
       clock: { monotonicMs: () => this.nowMs },
       restMs: REST_MS,
       isFailure: (error) => !(error instanceof GivenUp),
@@ -44,7 +44,7 @@ export class MembersUnderTest {
         if (key !== undefined) this.offered.push(`for ${key}`);
         const sorted = [...candidates].sort((one, other) => (one.instance.id < other.instance.id ? -1 : 1));
         const candidate = sorted.find(({ instance: { id } }) => id === this.wanted) ?? sorted[0];
-        if (!candidate) return attempt.wrong('somebody to choose from', 'nobody', 'the candidates of choose');
+        if (!candidate) return attempt.fail('somebody to choose from', 'nobody', 'the candidates of choose');
         return candidate;
       },
     });
@@ -59,18 +59,18 @@ export class MembersUnderTest {
         payload ? ' (new data)' : '',
       ].join(''),
     );
-    this.attempt.did(`update([${texts.join(', ')}])`);
+    this.attempt.record(`update([${texts.join(', ')}])`);
     this.members.update(instances);
   }
 
   wait(ms: number): void {
-    this.attempt.did(`${ms} ms pass`);
+    this.attempt.record(`${ms} ms pass`);
     this.nowMs += ms;
   }
 
   /** @returns among whom `choose` had the choice, with their calls under way */
   candidates(key?: string): string {
-    this.attempt.did(`next(${key === undefined ? '' : `'${key}'`})`);
+    this.attempt.record(`next(${key === undefined ? '' : `'${key}'`})`);
     this.members.next(key);
     return this.offered.join(', ');
   }
@@ -80,7 +80,7 @@ export class MembersUnderTest {
     this.wanted = id;
     const member = this.members.next();
     const asked = member.instance.id;
-    this.attempt.did(`ask(${asked}, …)`);
+    this.attempt.record(`ask(${asked}, …)`);
     let end = (_how: Ending): void => {};
     const answer = new Promise<string>((resolve, reject) => {
       end = (how) => {
@@ -88,8 +88,8 @@ export class MembersUnderTest {
         else reject(how === 'fails' ? new Error(`${asked} does not answer`) : new GivenUp('the caller has no time'));
       };
     });
-    const ended = this.members.ask(member, (its) => {
-      if (its !== member.instance) this.attempt.wrong('the instance of the member', 'another one', 'what run is given');
+    const ended = this.members.call(member, (its) => {
+      if (its !== member.instance) this.attempt.fail('the instance of the member', 'another one', 'what run is given');
       return answer;
     });
     this.calls.push({ id: asked, end: (how) => end(how), ended });
@@ -106,16 +106,16 @@ export class MembersUnderTest {
   async end(how: Ending, which = 0): Promise<string | null> {
     const [call] = this.calls.splice(which, 1);
     if (!call) return null;
-    this.attempt.did(`the call to ${call.id} ${how}`);
+    this.attempt.record(`the call to ${call.id} ${how}`);
     call.end(how);
     return call.ended.catch((error: Error) => error.message);
   }
 
   /** All members, as they are now. */
   get states(): string[] {
-    const stateOf = ({ restsUntilMs }: Member): string => {
-      if (restsUntilMs === 0) return 'is well';
-      return restsUntilMs > this.nowMs ? 'rests' : 'has rested';
+    const stateOf = ({ downUntilMs }: PoolMember): string => {
+      if (downUntilMs === 0) return 'is well';
+      return downUntilMs > this.nowMs ? 'rests' : 'has rested';
     };
     return this.members.all
       .map((member) => {

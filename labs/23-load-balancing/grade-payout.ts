@@ -2,7 +2,7 @@
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { NoInstanceError } from '#23-load-balancing/instance-pool.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { askAll, type Shop, Worker } from '#23-load-balancing/simulation/request-workload.js';
+import { runWorkload, type Shop, Worker } from '#23-load-balancing/simulation/request-workload.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const WORKERS = ['w1', 'w2', 'w3', 'w4'];
@@ -18,17 +18,17 @@ export async function whoHasFailedIsLeftAlone(attempt: SimulatedAttempt): Promis
   const { simulation } = attempt.zoo;
   const [crashes = '', pauses = ''] = attempt.random.integer(2) === 0 ? ['w1', 'w2'] : ['w3', 'w4'];
   simulation.schedule(attempt.random.integer(2000), () => {
-    attempt.did(`${crashes} loses its power`);
+    attempt.record(`${crashes} loses its power`);
     simulation.machine(crashes).crash();
   });
   simulation.schedule(attempt.random.integer(2000), () => {
     // Not for so long that it leaves the list: who comes back is a new member.
-    attempt.did(`${pauses} stands still for ${PAUSE_MS} ms`);
+    attempt.record(`${pauses} stands still for ${PAUSE_MS} ms`);
     simulation.machine(pauses).freeze(PAUSE_MS);
   });
   const watched = shops.map((shop, index) => new WatchedShop(attempt, SHOPS[index] as string, shop));
-  await attempt.zoo.settle(askAll(simulation, watched, workers, LASTS_MS));
-  for (const { wrong } of watched) if (wrong) attempt.wrong(...wrong);
+  await attempt.zoo.settle(runWorkload(simulation, watched, workers, LASTS_MS));
+  for (const { wrong } of watched) if (wrong) attempt.fail(...wrong);
 }
 
 /** ZooKeeper comes back without its data, and the workers have to register again. */
@@ -36,7 +36,7 @@ export async function anEmptyListIsNoReason(attempt: SimulatedAttempt): Promise<
   const { shops, workers } = await begin(attempt);
   const { zoo } = attempt;
   zoo.simulation.schedule(1000, () => {
-    attempt.did('ZooKeeper loses its disk, and begins with an empty one');
+    attempt.record('ZooKeeper loses its disk, and begins with an empty one');
     zoo.crash();
     zoo.machine.disk.replace();
     void zoo.restart();
@@ -51,8 +51,8 @@ export async function anEmptyListIsNoReason(attempt: SimulatedAttempt): Promise<
         }),
     }),
   );
-  const { failed } = await zoo.settle(askAll(zoo.simulation, watched, workers, LASTS_MS));
-  if (refused !== null) attempt.wrong('the workers, which are all well, are asked as before', refused, 'an empty list');
+  const { failed } = await zoo.settle(runWorkload(zoo.simulation, watched, workers, LASTS_MS));
+  if (refused !== null) attempt.fail('the workers, which are all well, are asked as before', refused, 'an empty list');
   attempt.equal(failed, 0, 'questions without an answer, while all workers are well');
 }
 
@@ -104,7 +104,7 @@ class WatchedShop implements Shop {
         }
         return answer;
       } catch (error) {
-        if (!this.failedMs.has(address)) this.attempt.did(`${this.name} has waited for ${address} in vain`);
+        if (!this.failedMs.has(address)) this.attempt.record(`${this.name} has waited for ${address} in vain`);
         this.failedMs.set(address, this.nowMs);
         throw error;
       }

@@ -7,7 +7,7 @@ export default defineLab({
   effortMinutes: [45, 75],
   after: [],
   points: 20,
-  isOfClient: true,
+  isClientSide: true,
   gaps: [
     {
       id: '23.1',
@@ -22,7 +22,7 @@ export default defineLab({
       id: '23.2',
       title: 'Who is next',
       hints: [
-        'Two groups: all members, and those whose `restsUntilMs` is over. `choose` gets one of them, and the key.',
+        'Two groups: all members, and those whose `downUntilMs` is over. `choose` gets one of them, and the key.',
         'At the very millisecond at which the rest ends, it has ended.',
       ],
     },

@@ -1,7 +1,7 @@
 /** Everything that a server can hear of its ensemble, in any order. */
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import {
   configuration,
   lastWithoutWeight,
@@ -18,8 +18,8 @@ const GAPS = {
   propose: '25.2',
   activate: '25.3',
   decide: '25.4',
-  nextLeader: '25.5',
-  serversAfter: '25.6',
+  designatedLeader: '25.5',
+  applyMembershipChange: '25.6',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const LAST_SERVER = 6;
@@ -49,7 +49,7 @@ interface Table {
 const some = (random: SeededRandom): number[] =>
   Array.from({ length: LAST_SERVER }, (_, index) => index + 1).filter(() => random.integer(2) === 0);
 
-function play({ module, attempt, server: known }: Table, step: Step): unknown {
+function apply({ module, attempt, server: known }: Table, step: Step): unknown {
   const { call, version, others, moved, isDiskFull, isOdd, places } = step;
   const members = step.members.length > 0 ? step.members : [1];
   const next =
@@ -64,27 +64,29 @@ function play({ module, attempt, server: known }: Table, step: Step): unknown {
       return known.activate(next);
     case 'decide':
       return known.decide(isOdd ? version : Number(known.membership.version), others, moved.length === 5 ? null : next);
-    case 'nextLeader': {
+    case 'designatedLeader': {
       const said = others.map((id, index): [number, number] => [id, (id * version + index) % 4]);
       return known.nextLeader(members[0] ?? 1, isOdd ? said.reverse() : said);
     }
-    case 'serversAfter': {
+    case 'applyMembershipChange': {
       const before = members.map((id) => server(id));
       const joining = others
         .slice(0, 2)
         .map((id, index) => server(id, places[index], isOdd ? 'observer' : 'participant'));
-      attempt.did(`serversAfter(${placesOf(before)}; ${moved.join(', ')} leave; ${placesOf(joining)} join)`);
-      return outcomeOf(() => placesOf(module.serversAfter(before, moved.map(sid), joining)));
+      attempt.record(
+        `applyMembershipChange(${placesOf(before)}; ${moved.join(', ')} leave; ${placesOf(joining)} join)`,
+      );
+      return outcomeOf(() => placesOf(module.applyMembershipChange(before, moved.map(sid), joining)));
     }
   }
 }
 
-export const MEMBERSHIP_GAME: Game<MembershipModule, Table, Step> = {
-  begin: (module, attempt) => ({
+export const MEMBERSHIP_GAME: ComparisonSpec<MembershipModule, Table, Step> = {
+  setup: (module, attempt) => ({
     ...{ module, attempt },
     server: new MembershipUnderTest(attempt, module, configuration(1, [1, 2, 3]), null),
   }),
-  draw: (random) => ({
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     version: 1 + random.integer(LAST_VERSION),
     members: some(random),
@@ -96,9 +98,9 @@ export const MEMBERSHIP_GAME: Game<MembershipModule, Table, Step> = {
   }),
   sequences: 1000,
   gapOf: ({ call }) => GAPS[call],
-  play,
-  look: ({ server: known }) => ({ 'what it goes by': known.known, 'what it has done': known.take() }),
-  simpler: (step) => [
+  apply,
+  observe: ({ server: known }) => ({ 'what it goes by': known.known, 'what it has done': known.take() }),
+  simplify: (step) => [
     ...(step.moved.length > 0 ? [{ ...step, moved: [] }] : []),
     ...(step.isOdd ? [{ ...step, isOdd: false }] : []),
     ...(step.isDiskFull ? [{ ...step, isDiskFull: false }] : []),

@@ -67,12 +67,12 @@ export class MembershipUnderTest {
     proposed: QuorumVerifier | null,
   ) {
     this.attempt = attempt;
-    attempt.did(`in force ${nameOf(inForce)}, proposed ${nameOf(proposed)}`);
+    attempt.record(`in force ${nameOf(inForce)}, proposed ${nameOf(proposed)}`);
     const keep = (what: string) => (kept: QuorumVerifier) => {
       if (this.isDiskFull) throw new DiskError('ENOSPC', '/conf/zoo.cfg');
       this.done.push(`keeps ${nameOf(kept)} as ${what}, while ${this.known}`);
     };
-    const store = { keepProposed: keep('proposed'), keepInForce: keep('in force') };
+    const store = { saveProposed: keep('proposed'), saveCommitted: keep('in force') };
     this.membership = new Membership(inForce, proposed, store, (before) => {
       this.done.push(`tells that it was ${nameOf(before)}, while ${this.known}`);
     });
@@ -80,8 +80,8 @@ export class MembershipUnderTest {
 
   /** What it goes by. */
   get known(): string {
-    const { inForce, proposed } = this.membership;
-    return `in force ${nameOf(inForce)}, proposed ${nameOf(proposed)}`;
+    const { committed, proposed } = this.membership;
+    return `in force ${nameOf(committed)}, proposed ${nameOf(proposed)}`;
   }
 
   /** What it has done since the last look. */
@@ -92,28 +92,28 @@ export class MembershipUnderTest {
   }
 
   propose(next: QuorumVerifier): string {
-    this.attempt.did(`propose(${nameOf(next)})${this.isDiskFull ? ', the disk is full' : ''}`);
+    this.attempt.record(`propose(${nameOf(next)})${this.isDiskFull ? ', the disk is full' : ''}`);
     return outcomeOf(() => this.membership.propose(next));
   }
 
   activate(next: QuorumVerifier): string {
-    this.attempt.did(`activate(${nameOf(next)})${this.isDiskFull ? ', the disk is full' : ''}`);
+    this.attempt.record(`activate(${nameOf(next)})${this.isDiskFull ? ', the disk is full' : ''}`);
     return outcomeOf(() => this.membership.activate(next));
   }
 
   containsQuorum(...members: number[]): boolean {
-    this.attempt.did(`containsQuorum(${members.join(', ')})`);
+    this.attempt.record(`containsQuorum(${members.join(', ')})`);
     return this.membership.containsQuorum(ids(...members));
   }
 
   /** @param next null: the client has asked for nonsense */
   decide(from: number, inStep: readonly number[], next: QuorumVerifier | null): string {
-    this.attempt.did(
+    this.attempt.record(
       `decide(version ${from}, in step ${inStep.join(', ')}, ${next === null ? 'nonsense' : nameOf(next)})`,
     );
     return outcomeOf(() =>
       nameOf(
-        this.membership.decide(BigInt(from), ids(...inStep), () => {
+        this.membership.validateReconfig(BigInt(from), ids(...inStep), () => {
           if (next === null) throw KeeperException.of(ErrorCode.BadArguments);
           return next;
         }),
@@ -123,9 +123,11 @@ export class MembershipUnderTest {
 
   /** @param acknowledged servers, each with the counter of its last transaction, in the order in which they said it */
   nextLeader(leader: number, acknowledged: readonly (readonly [id: number, last: number])[]): number {
-    this.attempt.did(`nextLeader(${leader}, {${acknowledged.map(([id, last]) => `${id}: ${last}`).join(', ')}})`);
+    this.attempt.record(
+      `designatedLeader(${leader}, {${acknowledged.map(([id, last]) => `${id}: ${last}`).join(', ')}})`,
+    );
     const zxids = acknowledged.map(([id, last]): [ServerId, Zxid] => [sid(id), zxid(BigInt(last))]);
-    return Number(this.membership.nextLeader(sid(leader), new Map(zxids)));
+    return Number(this.membership.designatedLeader(sid(leader), new Map(zxids)));
   }
 }
 

@@ -2,7 +2,7 @@
 import * as learners from '#25-production-ensemble/membership.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { expectShortRunToKeepPromises } from '../runner/checks/ensemble-checks.js';
+import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { MEMBERSHIP_GAME } from './grade-calls.js';
 import { configuration, MembershipUnderTest, outcomeOf, placesOf, server, sid } from './grade-membership.js';
 
@@ -115,7 +115,7 @@ unit({ gap: '25.5', name: 'if it goes, the one with the longest log follows', in
 // ------------------------------------------------------------------------------ 25.6 who is there in the end
 
 unit({ gap: '25.6', name: 'some leave, others join', invariant: EVERYBODY }, (attempt) => {
-  const serversAfter = attempt.function('serversAfter', learners.serversAfter);
+  const serversAfter = attempt.function('applyMembershipChange', learners.applyMembershipChange);
   const after = serversAfter(
     [1, 2, 3].map((id) => server(id)),
     [sid(1)],
@@ -131,7 +131,7 @@ unit({ gap: '25.6', name: 'some leave, others join', invariant: EVERYBODY }, (at
 unit({ gap: '25.6', name: 'nobody joins where somebody is', invariant: EVERYBODY }, (attempt) => {
   const servers = [1, 2, 3].map((id) => server(id));
   const join = (place: string): string =>
-    outcomeOf(() => learners.serversAfter(servers, [], [server(4, place)]).length);
+    outcomeOf(() => learners.applyMembershipChange(servers, [], [server(4, place)]).length);
   attempt.equal(join('zoo2'), 'BadArguments', 'what becomes of server 4 in the place of server 2');
   attempt.equal(join('zoo9'), '4', 'how many there are with server 4 in a place of its own');
 });
@@ -140,14 +140,14 @@ unit({ gap: '25.6', name: 'nobody joins where somebody is', invariant: EVERYBODY
 
 simulated(
   { gap: '25.3', name: 'an ensemble changes, and all go by the same', invariant: BOTH, points: 3, seeds: 2 },
-  (attempt) => expectShortRunToKeepPromises(attempt, { participants: 3, observers: 1, changes: true, script: [] }),
+  (attempt) => expectGuaranteesHoldInShortRun(attempt, { participants: 3, observers: 1, reconfig: true, script: [] }),
 );
 
 simulated(
   { gap: '25.1', name: 'leaders are lost in the middle of a change', invariant: BOTH, points: 4, seeds: 3 },
   (attempt) =>
-    expectShortRunToKeepPromises(attempt, {
-      changes: true,
+    expectGuaranteesHoldInShortRun(attempt, {
+      reconfig: true,
       faults: ['crash the leader', 'isolate the leader', 'partition'],
     }),
 );
@@ -155,7 +155,7 @@ simulated(
 simulated(
   { gap: '25.2', name: 'the power fails in the middle of a change', invariant: KEPT, points: 4, seeds: 3 },
   (attempt) =>
-    expectShortRunToKeepPromises(attempt, { changes: true, faults: ['power cut', 'crash', 'interrupted start'] }),
+    expectGuaranteesHoldInShortRun(attempt, { reconfig: true, faults: ['power cut', 'crash', 'interrupted start'] }),
 );
 
 compared(

@@ -38,8 +38,8 @@ export default defineLab({
       id: '25.4',
       title: 'May it be changed now?',
       hints: [
-        'There are four ways to say no, one of them in `make`. The contract has their order.',
-        '`KeeperException.of(ErrorCode.BadVersion)` makes an error. `inStep` is a set that `containsQuorum` takes.',
+        'There are four ways to say no, one of them in `build`. The contract has their order.',
+        '`KeeperException.of(ErrorCode.BadVersion)` makes an error. `synced` is a set that `containsQuorum` takes.',
       ],
     },
     {

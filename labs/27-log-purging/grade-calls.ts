@@ -1,10 +1,16 @@
 /** Folders of any kind, for what can be asked about them. */
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { inWords, ListedFolders, log, snapshot } from './grade-folders.js';
 
 type PurgeModule = typeof import('#27-log-purging/purge.js');
 
-const GAPS = { newestWhole: '27.1', judgeSnapshots: '27.2', judgeLogs: '27.3', judge: '27.4', purge: '27.5' } as const;
+const GAPS = {
+  findNewestValidSnapshots: '27.1',
+  classifySnapshots: '27.2',
+  classifyLogs: '27.3',
+  judge: '27.4',
+  purge: '27.5',
+} as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 /** Of every tenth transaction up to 0x80 there may be something. */
@@ -28,9 +34,9 @@ interface Table {
   readonly attempt: ConstructorParameters<typeof ListedFolders>[0];
 }
 
-export const PURGE_GAME: Game<PurgeModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt }),
-  draw: (random) => {
+export const PURGE_GAME: ComparisonSpec<PurgeModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt }),
+  generate: (random) => {
     const snapshots = NUMBERS.filter(() => random.integer(3) > 0).flatMap((at) =>
       oneOf(random, SUFFIXES).map((suffix) => `snapshot.${at}${suffix}`),
     );
@@ -45,8 +51,8 @@ export const PURGE_GAME: Game<PurgeModule, Table, Step> = {
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  play,
-  simpler: (step) => [
+  apply,
+  simplify: (step) => [
     ...step.names.map((left) => ({
       ...step,
       names: step.names.filter((name) => name !== left),
@@ -56,33 +62,33 @@ export const PURGE_GAME: Game<PurgeModule, Table, Step> = {
   ],
 };
 
-async function play({ module, attempt }: Table, step: Step): Promise<unknown> {
+async function apply({ module, attempt }: Table, step: Step): Promise<unknown> {
   const { call, names, damaged, oneHasGone, count, stoppedAfter } = step;
   const folders = new ListedFolders(attempt, names, damaged);
-  if (call === 'newestWhole') {
-    attempt.did(`newestWhole(folders, ${count})`);
-    const whole = await module.newestWhole(folders, count);
+  if (call === 'findNewestValidSnapshots') {
+    attempt.record(`findNewestValidSnapshots(folders, ${count})`);
+    const whole = await module.findNewestValidSnapshots(folders, count);
     return { whole: whole.map(({ name }) => name), 'read for it': folders.read };
   }
   if (call === 'purge') {
     const before = names.length;
-    attempt.did(`purge(folders, ${count}), stopped after ${stoppedAfter} removals`);
+    attempt.record(`purge(folders, ${count}), stopped after ${stoppedAfter} removals`);
     const removed = await module.purge(folders, count, () => before - folders.left.length >= stoppedAfter);
     return { removed: removed.map(({ name }) => name), left: folders.left };
   }
   const whole = folders.snapshots.filter(({ name }) => !damaged.includes(name));
   const gone = oneHasGone ? [snapshot('snapshot.88'), ...whole] : whole;
   if (call === 'judge') {
-    attempt.did(`judge(folders, [${gone.map(({ name }) => name).join(', ')}], ${count})`);
-    return inWords(module.judge(folders, gone, count));
+    attempt.record(`judge(folders, [${gone.map(({ name }) => name).join(', ')}], ${count})`);
+    return inWords(module.planPurge(folders, gone, count));
   }
   const retained = whole.slice(0, count);
-  if (call === 'judgeSnapshots') {
+  if (call === 'classifySnapshots') {
     if (retained.length === 0) return null;
-    attempt.did(`judgeSnapshots(folders.snapshots, [${retained.map(({ name }) => name).join(', ')}])`);
-    return inWords(module.judgeSnapshots(folders.snapshots, retained));
+    attempt.record(`classifySnapshots(folders.snapshots, [${retained.map(({ name }) => name).join(', ')}])`);
+    return inWords(module.classifySnapshots(folders.snapshots, retained));
   }
   const oldest = log(`log.${(count * 0x18).toString(16)}`).zxid;
-  attempt.did(`judgeLogs(folders.logs, 0x${oldest.toString(16)})`);
-  return inWords(module.judgeLogs(folders.logs, oldest));
+  attempt.record(`classifyLogs(folders.logs, 0x${oldest.toString(16)})`);
+  return inWords(module.classifyLogs(folders.logs, oldest));
 }

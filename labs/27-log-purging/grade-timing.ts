@@ -29,7 +29,7 @@ export async function purgeFor(
   const startMs = clock.monotonicMs();
   const begun: number[] = [];
   class SlowFolders extends ListedFolders {
-    override async isWhole(file: SnapshotFileName): Promise<boolean> {
+    override async isValid(file: SnapshotFileName): Promise<boolean> {
       if (file.name !== this.snapshots[0]?.name) return true;
       begun.push(Math.round(clock.monotonicMs() - startMs));
       if (fails) throw new DiskError('EIO', snapshot('snapshot.1').name);
@@ -46,7 +46,7 @@ export async function purgeFor(
   const autopurge = new Autopurge(machine.world, folders, { snapRetainCount: 3, purgeIntervalMs: intervalMs });
   if (stopAtMs !== undefined) clock.schedule(stopAtMs, () => autopurge.stop());
   const stopped = stopAtMs === undefined ? '' : `, and is stopped after ${stopAtMs} ms`;
-  attempt.did(`autopurge.run(): it has an interval of ${intervalMs} ms, takes ${purgeMs} ms${stopped}`);
+  attempt.record(`autopurge.run(): it has an interval of ${intervalMs} ms, takes ${purgeMs} ms${stopped}`);
   await simulation.settle(autopurge.run());
   await simulation.runFor(startMs + forMs - clock.monotonicMs());
   const told = machine.logEntries.filter(({ level }) => level === 'info').map(({ message }) => message);

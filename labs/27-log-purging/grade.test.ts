@@ -1,8 +1,8 @@
 /** The checks of lab 27, in the order of the text. Each unit check needs only gaps up to its own. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
-import { judge, judgeLogs, judgeSnapshots, newestWhole, purge } from '#27-log-purging/purge.js';
-import { damage, findGap } from '#27-log-purging/simulation/log-gap-check.js';
+import { classifyLogs, classifySnapshots, findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
+import { corruptSnapshot, findGap } from '#27-log-purging/simulation/log-gap-check.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { PURGE_GAME } from './grade-calls.js';
@@ -23,8 +23,8 @@ unit(
   async (attempt) => {
     const names = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30', 'snapshot.40'];
     const folders = new ListedFolders(attempt, names, ['snapshot.30']);
-    attempt.did('newestWhole(folders, 3)');
-    const whole = await newestWhole(folders, 3);
+    attempt.record('findNewestValidSnapshots(folders, 3)');
+    const whole = await findNewestValidSnapshots(folders, 3);
     attempt.equal(
       whole.map(({ name }) => name),
       ['snapshot.40', 'snapshot.20', 'snapshot.10'],
@@ -34,8 +34,8 @@ unit(
 
 unit({ gap: '27.1', name: 'no more are read than needed', invariant: RELIABLE }, async (attempt) => {
   const folders = new ListedFolders(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30']);
-  attempt.did('newestWhole(folders, 2)');
-  await newestWhole(folders, 2);
+  attempt.record('findNewestValidSnapshots(folders, 2)');
+  await findNewestValidSnapshots(folders, 2);
   attempt.equal(folders.read, ['snapshot.30', 'snapshot.20'], 'what was read');
 });
 
@@ -44,8 +44,8 @@ unit({ gap: '27.1', name: 'no more are read than needed', invariant: RELIABLE },
 unit({ gap: '27.2', name: 'what is older than those that stay is outdated', invariant: RELIABLE }, (attempt) => {
   const [newest, newer, older, oldest] = ['30', '20', '10', '0'].map((at) => snapshot(`snapshot.${at}`));
   if (!newest || !newer || !older || !oldest) return;
-  attempt.did('judgeSnapshots of 30, 20, 10 and 0, of which 30 and 20 are to stay');
-  attempt.equal(inWords(judgeSnapshots([newest, newer, older, oldest], [newest, newer])), [
+  attempt.record('classifySnapshots of 30, 20, 10 and 0, of which 30 and 20 are to stay');
+  attempt.equal(inWords(classifySnapshots([newest, newer, older, oldest], [newest, newer])), [
     'snapshot.0 outdated',
     'snapshot.10 outdated',
     'snapshot.20 retained',
@@ -55,8 +55,8 @@ unit({ gap: '27.2', name: 'what is older than those that stay is outdated', inva
 
 unit({ gap: '27.2', name: 'one that is not whole may be being written', invariant: RELIABLE }, (attempt) => {
   const snapshots = ['30', '20', '10'].map((at) => snapshot(`snapshot.${at}`));
-  attempt.did('judgeSnapshots of 30, 20 and 10, of which only 10 is to stay');
-  attempt.equal(inWords(judgeSnapshots(snapshots, [snapshot('snapshot.10')])), [
+  attempt.record('classifySnapshots of 30, 20 and 10, of which only 10 is to stay');
+  attempt.equal(inWords(classifySnapshots(snapshots, [snapshot('snapshot.10')])), [
     'snapshot.10 retained',
     'snapshot.20 not-whole',
     'snapshot.30 not-whole',
@@ -67,8 +67,8 @@ unit({ gap: '27.2', name: 'one that is not whole may be being written', invarian
 
 unit({ gap: '27.3', name: 'the log that was in use at that moment is read', invariant: FOLLOWED }, (attempt) => {
   const logs = ['1', '10', '20', '30'].map((at) => log(`log.${at}`));
-  attempt.did('judgeLogs of 1, 10, 20 and 30, for a snapshot up to 25');
-  attempt.equal(inWords(judgeLogs(logs, snapshot('snapshot.25').zxid)), [
+  attempt.record('classifyLogs of 1, 10, 20 and 30, for a snapshot up to 25');
+  attempt.equal(inWords(classifyLogs(logs, snapshot('snapshot.25').zxid)), [
     'log.1 outdated',
     'log.10 outdated',
     'log.20 replayed',
@@ -78,8 +78,8 @@ unit({ gap: '27.3', name: 'the log that was in use at that moment is read', inva
 
 unit({ gap: '27.3', name: 'from the first snapshot on, every log is read', invariant: FOLLOWED }, (attempt) => {
   const logs = ['1', '10'].map((at) => log(`log.${at}`));
-  attempt.did('judgeLogs of 1 and 10, for a snapshot up to 0');
-  attempt.equal(inWords(judgeLogs(logs, snapshot('snapshot.0').zxid)), ['log.1 replayed', 'log.10 replayed']);
+  attempt.record('classifyLogs of 1 and 10, for a snapshot up to 0');
+  attempt.equal(inWords(classifyLogs(logs, snapshot('snapshot.0').zxid)), ['log.1 replayed', 'log.10 replayed']);
 });
 
 // --------------------------------------------------------------------------- 27.4 the folders as they are now
@@ -87,8 +87,8 @@ unit({ gap: '27.3', name: 'from the first snapshot on, every log is read', invar
 unit({ gap: '27.4', name: 'snapshots go before the logs after them', invariant: FOLLOWED }, (attempt) => {
   const names = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'log.1', 'log.11', 'log.21'];
   const folders = new ListedFolders(attempt, names);
-  attempt.did('judge(folders, [snapshot.20, snapshot.10], 2)');
-  attempt.equal(inWords(judge(folders, [snapshot('snapshot.20'), snapshot('snapshot.10')], 2)), [
+  attempt.record('judge(folders, [snapshot.20, snapshot.10], 2)');
+  attempt.equal(inWords(planPurge(folders, [snapshot('snapshot.20'), snapshot('snapshot.10')], 2)), [
     'snapshot.0 outdated',
     'snapshot.10 retained',
     'snapshot.20 retained',
@@ -100,8 +100,8 @@ unit({ gap: '27.4', name: 'snapshots go before the logs after them', invariant: 
 
 unit({ gap: '27.4', name: 'a snapshot that has gone meanwhile does not count', invariant: AS_IT_IS_NOW }, (attempt) => {
   const folders = new ListedFolders(attempt, ['snapshot.5', 'log.6']);
-  attempt.did('judge(folders, [snapshot.20, snapshot.10], 2): both have gone, and another server has sent its data');
-  attempt.equal(inWords(judge(folders, [snapshot('snapshot.20'), snapshot('snapshot.10')], 2)), []);
+  attempt.record('judge(folders, [snapshot.20, snapshot.10], 2): both have gone, and another server has sent its data');
+  attempt.equal(inWords(planPurge(folders, [snapshot('snapshot.20'), snapshot('snapshot.10')], 2)), []);
 });
 
 // ------------------------------------------------------------------------------- 27.5 one file after the other
@@ -109,7 +109,7 @@ unit({ gap: '27.4', name: 'a snapshot that has gone meanwhile does not count', i
 unit({ gap: '27.5', name: 'what is outdated goes, and is told of', invariant: SMALL }, async (attempt) => {
   const names = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30', 'log.1', 'log.11', 'log.21', 'log.31'];
   const folders = new ListedFolders(attempt, names);
-  attempt.did('purge(folders, 2)');
+  attempt.record('purge(folders, 2)');
   const removed = await purge(folders, 2);
   attempt.equal(removed.map(({ name }) => name).sort(), ['log.1', 'snapshot.0', 'snapshot.10']);
   attempt.equal(
@@ -128,14 +128,14 @@ unit({ gap: '27.5', name: 'what comes in place of the old files stays', invarian
       names.add('snapshot.8');
     });
   };
-  attempt.did('purge(folders, 2)');
+  attempt.record('purge(folders, 2)');
   await purge(folders, 2);
   attempt.equal(folders.left, ['snapshot.8'], 'what is left');
 });
 
 unit({ gap: '27.5', name: 'nothing goes once it is stopped', invariant: AS_IT_IS_NOW }, async (attempt) => {
   const folders = new ListedFolders(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30']);
-  attempt.did('purge(folders, 2, () => true)');
+  attempt.record('purge(folders, 2, () => true)');
   const removed = await purge(folders, 2, () => true);
   attempt.equal(removed, []);
   attempt.equal(folders.left.length, 4, 'how many files are left');
@@ -235,14 +235,14 @@ class PurgingServer {
   expectNoGap(): void {
     const { gap } = this;
     const found = `${gap?.snapshot} was there, and transaction 0x${gap?.zxid.toString(16)} was not`;
-    this.attempt.holds(gap === null, 'each snapshot has all logs after it', found);
+    this.attempt.assert(gap === null, 'each snapshot has all logs after it', found);
   }
 }
 
 async function write(attempt: SimulatedAttempt, name: string, count: number): Promise<void> {
   const { zoo } = attempt;
   const client = await zoo.settle(zoo.connect(name));
-  attempt.did(`${name} creates ${count} nodes`);
+  attempt.record(`${name} creates ${count} nodes`);
   for (let written = 0; written < count; written++)
     await zoo.settle(client.create('/node-', '', { mode: CreateMode.persistentSequential }));
 }
@@ -258,7 +258,7 @@ simulated(
       await write(attempt, `client${round}`, count);
       expected += count;
       const last = Number(zoo.server?.lastZxid);
-      attempt.did('the power fails');
+      attempt.record('the power fails');
       zoo.crash();
       zoo.machine.restart();
       const { disk } = zoo.machine.world;
@@ -266,8 +266,8 @@ simulated(
       server.expectNoGap();
       const [newest, ...others] = sortSnapshotNames(disk.list(FOLDERS.snapshotDirectory));
       if (newest && others.length >= 2) {
-        attempt.did(`a bit of ${newest.name} has changed on the disk`);
-        damage(disk, FOLDERS, newest, attempt.random.integer(2 ** 20));
+        attempt.record(`a bit of ${newest.name} has changed on the disk`);
+        corruptSnapshot(disk, FOLDERS, newest, attempt.random.integer(2 ** 20));
       }
       await zoo.settle(zoo.start());
       const nodes = zoo.server?.tree.get('/')?.children.length;
@@ -281,8 +281,8 @@ simulated({ gap: '27.6', name: 'the folder stays small', invariant: SMALL, point
   const { zoo } = attempt;
   await write(attempt, 'alice', 150);
   await zoo.simulation.runFor(1000);
-  const names = zoo.machine.disk.names.list(FOLDERS.snapshotDirectory);
-  attempt.holds(names.length <= 8, 'at most 8 files: 3 snapshots, and the logs after them', names.join(' '));
+  const names = zoo.machine.disk.namespace.list(FOLDERS.snapshotDirectory);
+  attempt.assert(names.length <= 8, 'at most 8 files: 3 snapshots, and the logs after them', names.join(' '));
 });
 
 compared({ gap: '27.5', name: 'whatever is in the folders', invariant: AS_PROMISED, points: 2 }, PURGE_GAME);

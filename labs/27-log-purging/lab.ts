@@ -12,7 +12,7 @@ export default defineLab({
       id: '27.1',
       title: 'Snapshots to rely on',
       hints: [
-        'Go through `folders.snapshots` in their order, and ask `folders.isWhole` about each.',
+        'Go through `dirs.snapshots` in their order, and ask `dirs.isValid` about each.',
         'Each question may read gigabytes. When do you know enough?',
       ],
     },
@@ -37,7 +37,7 @@ export default defineLab({
       id: '27.4',
       title: 'The folders as they are now',
       hints: [
-        'Since `whole` was found out, some of those snapshots may have gone. Only those count that are still there.',
+        'Since `validSnapshots` was found out, some of those snapshots may have gone. Only those count that are still there.',
         'With fewer than `retainCount` of them, nothing is known to be outdated.',
         'Somebody removes the files in your order, one by one, and the power may fail after each. Which order never leaves a snapshot without the logs after it?',
       ],

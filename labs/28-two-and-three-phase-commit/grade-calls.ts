@@ -1,7 +1,7 @@
 /** Everything that a participant can hear, in any order, with a slow disk and with crashes. */
 import type { Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { ALL, Desk } from './grade-desk.js';
 
 type ParticipantModule = typeof import('#28-two-and-three-phase-commit/participant.js');
@@ -26,36 +26,36 @@ interface Step {
 /** Of a transaction only one thing is ever decided. */
 const DECISIONS: Readonly<Record<string, Decision>> = { 'batch=7': 'commit', 'batch=8': 'abort' };
 
-export const PARTICIPANT_GAME: Game<ParticipantModule, Desk, Step> = {
-  begin: ({ Participant }, attempt: Attempt) => new Desk(attempt, Participant),
-  draw: (random) => ({
+export const PARTICIPANT_GAME: ComparisonSpec<ParticipantModule, Desk, Step> = {
+  setup: ({ Participant }, attempt: Attempt) => new Desk(attempt, Participant),
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     transaction: oneOf(random, Object.keys(DECISIONS)),
     from: oneOf(random, ['w1', 'bank2']),
     isAble: random.integer(4) > 0,
   }),
   gapOf: ({ call }) => GAPS[call],
-  async play(desk, { call, transaction, from, isAble }) {
-    const participant = desk.party;
+  async apply(desk, { call, transaction, from, isAble }) {
+    const participant = desk.participant;
     const decision = DECISIONS[transaction] as Decision;
     // Nobody commits what one of them has refused.
     desk.isAble = isAble || decision === 'commit';
     if (call === 'answer' && decision === 'commit' && !desk.hasKept(transaction)) return 'nobody asks';
-    if (call === 'decided') desk.begins(participant.decided(from, transaction, decision));
-    else if (call === 'prepare') desk.begins(participant.prepare(from, transaction, ALL));
-    else if (call === 'answer') desk.begins(participant.answer(from, transaction));
-    else if (call === 'the disk writes') await desk.writes();
-    else if (call === 'time passes') desk.passes(500);
+    if (call === 'decided') desk.track(participant.onDecision(from, transaction, decision));
+    else if (call === 'prepare') desk.track(participant.onPrepare(from, transaction, ALL));
+    else if (call === 'answer') desk.track(participant.onDecisionRequest(from, transaction));
+    else if (call === 'the disk writes') await desk.flushDisk();
+    else if (call === 'time passes') desk.advanceTime(500);
     else {
-      desk.crashes();
-      desk.passes(500);
+      desk.crashAndRestart();
+      desk.advanceTime(500);
     }
-    await desk.goesOn();
+    await desk.settle();
     // How often something is written is nobody's business but its own; nor is the order of what has nothing to do with each other.
     return desk
-      .take()
+      .drainEvents()
       .filter((event) => !event.startsWith('keeps'))
       .sort();
   },
-  simpler: (step) => (step.isAble ? [] : [{ ...step, isAble: true }]),
+  simplify: (step) => (step.isAble ? [] : [{ ...step, isAble: true }]),
 };

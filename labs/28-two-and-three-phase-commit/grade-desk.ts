@@ -1,14 +1,14 @@
 /** A participant by itself. */
-import type { CommitLetter, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
-import { Participant, type Work } from '#28-two-and-three-phase-commit/participant.js';
-import type { Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { CommitMessage, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
+import { Participant, type Resource } from '#28-two-and-three-phase-commit/participant.js';
+import type { NodeDependencies } from '#28-two-and-three-phase-commit/protocol-node.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { PartyDesk } from '../runner/checks/protocol-harness.js';
-import { inWords } from '../runner/report/format-value.js';
+import { ProtocolHarness } from '../runner/checks/protocol-harness.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
 export const ALL = ['w1', 'bank1', 'bank2', 'ledger'];
 
-export class Desk extends PartyDesk<Participant, CommitLetter, ParticipantEntry> {
+export class Desk extends ProtocolHarness<Participant, CommitMessage, ParticipantEntry> {
   /** Whether it can do its part. */
   isAble = true;
   private readonly type: typeof Participant;
@@ -22,16 +22,16 @@ export class Desk extends PartyDesk<Participant, CommitLetter, ParticipantEntry>
     return this.kept.some((entry) => entry.transaction === transaction);
   }
 
-  override crashes(): void {
-    super.crashes();
-    this.party.recover();
+  override crashAndRestart(): void {
+    super.crashAndRestart();
+    this.participant.recover();
   }
 
-  protected make(place: Surroundings<CommitLetter, ParticipantEntry>): Participant {
-    const work: Work = {
-      canDo: () => this.isAble,
-      do: (transaction) => this.did(`does ${transaction}`),
+  protected createParticipant(place: NodeDependencies<CommitMessage, ParticipantEntry>): Participant {
+    const work: Resource = {
+      canCommit: () => this.isAble,
+      apply: (transaction) => this.record(`does ${transaction}`),
     };
-    return this.attempt.make('bank1', this.type, place, inWords(work, 'its work'));
+    return this.attempt.construct('bank1', this.type, place, withDisplayName(work, 'its work'));
   }
 }

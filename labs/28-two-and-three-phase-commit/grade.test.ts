@@ -1,6 +1,6 @@
 /** The checks of lab 28, in the order of the text. Each unit check needs only gaps up to its own. */
 
-import { UnluckyNight } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
+import { CommitFaultRun } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { PARTICIPANT_GAME } from './grade-calls.js';
 import { ALL, Desk } from './grade-desk.js';
@@ -14,75 +14,79 @@ const BATCH = 'batch=7';
 
 unit({ gap: '28.1', name: 'a commit is kept, then done, then said', invariant: KEPT_FIRST }, async (attempt) => {
   const desk = new Desk(attempt);
-  desk.begins(desk.party.decided('w1', BATCH, 'commit'));
-  attempt.equal(desk.take(), [], 'what bank1 does before it is on the disk');
-  await desk.writes();
-  attempt.equal(desk.take(), ['keeps commit', 'does batch=7', 'says DONE to w1'], 'what bank1 does then');
+  desk.track(desk.participant.onDecision('w1', BATCH, 'commit'));
+  attempt.equal(desk.drainEvents(), [], 'what bank1 does before it is on the disk');
+  await desk.flushDisk();
+  attempt.equal(desk.drainEvents(), ['keeps commit', 'does batch=7', 'says DONE to w1'], 'what bank1 does then');
 });
 
 unit({ gap: '28.1', name: 'told again, it is not done again', invariant: ALL_OR_NONE }, async (attempt) => {
   const desk = new Desk(attempt);
   for (let time = 0; time < 2; time++) {
-    desk.begins(desk.party.decided('w1', BATCH, 'commit'));
-    await desk.writes();
+    desk.track(desk.participant.onDecision('w1', BATCH, 'commit'));
+    await desk.flushDisk();
   }
-  const events = desk.take().filter((event) => !event.startsWith('keeps'));
+  const events = desk.drainEvents().filter((event) => !event.startsWith('keeps'));
   attempt.equal(events, ['does batch=7', 'says DONE to w1', 'says DONE to w1'], 'what bank1 does');
 });
 
 unit({ gap: '28.2', name: 'who waits asks all others, again and again', invariant: BOUND }, async (attempt) => {
   const desk = new Desk(attempt);
-  desk.party.wait(BATCH, ALL);
+  desk.participant.awaitDecision(BATCH, ALL);
   for (let time = 0; time < 2; time++) {
-    desk.passes(499);
-    attempt.equal(desk.take(), [], 'what bank1 says before half a second is over');
-    desk.passes(1);
-    attempt.equal(desk.take(), ['says ASK to w1', 'says ASK to bank2', 'says ASK to ledger'], 'what bank1 says then');
+    desk.advanceTime(499);
+    attempt.equal(desk.drainEvents(), [], 'what bank1 says before half a second is over');
+    desk.advanceTime(1);
+    attempt.equal(
+      desk.drainEvents(),
+      ['says ASK to w1', 'says ASK to bank2', 'says ASK to ledger'],
+      'what bank1 says then',
+    );
   }
-  desk.begins(desk.party.decided('w1', BATCH, 'abort'));
-  await desk.writes();
-  desk.take();
-  desk.passes(5000);
-  attempt.equal(desk.take(), [], 'what bank1 says when it knows');
+  desk.track(desk.participant.onDecision('w1', BATCH, 'abort'));
+  await desk.flushDisk();
+  desk.drainEvents();
+  desk.advanceTime(5000);
+  attempt.equal(desk.drainEvents(), [], 'what bank1 says when it knows');
 });
 
 unit({ gap: '28.3', name: 'who can says yes, when it is on the disk', invariant: KEPT_FIRST }, async (attempt) => {
   const desk = new Desk(attempt);
-  desk.begins(desk.party.prepare('w1', BATCH, ALL));
-  attempt.equal(desk.take(), [], 'what bank1 says before it is on the disk');
-  await desk.writes();
-  attempt.equal(desk.take(), ['keeps promise', 'says YES to w1'], 'what bank1 does then');
-  desk.passes(500);
-  attempt.equal(desk.take().length, 3, 'how many bank1 asks when it has heard nothing for half a second');
+  desk.track(desk.participant.onPrepare('w1', BATCH, ALL));
+  attempt.equal(desk.drainEvents(), [], 'what bank1 says before it is on the disk');
+  await desk.flushDisk();
+  attempt.equal(desk.drainEvents(), ['keeps promise', 'says YES to w1'], 'what bank1 does then');
+  desk.advanceTime(500);
+  attempt.equal(desk.drainEvents().length, 3, 'how many bank1 asks when it has heard nothing for half a second');
 });
 
 unit({ gap: '28.3', name: 'who can’t says no', invariant: ALL_OR_NONE }, async (attempt) => {
   const desk = new Desk(attempt);
   desk.isAble = false;
-  desk.begins(desk.party.prepare('w1', BATCH, ALL));
-  await desk.writes();
-  attempt.equal(desk.take(), ['keeps abort', 'says NO to w1'], 'what bank1 does');
+  desk.track(desk.participant.onPrepare('w1', BATCH, ALL));
+  await desk.flushDisk();
+  attempt.equal(desk.drainEvents(), ['keeps abort', 'says NO to w1'], 'what bank1 does');
 });
 
 unit({ gap: '28.4', name: 'who knows tells the others', invariant: ALL_OR_NONE }, async (attempt) => {
   const desk = new Desk(attempt);
-  desk.begins(desk.party.decided('w1', BATCH, 'commit'));
-  await desk.writes();
-  desk.take();
-  desk.begins(desk.party.answer('bank2', BATCH));
-  await desk.writes();
-  attempt.equal(desk.take(), ['says COMMIT to bank2'], 'what bank1 does');
+  desk.track(desk.participant.onDecision('w1', BATCH, 'commit'));
+  await desk.flushDisk();
+  desk.drainEvents();
+  desk.track(desk.participant.onDecisionRequest('bank2', BATCH));
+  await desk.flushDisk();
+  attempt.equal(desk.drainEvents(), ['says COMMIT to bank2'], 'what bank1 does');
 });
 
 unit(
   { gap: '28.5', name: 'what was committed is done again after a crash', invariant: ALL_OR_NONE },
   async (attempt) => {
     const desk = new Desk(attempt);
-    desk.begins(desk.party.decided('w1', BATCH, 'commit'));
-    await desk.writes();
-    desk.take();
-    desk.crashes();
-    attempt.equal(desk.take(), ['does batch=7'], 'what bank1 does');
+    desk.track(desk.participant.onDecision('w1', BATCH, 'commit'));
+    await desk.flushDisk();
+    desk.drainEvents();
+    desk.crashAndRestart();
+    attempt.equal(desk.drainEvents(), ['does batch=7'], 'what bank1 does');
   },
 );
 
@@ -95,11 +99,11 @@ simulated(
     seeds: 40,
   },
   async (attempt) => {
-    const night = new UnluckyNight(attempt.seed, (what) => attempt.did(what));
-    const { parties } = night.trial;
-    attempt.watch({ simulation: parties.simulation, transcript: parties });
+    const night = new CommitFaultRun(attempt.seed, (what) => attempt.record(what));
+    const { nodes } = night.cluster;
+    attempt.observe({ simulation: nodes.simulation, transcript: nodes });
     const breach = await night.run();
-    if (breach !== null) attempt.wrong(breach.promise, breach.what, 'the payouts');
+    if (breach !== null) attempt.fail(breach.invariant, breach.details, 'the payouts');
   },
 );
 

@@ -21,7 +21,7 @@ export default defineLab({
       id: '28.2',
       title: 'Waiting',
       hints: [
-        '`this.place.clock.schedule(ASK_EVERY_MS, …)` does something once. To do it again, schedule it again.',
+        '`this.deps.clock.schedule(DECISION_REQUEST_INTERVAL_MS, …)` does something once. To do it again, schedule it again.',
         'How long may it go on? Whoever ends it by himself decides, and he has promised not to.',
       ],
     },
@@ -46,7 +46,7 @@ export default defineLab({
       id: '28.5',
       title: 'After a crash',
       hints: [
-        'Go through `this.place.kept` from the oldest on. What was done was only in memory.',
+        'Go through `this.deps.recoveredEntries` from the oldest on. What was done was only in memory.',
         'A promise may stand behind an abort, if both were written at the same time. Which of them counts?',
         'In the end some promises are left for which nothing was decided. You are as bound as before.',
       ],

@@ -1,11 +1,11 @@
 /** Everything that can be said when an epoch begins, in any order, to a leader and to a learner. */
 import { DiskError } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import type { Gathering, NewEpoch } from '#29-zab/new-epoch.js';
+import type { NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { EPOCH_KNOWN } from '#29-zab/quorum-packets.js';
+import { EPOCH_ALREADY_ACCEPTED } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import {
   ackEpoch,
   byNow,
@@ -26,9 +26,9 @@ const GAPS = {
   join: '29.2',
   promise: '29.3',
   admit: '29.4',
-  promiseEpoch: '29.5',
+  acceptEpoch: '29.5',
 } as const;
-const CALLS = ['add', 'join', 'promise', 'admit', 'promiseEpoch'] as const;
+const CALLS = ['add', 'join', 'promise', 'admit', 'acceptEpoch'] as const;
 
 /** What the leader knows, and then more and less than that. */
 const OWN = knows(4, 7);
@@ -61,7 +61,7 @@ interface Table {
   leader: ServerUnderTest;
   learner: ServerUnderTest;
   newEpoch: NewEpoch;
-  gathering: Gathering;
+  gathering: QuorumBarrier;
   /** How often the gathering has decided. */
   decisions: number;
   calls: Call[];
@@ -71,13 +71,13 @@ interface Table {
   isOver: boolean;
 }
 
-export const EPOCH_GAME: Game<EpochModule, Table, Step> = {
-  begin: (module, attempt) => {
+export const EPOCH_GAME: ComparisonSpec<EpochModule, Table, Step> = {
+  setup: (module, attempt) => {
     const table = { module, attempt, ...begun(module, attempt) };
     waitForGathering(table);
     return table;
   },
-  draw: (random) => ({
+  generate: (random) => ({
     call: random.integer(12) === 0 ? 'begin' : oneOf(random, CALLS),
     id: 1 + random.integer(4),
     epoch: 3 + random.integer(5),
@@ -88,8 +88,8 @@ export const EPOCH_GAME: Game<EpochModule, Table, Step> = {
   }),
   sequences: 1000,
   gapOf: ({ call }) => GAPS[call],
-  play,
-  look: ({ leader, learner, gathering, decisions, calls }) => ({
+  apply,
+  observe: ({ leader, learner, gathering, decisions, calls }) => ({
     'whether the gathering is complete': gathering.isComplete,
     'how often the gathering has decided': decisions,
     "the epochs on the leader's disk": leader.epochsText,
@@ -104,18 +104,18 @@ function begun(module: EpochModule, attempt: Attempt): Omit<Table, 'module' | 'a
     leader,
     learner: new ServerUnderTest(Number(BEFORE), 4),
     newEpoch: leader.lead(attempt, module.NewEpoch, OWN),
-    gathering: attempt.make('gathering', module.Gathering, ENSEMBLE),
+    gathering: attempt.construct('gathering', module.QuorumBarrier, ENSEMBLE),
     ...{ decisions: 0, calls: [], unexpected: null, isOver: false },
   };
 }
 
-async function play(table: Table, step: Step): Promise<void> {
+async function apply(table: Table, step: Step): Promise<void> {
   if (table.isOver || step.call === 'begin') {
     Object.assign(table, begun(table.module, table.attempt));
     waitForGathering(table);
   }
   const { leader, learner } = table;
-  const server = step.call === 'promiseEpoch' ? learner : leader;
+  const server = step.call === 'acceptEpoch' ? learner : leader;
   if (step.isDiskBroken) server.breakDisk();
   const asked = ask(table, step);
   if (asked !== null) note(table, asked);
@@ -144,25 +144,25 @@ function ask(table: Table, step: Step): Asked | null {
     case 'add':
       return { name: `word of server ${id}`, answer: hear(table, id, step.isDiskBroken) };
     case 'join':
-      return { name: `join of server ${id}`, answer: newEpoch.join(id, BigInt(epoch)) };
+      return { name: `join of server ${id}`, answer: newEpoch.getEpochToPropose(id, BigInt(epoch)) };
     case 'promise': {
       // Nobody can promise what nobody has been told.
       if (leader.epochs.accepted === BEFORE) return null;
-      const answer = newEpoch.promise(id, hasPromisedBefore ? null : knowledge);
+      const answer = newEpoch.waitForEpochAck(id, hasPromisedBefore ? null : knowledge);
       return { name: `promise of server ${id}`, answer };
     }
     case 'admit': {
-      const promise = ackEpoch(knowledge.zxid, hasPromisedBefore ? EPOCH_KNOWN : Number(knowledge.epoch));
+      const promise = ackEpoch(knowledge.zxid, hasPromisedBefore ? EPOCH_ALREADY_ACCEPTED : Number(knowledge.epoch));
       const other = new OtherSide(attempt, `server ${id}`, isConfused ? leaderInfo(epoch) : promise, () => {
         const [accepted] = leader.epochsText.split(',');
         return `, while the leader's disk says ${accepted}`;
       });
-      return { name: `way of server ${id}`, answer: newEpoch.admit(other.channel, id, BigInt(epoch)), other };
+      return { name: `way of server ${id}`, answer: newEpoch.negotiateEpoch(other.channel, id, BigInt(epoch)), other };
     }
-    case 'promiseEpoch': {
+    case 'acceptEpoch': {
       const says = isConfused ? ackEpoch(knowledge.zxid, epoch) : leaderInfo(epoch);
       const other = new OtherSide(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
-      const promiseEpoch = attempt.function('promiseEpoch', module.promiseEpoch);
+      const promiseEpoch = attempt.function('acceptEpoch', module.acceptEpoch);
       return {
         name: 'promise to a leader',
         answer: promiseEpoch(other.channel, learner.epochs, knowledge.zxid),

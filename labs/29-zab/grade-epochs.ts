@@ -8,21 +8,21 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, readEpochFile } from '#20-data-files/epoch-file.js';
 import { Epochs } from '#29-zab/epochs.js';
-import type { Knowledge, NewEpoch } from '#29-zab/new-epoch.js';
+import type { NewEpoch, StateSummary } from '#29-zab/new-epoch.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { encodeInt, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
-import { packetText } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import { formatQuorumPacket } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { inWords, show } from '../runner/report/format-value.js';
+import { formatValue, withDisplayName } from '../runner/report/format-value.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 
 const ENSEMBLE_TEXT = '3 voters and an observer';
 
 /** Servers 1, 2 and 3 vote, server 4 does not. */
-export const ENSEMBLE: QuorumVerifier = inWords(
+export const ENSEMBLE: QuorumVerifier = withDisplayName(
   parseQuorum(
     [1, 2, 3, 4].map((id) => `server.${id}=zoo${id}:2888:3888:${id < 4 ? 'participant' : 'observer'}`).join('\n'),
     ENSEMBLE_TEXT,
@@ -31,10 +31,10 @@ export const ENSEMBLE: QuorumVerifier = inWords(
 );
 
 /** So many transactions of an epoch; the log of a server that has made that epoch's history its own. */
-export function knows(epoch: number, transactions: number, inEpoch = epoch): Knowledge {
+export function knows(epoch: number, transactions: number, inEpoch = epoch): StateSummary {
   const last = zxid((BigInt(inEpoch) << 32n) + BigInt(transactions));
   const knowledge = { epoch: BigInt(epoch), zxid: last };
-  return inWords(knowledge, knowledgeText(knowledge));
+  return withDisplayName(knowledge, knowledgeText(knowledge));
 }
 
 /** What a server has on its disk. */
@@ -49,7 +49,10 @@ export class ServerUnderTest {
     this.epochs = new Epochs(disk, FOLDER, { accepted: BigInt(accepted), current: BigInt(current) });
     this.epochs.setAccepted(BigInt(accepted));
     this.epochs.setCurrent(BigInt(current));
-    inWords(this.epochs, `those of a server that has promised epoch ${accepted}, and has the history of ${current}`);
+    withDisplayName(
+      this.epochs,
+      `those of a server that has promised epoch ${accepted}, and has the history of ${current}`,
+    );
   }
 
   get epochsText(): string {
@@ -73,15 +76,15 @@ export class ServerUnderTest {
   }
 
   /** It has been elected. */
-  lead(attempt: Attempt, Class: typeof NewEpoch, own: Knowledge): NewEpoch {
+  lead(attempt: Attempt, Class: typeof NewEpoch, own: StateSummary): NewEpoch {
     const leader = { epochs: this.epochs, database: { lastLoggedZxid: own.zxid }, verifier: ENSEMBLE };
     const words = `server 1 of ${ENSEMBLE_TEXT}: has promised epoch ${this.epochs.accepted}, and knows ${knowledgeText(own)}`;
-    return attempt.make('newEpoch', Class, inWords(leader, words));
+    return attempt.construct('newEpoch', Class, withDisplayName(leader, words));
   }
 }
 
 const FOLDER = '/data';
-const knowledgeText = ({ epoch, zxid: last }: Knowledge): string => `(epoch ${epoch}, zxid 0x${hex(last)})`;
+const knowledgeText = ({ epoch, zxid: last }: StateSummary): string => `(epoch ${epoch}, zxid 0x${hex(last)})`;
 
 /** The other side of a connection: says what it is told to, and keeps what it hears. */
 export class OtherSide {
@@ -99,18 +102,18 @@ export class OtherSide {
     this.look = look;
   }
 
-  get channel(): { next: () => Promise<QuorumPacket>; send: (bytes: Uint8Array) => void } {
-    return inWords(
+  get channel(): { readPacket: () => Promise<QuorumPacket>; send: (bytes: Uint8Array) => void } {
+    return withDisplayName(
       {
-        next: () => {
+        readPacket: () => {
           const packet = readPacket(this.says);
-          this.attempt.did(`${this.name} says ${packetText(packet)}${dataText(packet)}`);
+          this.attempt.record(`${this.name} says ${formatQuorumPacket(packet)}${dataText(packet)}`);
           return Promise.resolve(packet);
         },
         send: (bytes: Uint8Array) => {
           const packet = readPacket(bytes as Buffer);
-          const text = `${packetText(packet)}${dataText(packet)}${this.look()}`;
-          this.attempt.did(`${this.name} hears ${text}`);
+          const text = `${formatQuorumPacket(packet)}${dataText(packet)}${this.look()}`;
+          this.attempt.record(`${this.name} hears ${text}`);
           this.heard.push(text);
         },
       },
@@ -147,8 +150,8 @@ export async function expectRefused(attempt: Attempt, call: Promise<unknown>): P
     if (error instanceof ChannelError) return;
     throw error;
   }
-  attempt.wrong(
+  attempt.fail(
     'it is rejected with a ChannelError',
-    result === STILL_WAITS ? STILL_WAITS : `it gives ${show(result)}`,
+    result === STILL_WAITS ? STILL_WAITS : `it gives ${formatValue(result)}`,
   );
 }

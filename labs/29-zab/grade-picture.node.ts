@@ -6,17 +6,17 @@ import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
 const YOURS = 2;
 
-await using zoo = await RealEnsemble.plan({ yours: YOURS });
+await using zoo = await RealEnsemble.plan({ learnerId: YOURS });
 console.log(`\nYour file among ${zoo.nameOf(1)} and ${zoo.nameOf(3)} …`);
 
-zoo.scene('Yours and server 1 start. Yours has the greater number, and asks for a promise');
+zoo.section('Yours and server 1 start. Yours has the greater number, and asks for a promise');
 await zoo.start(1, YOURS);
-zoo.scene('Server 3 comes late, and goes the same way');
+zoo.section('Server 3 comes late, and goes the same way');
 await zoo.start(3);
-zoo.scene('Yours is killed, and the others begin an epoch without it');
+zoo.section('Yours is killed, and the others begin an epoch without it');
 await zoo.kill(YOURS);
-await zoo.goOn();
-zoo.scene('Yours is back, and promises to take part in it');
+await zoo.waitForLeader();
+zoo.section('Yours is back, and promises to take part in it');
 await zoo.start(YOURS);
 console.log(['', ...zoo.lines(), ''].join('\n'));
 process.exit(0);

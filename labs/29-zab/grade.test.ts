@@ -1,9 +1,9 @@
 /** The checks of lab 29, in the order of the text. Each unit check needs only gaps up to its own. */
 
-import { Gathering, NewEpoch, promiseEpoch } from '#29-zab/new-epoch.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { acceptEpoch, NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { expectPromisesKept } from '../runner/checks/ensemble-checks.js';
+import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
 import { EPOCH_GAME } from './grade-calls.js';
 import {
   ackEpoch,
@@ -31,7 +31,7 @@ const OWN = knows(4, 7);
 // -------------------------------------------------------------------------- 29.1 when a quorum has done it
 
 unit({ gap: '29.1', name: 'a quorum is enough, and less is not', invariant: TWO_QUORUMS }, async (attempt) => {
-  const gathering = attempt.make('gathering', Gathering, ENSEMBLE);
+  const gathering = attempt.construct('gathering', QuorumBarrier, ENSEMBLE);
   gathering.add(sid(1));
   gathering.add(sid(1));
   gathering.add(sid(4));
@@ -42,7 +42,7 @@ unit({ gap: '29.1', name: 'a quorum is enough, and less is not', invariant: TWO_
 });
 
 unit({ gap: '29.1', name: 'it is decided once, and then', invariant: TWO_QUORUMS }, (attempt) => {
-  const gathering = attempt.make('gathering', Gathering, ENSEMBLE);
+  const gathering = attempt.construct('gathering', QuorumBarrier, ENSEMBLE);
   const decided: number[] = [];
   for (const id of [1, 2, 3]) gathering.add(sid(id), () => decided.push(id));
   attempt.equal(decided, [2], 'the servers with which it was decided');
@@ -55,9 +55,9 @@ unit(
   async (attempt) => {
     const server = new ServerUnderTest(5, 4);
     const newEpoch = server.lead(attempt, NewEpoch, OWN);
-    const leader = newEpoch.join(sid(1), 5n);
+    const leader = newEpoch.getEpochToPropose(sid(1), 5n);
     attempt.equal(await byNow(leader), STILL_WAITS);
-    attempt.equal(await byNow(newEpoch.join(sid(2), 8n)), 9n);
+    attempt.equal(await byNow(newEpoch.getEpochToPropose(sid(2), 8n)), 9n);
     attempt.equal(await byNow(leader), 9n, 'what the leader has waited for');
     attempt.equal(server.epochsText, 'accepted 9, current 4', 'the epochs on its disk');
   },
@@ -65,8 +65,8 @@ unit(
 
 unit({ gap: '29.2', name: 'who comes later hears of the same epoch', invariant: ONE_LEADER }, async (attempt) => {
   const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
-  await Promise.all([newEpoch.join(sid(1), 5n), newEpoch.join(sid(2), 5n)]);
-  attempt.equal(await byNow(newEpoch.join(sid(3), 8n)), 6n);
+  await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
+  attempt.equal(await byNow(newEpoch.getEpochToPropose(sid(3), 8n)), 6n);
 });
 
 // --------------------------------------------------------------------------------------- 29.3 who may follow
@@ -76,11 +76,11 @@ unit(
   async (attempt) => {
     const server = new ServerUnderTest(5, 4);
     const newEpoch = server.lead(attempt, NewEpoch, OWN);
-    await Promise.all([newEpoch.join(sid(1), 5n), newEpoch.join(sid(2), 5n)]);
-    const leader = newEpoch.promise(sid(1), OWN);
+    await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
+    const leader = newEpoch.waitForEpochAck(sid(1), OWN);
     attempt.equal(await byNow(leader), STILL_WAITS);
     attempt.equal(server.epochsText, 'accepted 6, current 4', 'the epochs on its disk');
-    attempt.equal(await byNow(newEpoch.promise(sid(2), knows(4, 3))), undefined);
+    attempt.equal(await byNow(newEpoch.waitForEpochAck(sid(2), knows(4, 3))), undefined);
     attempt.equal(await byNow(leader), undefined, 'what the leader has waited for');
     attempt.equal(server.epochsText, 'accepted 6, current 6', 'the epochs on its disk');
   },
@@ -88,9 +88,9 @@ unit(
 
 unit({ gap: '29.3', name: 'who knows more does not follow', invariant: NOTHING_LOST }, async (attempt) => {
   const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
-  await Promise.all([newEpoch.join(sid(1), 5n), newEpoch.join(sid(2), 5n)]);
-  const leader = newEpoch.promise(sid(1), OWN);
-  await expectRefused(attempt, newEpoch.promise(sid(2), knows(4, 8)));
+  await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
+  const leader = newEpoch.waitForEpochAck(sid(1), OWN);
+  await expectRefused(attempt, newEpoch.waitForEpochAck(sid(2), knows(4, 8)));
   attempt.equal(await byNow(leader), STILL_WAITS, 'the leader');
 });
 
@@ -101,13 +101,13 @@ unit(
   async (attempt) => {
     const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
     const learner = new OtherSide(attempt, 'server 2', ackEpoch(knows(4, 3).zxid, 4));
-    const way = newEpoch.admit(learner.channel, sid(2), 5n);
+    const way = newEpoch.negotiateEpoch(learner.channel, sid(2), 5n);
     attempt.equal(await byNow(way), STILL_WAITS);
     attempt.equal(learner.heard, [], 'what it has heard before a quorum has come');
-    await newEpoch.join(sid(1), 5n);
+    await newEpoch.getEpochToPropose(sid(1), 5n);
     attempt.equal(await byNow(way), STILL_WAITS, 'its way, before a quorum has promised');
     attempt.equal(learner.heard, ['LEADERINFO epoch 6, data 65536'], 'what it has heard');
-    await newEpoch.promise(sid(1), OWN);
+    await newEpoch.waitForEpochAck(sid(1), OWN);
     attempt.equal(await byNow(way), { epoch: 6n, lastZxid: knows(4, 3).zxid }, 'its way, when a quorum has promised');
   },
 );
@@ -117,7 +117,7 @@ unit(
 unit({ gap: '29.5', name: 'a learner promises, and says what it knows', invariant: NEVER_BACK }, async (attempt) => {
   const server = new ServerUnderTest(5, 4);
   const leader = new OtherSide(attempt, 'the leader', leaderInfo(6));
-  const promise = attempt.function('promiseEpoch', promiseEpoch);
+  const promise = attempt.function('acceptEpoch', acceptEpoch);
   attempt.equal(await byNow(promise(leader.channel, server.epochs, knows(4, 3).zxid)), 6n);
   attempt.equal(leader.heard, ['ACKEPOCH 0x400000003, data 4'], 'what the leader has heard');
   attempt.equal(server.epochsText.split(',')[0], 'accepted 6', 'the epoch on its disk');
@@ -126,7 +126,7 @@ unit({ gap: '29.5', name: 'a learner promises, and says what it knows', invarian
 unit({ gap: '29.5', name: 'a leader of an earlier epoch is refused', invariant: NEVER_BACK }, async (attempt) => {
   const { epochs } = new ServerUnderTest(5, 4);
   const leader = new OtherSide(attempt, 'the leader', leaderInfo(4));
-  const promise = attempt.function('promiseEpoch', promiseEpoch);
+  const promise = attempt.function('acceptEpoch', acceptEpoch);
   await expectRefused(attempt, promise(leader.channel, epochs, knows(4, 3).zxid));
   attempt.equal(leader.heard, [], 'what the leader has heard');
 });
@@ -137,7 +137,7 @@ simulated(
   { gap: '29.5', name: 'who was away for a moment comes back to the same leader', invariant: ALL_COME, seeds: 2 },
   async (attempt) => {
     const script = [{ kind: 'crash', server: 1, atMs: 3000, forMs: 300 }] as const;
-    await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
+    await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
   },
 );
 
@@ -155,7 +155,7 @@ simulated(
       { kind: 'slow disk', server: 3, atMs: 1000, forMs: 18_000 } as const,
       ...[3, 6, 9, 12, 15].map((s) => ({ kind: 'crash the leader' as const, atMs: 1000 * s, forMs: 20 })),
     ];
-    await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
+    await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
   },
 );
 
@@ -171,7 +171,7 @@ simulated(
       // … and has the latest epoch of those who are left.
       { kind: 'crash', server: 3, atMs: 9000, forMs: 15_000 },
     ] as const;
-    await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
+    await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
   },
 );
 
@@ -185,7 +185,7 @@ simulated(
     seeds: 8,
   },
   async (attempt) => {
-    await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed));
+    await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed));
   },
 );
 

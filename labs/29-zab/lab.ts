@@ -14,15 +14,15 @@ export default defineLab({
       hints: [
         'How many servers there are does not help: `containsQuorum` of the verifier knows which sets of servers are enough.',
         'There are three states: no quorum yet, a quorum just now, a quorum long ago. In which of them is something to do?',
-        'If `decide` throws, the lines below it are not reached. What must stand there, so that nobody is told?',
+        'If `onQuorum` throws, the lines below it are not reached. What must stand there, so that nobody is told?',
       ],
     },
     {
       id: '29.2',
       title: 'The number of the new epoch',
       hints: [
-        'Each who comes may have promised an epoch that the leader has never heard of. `latestAccepted` is there to remember the latest.',
-        'The number is decided in the `decide` of the gathering: that is the one moment at which a quorum is there, and nobody knows.',
+        'Each who comes may have promised an epoch that the leader has never heard of. `maxAcceptedEpoch` is there to remember the latest.',
+        'The number is decided in the `onQuorum` of the gathering: that is the one moment at which a quorum is there, and nobody knows.',
         'After `await this.joined.complete` the epoch is decided, whoever else has come meanwhile. Where does it stand, so that all are told the same?',
       ],
     },
@@ -40,8 +40,8 @@ export default defineLab({
       title: 'The leader asks for a promise',
       hints: [
         'Two of the methods above do the thinking. What is left is to say one thing and to hear one.',
-        'The order: `join`, send, `next`, look at the type, `promise`. Each of them has to be over before the next one begins.',
-        '`encodePacket(type, zxid, data)` makes a packet, and `encodeInt` four bytes. `knowledgeOf` reads the answer.',
+        'The order: `getEpochToPropose`, send, `readPacket`, look at the type, `waitForEpochAck`. Each of them has to be over before the next one begins.',
+        '`encodePacket(type, zxid, data)` makes a packet, and `encodeInt` four bytes. `decodeStateSummary` reads the answer.',
       ],
     },
     {

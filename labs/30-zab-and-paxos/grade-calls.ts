@@ -1,5 +1,5 @@
 /** Everything that a server can hear, in any order, with a slow disk and with crashes. */
-import { type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { Desk } from './grade-desk.js';
 
 type PaxosModule = typeof import('#30-zab-and-paxos/single-decree.js');
@@ -10,8 +10,8 @@ const GAPS = {
   accept: '30.2',
   begin: '30.3',
   'hears what was chosen': '30.3',
-  hearPromise: '30.4',
-  hearAccepted: '30.5',
+  onPromise: '30.4',
+  onAccepted: '30.5',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
@@ -26,9 +26,9 @@ interface Step {
   readonly accepted: number;
 }
 
-export const PAXOS_GAME: Game<PaxosModule, Desk, Step> = {
-  begin: ({ SingleDecree }, attempt) => new Desk(attempt, SingleDecree),
-  draw: (random) => ({
+export const PAXOS_GAME: ComparisonSpec<PaxosModule, Desk, Step> = {
+  setup: ({ SingleDecreePaxos }, attempt) => new Desk(attempt, SingleDecreePaxos),
+  generate: (random) => ({
     call: oneOf(random, CALLS),
     from: oneOf(random, ['zoo1', 'zoo2', 'zoo3']),
     ballot: oneOf(random, BALLOTS),
@@ -36,18 +36,18 @@ export const PAXOS_GAME: Game<PaxosModule, Desk, Step> = {
     accepted: oneOf(random, [0, 101, 203]),
   }),
   gapOf: ({ call }) => GAPS[call],
-  async play(desk, { call, from, ballot, isToLast, accepted }) {
-    const server = desk.party;
+  async apply(desk, { call, from, ballot, isToLast, accepted }) {
+    const server = desk.participant;
     const own = desk.ballot - (isToLast ? 0 : 100);
-    if (call === 'crash') desk.crashes();
-    else if (call === 'prepare') desk.begins(server.prepare(from, ballot));
-    else if (call === 'accept') desk.begins(server.accept(from, ballot, `value of ${ballot}`));
+    if (call === 'crash') desk.crashAndRestart();
+    else if (call === 'prepare') desk.track(server.onPrepare(from, ballot));
+    else if (call === 'accept') desk.track(server.onAccept(from, ballot, `value of ${ballot}`));
     else if (call === 'begin') server.propose('a wish');
     else if (call === 'hears what was chosen') server.receive(from, { kind: 'chosen', value: 'a value' });
-    else if (call === 'hearAccepted') server.hearAccepted(from, own);
-    else server.hearPromise(from, own, accepted === 0 ? null : { ballot: accepted, value: `value of ${accepted}` });
-    await desk.writes();
-    const said = desk.take().filter((event) => !event.startsWith('keeps'));
+    else if (call === 'onAccepted') server.onAccepted(from, own);
+    else server.onPromise(from, own, accepted === 0 ? null : { ballot: accepted, value: `value of ${accepted}` });
+    await desk.flushDisk();
+    const said = desk.drainEvents().filter((event) => !event.startsWith('keeps'));
     for (const event of said) desk.ballot = Number(/^says PREPARE (\d+) /.exec(event)?.[1] ?? desk.ballot);
     return said.sort();
   },

@@ -1,6 +1,6 @@
 /** The checks of lab 30, in the order of the text. Each unit check needs only gaps up to its own. */
 
-import { Quarrel } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
+import { PaxosFaultRun } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { PAXOS_GAME } from './grade-calls.js';
 import { Desk } from './grade-desk.js';
@@ -12,11 +12,11 @@ const AS_PROMISED = 'Each method does what the comment above it says.';
 
 unit({ gap: '30.1', name: 'a promise is kept, then given', invariant: KEPT_FIRST }, async (attempt) => {
   const desk = new Desk(attempt);
-  desk.begins(desk.party.prepare('zoo1', 201));
-  attempt.equal(desk.take(), [], 'what zoo2 says before it is on the disk');
-  await desk.writes();
+  desk.track(desk.participant.onPrepare('zoo1', 201));
+  attempt.equal(desk.drainEvents(), [], 'what zoo2 says before it is on the disk');
+  await desk.flushDisk();
   attempt.equal(
-    desk.take(),
+    desk.drainEvents(),
     ['keeps promise', 'says PROMISE 201 with nothing accepted to zoo1'],
     'what zoo2 does then',
   );
@@ -24,54 +24,54 @@ unit({ gap: '30.1', name: 'a promise is kept, then given', invariant: KEPT_FIRST
 
 unit({ gap: '30.1', name: 'who comes with an earlier ballot is refused', invariant: LATEST }, async (attempt) => {
   const desk = new Desk(attempt);
-  desk.begins(desk.party.prepare('zoo1', 201));
-  await desk.writes();
-  desk.take();
-  desk.begins(desk.party.prepare('zoo3', 103));
-  await desk.writes();
-  attempt.equal(desk.take(), ['says REFUSE 103 201 to zoo3'], 'what zoo2 does');
+  desk.track(desk.participant.onPrepare('zoo1', 201));
+  await desk.flushDisk();
+  desk.drainEvents();
+  desk.track(desk.participant.onPrepare('zoo3', 103));
+  await desk.flushDisk();
+  attempt.equal(desk.drainEvents(), ['says REFUSE 103 201 to zoo3'], 'what zoo2 does');
 });
 
 unit({ gap: '30.2', name: 'it accepts in the ballot that it listens to', invariant: LATEST }, async (attempt) => {
   const desk = new Desk(attempt);
-  desk.begins(desk.party.prepare('zoo1', 201));
-  await desk.writes();
-  desk.take();
-  desk.begins(desk.party.accept('zoo1', 201, 'w1 leads'));
-  await desk.writes();
-  attempt.equal(desk.take(), ['keeps accept', 'says ACCEPTED 201 to zoo1'], 'what zoo2 does');
+  desk.track(desk.participant.onPrepare('zoo1', 201));
+  await desk.flushDisk();
+  desk.drainEvents();
+  desk.track(desk.participant.onAccept('zoo1', 201, 'w1 leads'));
+  await desk.flushDisk();
+  attempt.equal(desk.drainEvents(), ['keeps accept', 'says ACCEPTED 201 to zoo1'], 'what zoo2 does');
 });
 
 unit({ gap: '30.3', name: 'it asks all servers, with a ballot of its own', invariant: LATEST }, (attempt) => {
   const desk = new Desk(attempt);
-  desk.party.propose('w2 leads');
+  desk.participant.propose('w2 leads');
   const asked = ['zoo1', 'zoo2', 'zoo3'].map((name) => `says PREPARE 102 to ${name}`);
-  attempt.equal(desk.take(), asked, 'what zoo2 does');
+  attempt.equal(desk.drainEvents(), asked, 'what zoo2 does');
 });
 
 unit({ gap: '30.4', name: 'when nobody has accepted anything, it is free', invariant: ONE_VALUE }, (attempt) => {
   const desk = new Desk(attempt);
-  const server = desk.party;
+  const server = desk.participant;
   server.propose('w2 leads');
-  desk.take();
-  server.hearPromise('zoo1', 102, null);
-  attempt.equal(desk.take(), [], 'what zoo2 does when one of three has promised');
-  server.hearPromise('zoo2', 102, null);
+  desk.drainEvents();
+  server.onPromise('zoo1', 102, null);
+  attempt.equal(desk.drainEvents(), [], 'what zoo2 does when one of three has promised');
+  server.onPromise('zoo2', 102, null);
   const asked = ['zoo1', 'zoo2', 'zoo3'].map((name) => `says ACCEPT 102 w2 leads to ${name}`);
-  attempt.equal(desk.take(), asked, 'what zoo2 does when two have');
+  attempt.equal(desk.drainEvents(), asked, 'what zoo2 does when two have');
 });
 
 unit({ gap: '30.5', name: 'what a majority has accepted is chosen', invariant: ONE_VALUE }, (attempt) => {
   const desk = new Desk(attempt);
-  const server = desk.party;
+  const server = desk.participant;
   server.propose('w2 leads');
-  for (const name of ['zoo1', 'zoo2']) server.hearPromise(name, 102, null);
-  desk.take();
-  for (let time = 0; time < 2; time++) server.hearAccepted('zoo2', 102);
-  attempt.equal(desk.take(), [], 'what zoo2 does when one of three has accepted');
-  server.hearAccepted('zoo3', 102);
+  for (const name of ['zoo1', 'zoo2']) server.onPromise(name, 102, null);
+  desk.drainEvents();
+  for (let time = 0; time < 2; time++) server.onAccepted('zoo2', 102);
+  attempt.equal(desk.drainEvents(), [], 'what zoo2 does when one of three has accepted');
+  server.onAccepted('zoo3', 102);
   const told = ['zoo1', 'zoo2', 'zoo3'].map((name) => `says CHOSEN w2 leads to ${name}`);
-  attempt.equal(desk.take(), told, 'what zoo2 does when two have');
+  attempt.equal(desk.drainEvents(), told, 'what zoo2 does when two have');
 });
 
 simulated(
@@ -83,11 +83,11 @@ simulated(
     seeds: 60,
   },
   async (attempt) => {
-    const quarrel = new Quarrel(attempt.seed, (what) => attempt.did(what));
-    const { parties } = quarrel.trial;
-    attempt.watch({ simulation: parties.simulation, transcript: parties });
+    const quarrel = new PaxosFaultRun(attempt.seed, (what) => attempt.record(what));
+    const { nodes } = quarrel.cluster;
+    attempt.observe({ simulation: nodes.simulation, transcript: nodes });
     const breach = await quarrel.run();
-    if (breach !== null) attempt.wrong('one value is chosen, and all can find it out', breach, 'the servers');
+    if (breach !== null) attempt.fail('one value is chosen, and all can find it out', breach, 'the servers');
   },
 );
 

@@ -5,18 +5,18 @@ import type { Transaction } from '#06-network-protocol/txn.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { closerTo, type Game, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { at, fuzzyData, inWords, ListedFiles, SETTINGS, snapshot, type Trouble, txn } from './grade-files.js';
 import { StoredFolder } from './grade-folder.js';
 
 type RecoveryModule = typeof import('#32-storage/recovery.js');
 
 const GAPS = {
-  loadNewest: '32.1',
-  checkFollows: '32.2',
+  loadNewestSnapshot: '32.1',
+  checkNoGap: '32.2',
   add: '32.3',
   replayLogs: '32.4',
-  checkEndIsThere: '32.5',
+  checkLogCoversSkippedSnapshots: '32.5',
   recover: '32.6',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
@@ -66,9 +66,9 @@ const SIMPLEST: Partial<Step> = {
   ...{ isDiskBusy: false, unwritten: [], ahead: 0, isLoaded: true, upTo: null, missing: 0, isNewEpoch: false },
 };
 
-export const RECOVERY_GAME: Game<RecoveryModule, Table, Step> = {
-  begin: (module, attempt) => ({ module, attempt }),
-  draw: (random) => {
+export const RECOVERY_GAME: ComparisonSpec<RecoveryModule, Table, Step> = {
+  setup: (module, attempt) => ({ module, attempt }),
+  generate: (random) => {
     const some = (kind: string): string[] => NUMBERS.filter(() => random.integer(3) > 0).map((id) => `${kind}.${id}`);
     const snapshots = some('snapshot');
     const last = random.integer(8);
@@ -91,7 +91,7 @@ export const RECOVERY_GAME: Game<RecoveryModule, Table, Step> = {
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  play: async (table, step) => {
+  apply: async (table, step) => {
     try {
       return await PLAYS[step.call](table, step);
     } catch (error) {
@@ -99,43 +99,47 @@ export const RECOVERY_GAME: Game<RecoveryModule, Table, Step> = {
       throw error;
     }
   },
-  simpler: (step) => [
+  simplify: (step) => [
     ...step.files.map((left) => ({
       ...step,
       files: step.files.filter((name) => name !== left),
       damaged: step.damaged.filter((name) => name !== left),
     })),
-    ...closerTo<Step>(SIMPLEST)(step),
+    ...simplifyToward<Step>(SIMPLEST)(step),
     ...(step.count > 1 ? [{ ...step, count: step.count - 1 }] : []),
   ],
 };
 
 const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown>> = {
-  loadNewest: ({ module, attempt }, { files, damaged, isDiskBusy, upTo }) => {
+  loadNewestSnapshot: ({ module, attempt }, { files, damaged, isDiskBusy, upTo }) => {
     const troubles: Record<string, Trouble> = Object.fromEntries(damaged.map((name) => [name, 'damaged']));
     const listed = new ListedFiles(attempt, files, troubles);
     const [newest] = listed.snapshots;
     const folder =
       isDiskBusy && newest ? new ListedFiles(attempt, files, { ...troubles, [newest.name]: 'disk busy' }) : listed;
-    attempt.did(`loadNewest(files, log, { upTo: ${upTo} })`);
-    const found = module.loadNewest(folder, folder.log, upTo === null ? SETTINGS : { ...SETTINGS, upTo: at(upTo) });
+    attempt.record(`loadNewestSnapshot(files, log, { upTo: ${upTo} })`);
+    const found = module.loadNewestSnapshot(
+      folder,
+      folder.log,
+      upTo === null ? SETTINGS : { ...SETTINGS, upTo: at(upTo) },
+    );
     return {
       loaded: found && `that of 0x${found.lastTimeMs.toString(16)}`,
-      'passed over': found?.passedOver.map(({ name }) => name),
+      'passed over': found?.skipped.map(({ name }) => name),
       warnings: folder.warnings.length,
     };
   },
-  checkFollows: ({ module, attempt }, { last, first, ahead, missing, isLoaded, isNewEpoch }) => {
+  checkNoGap: ({ module, attempt }, { last, first, ahead, missing, isLoaded, isNewEpoch }) => {
     const next = (isNewEpoch ? (1 + ahead) * 2 ** 32 + 1 : first) + missing;
-    attempt.did(`checkFollows(${isLoaded ? `0x${last}` : null}, 0x${next.toString(16)}, 'log.1')`);
-    module.checkFollows(isLoaded ? at(last) : null, at(next), 'log.1');
+    attempt.record(`checkNoGap(${isLoaded ? `0x${last}` : null}, 0x${next.toString(16)}, 'log.1')`);
+    module.checkNoGap(isLoaded ? at(last) : null, at(next), 'log.1');
     return 'nothing is missing';
   },
   add: replay,
   recover: async ({ module, attempt }, { gone, upTo, isTrusting }) => {
     const folder = await StoredFolder.get();
-    attempt.did(`there are ${folder.names.filter((name) => !gone.includes(name)).join(', ') || 'no files'}`);
-    attempt.did(`recover(disk, log, { upTo: ${upTo}, trustEmptySnapshot: ${isTrusting} })`);
+    attempt.record(`there are ${folder.names.filter((name) => !gone.includes(name)).join(', ') || 'no files'}`);
+    attempt.record(`recover(disk, log, { upTo: ${upTo}, trustEmptySnapshot: ${isTrusting} })`);
     return folder.recover(module.recover, gone, {
       trustEmptySnapshot: isTrusting,
       ...(upTo !== null && { upTo: at(upTo) }),
@@ -144,24 +148,24 @@ const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown
   replayLogs: ({ module, attempt }, { files, unwritten, last, isLoaded }) => {
     const folder = new ListedFiles(attempt, files, {}, unwritten);
     const data = fuzzyData(2 * last, 0);
-    attempt.did(`replayLogs(files, …) onto a snapshot of 0x${(2 * last).toString(16)}`);
-    const silent = { applied() {} };
+    attempt.record(`replayLogs(files, …) onto a snapshot of 0x${(2 * last).toString(16)}`);
+    const silent = { onTxnApplied() {} };
     // What is in the logs is the business of other gaps.
-    const taker = new module.Replay(data, isLoaded, silent);
+    const taker = new module.LogReplay(data, isLoaded, silent);
     const taken: string[] = [];
     taker.add = (_transaction, path) => void taken.push(path);
     module.replayLogs(folder, taker);
     return { 'logs that were read': folder.read, 'those whose transactions were given to the replay': taken };
   },
-  checkEndIsThere: ({ module, attempt }, { files, last }) => {
+  checkLogCoversSkippedSnapshots: ({ module, attempt }, { files, last }) => {
     const passedOver = files
       .filter((name) => name.startsWith('snapshot'))
       .map(snapshot)
       .reverse();
-    attempt.did(
-      `checkEndIsThere(settings, [${passedOver.map(({ name }) => name).join(', ')}], 0x${(2 * last).toString(16)})`,
+    attempt.record(
+      `checkLogCoversSkippedSnapshots(settings, [${passedOver.map(({ name }) => name).join(', ')}], 0x${(2 * last).toString(16)})`,
     );
-    module.checkEndIsThere(SETTINGS, passedOver, at(2 * last));
+    module.checkLogCoversSkippedSnapshots(SETTINGS, passedOver, at(2 * last));
     return 'nothing is missing';
   },
 };
@@ -170,9 +174,9 @@ function replay({ module, attempt }: Table, step: Step): unknown {
   const { last, ahead, isLoaded, upTo, first, count, missing, isNewEpoch } = step;
   const data = fuzzyData(isLoaded ? last : 0, isLoaded ? ahead : 0);
   const told: string[] = [];
-  const digests = { applied: (id: bigint) => void told.push(id.toString(16)) };
-  attempt.did(`the data are ${isLoaded ? `a snapshot of 0x${last}, with ${ahead} later transactions` : 'new'}`);
-  const replaying = new module.Replay(data, isLoaded, digests, upTo === null ? undefined : at(upTo));
+  const digests = { onTxnApplied: (id: bigint) => void told.push(id.toString(16)) };
+  attempt.record(`the data are ${isLoaded ? `a snapshot of 0x${last}, with ${ahead} later transactions` : 'new'}`);
+  const replaying = new module.LogReplay(data, isLoaded, digests, upTo === null ? undefined : at(upTo));
   const middle = first + Math.floor(count / 2);
   const ids = Array.from({ length: count }, (_, index) => {
     const id = first + index;
@@ -181,7 +185,7 @@ function replay({ module, attempt }: Table, step: Step): unknown {
   });
   let error = 'none';
   for (const transaction of ids.map((id): Transaction => txn(id))) {
-    attempt.did(
+    attempt.record(
       `replay.add(0x${transaction.header.zxid.toString(16)}: ${JSON.stringify(transaction.body.type)}, 'log.1')`,
     );
     try {

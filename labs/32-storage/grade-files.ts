@@ -15,7 +15,7 @@ import {
 } from '#20-data-files/file-names.js';
 import type { LoadedSnapshot, RecoverySettings } from '#32-storage/data-files.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import { applyTo, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
 export const SETTINGS: RecoverySettings = {
@@ -62,7 +62,7 @@ export function txn(id: number | bigint): Transaction {
  */
 export function fuzzyData(last: number, ahead: number): TreeAndSessions {
   const data = { tree: DataTree.fresh(SETTINGS), sessionTimeoutsMs: new Map<SessionId, number>() };
-  for (let id = 1; id <= last + ahead; id++) applyTo(data, txn(id));
+  for (let id = 1; id <= last + ahead; id++) applyTransaction(data, txn(id));
   data.tree.lastProcessedZxid = at(last);
   return data;
 }
@@ -81,14 +81,14 @@ export class ListedFiles {
   /** `log.5`, or `log.5 (the last)`, for each log that was read. */
   readonly read: string[] = [];
   readonly warnings: string[] = [];
-  private readonly attempt: Pick<Attempt, 'did'>;
+  private readonly attempt: Pick<Attempt, 'record'>;
   private readonly names: Set<string>;
   private readonly troubles: ReadonlyMap<string, Trouble>;
   private readonly unwritten: readonly string[];
 
   /** @param unwritten logs that a power cut has left, with nothing in them */
   constructor(
-    attempt: Pick<Attempt, 'did'>,
+    attempt: Pick<Attempt, 'record'>,
     names: readonly string[],
     troubles: Readonly<Record<string, Trouble>> = {},
     unwritten: readonly string[] = [],
@@ -101,7 +101,7 @@ export class ListedFiles {
       ...Object.entries(troubles).map(([name, trouble]) => `${name}: ${trouble}`),
       ...unwritten.map((name) => `${name}: nothing was written to it`),
     ];
-    attempt.did(`there are ${[...this.names].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`);
+    attempt.record(`there are ${[...this.names].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`);
   }
 
   get snapshots(): SnapshotFileName[] {
@@ -117,7 +117,7 @@ export class ListedFiles {
   }
 
   load({ name, zxid: last }: SnapshotFileName): LoadedSnapshot {
-    this.attempt.did(`files.load(${name})`);
+    this.attempt.record(`files.load(${name})`);
     const trouble = this.troubles.get(name);
     if (trouble === 'damaged') throw new RecoveryError(`${name} is damaged`);
     if (trouble === 'disk busy') throw new DiskError('EMFILE', name, 'too many open files');
@@ -125,13 +125,13 @@ export class ListedFiles {
   }
 
   removeUnwrittenLogs(): void {
-    this.attempt.did('files.removeUnwrittenLogs()');
+    this.attempt.record('files.removeUnwrittenLogs()');
     for (const name of this.unwritten) this.names.delete(name);
   }
 
   /** Each log has the transaction after which it is named. */
   replay({ name, zxid: first }: LogFileName, isLastLog: boolean, take: (txn: Transaction, path: string) => void): void {
-    this.attempt.did(`files.replay(${name}, ${isLastLog}, …)`);
+    this.attempt.record(`files.replay(${name}, ${isLastLog}, …)`);
     this.read.push(isLastLog ? `${name} (the last)` : name);
     take(txn(first), name);
   }

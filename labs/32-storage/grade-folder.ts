@@ -3,9 +3,9 @@
 import type { Disk, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import type { RecoverySettings } from '#32-storage/data-files.js';
-import { applyTo } from '#32-storage/tree-and-sessions.js';
-import { ReadOnlyDisk } from '#runtime/dry-run-disk.js';
-import { LOGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { applyTransaction } from '#32-storage/tree-and-sessions.js';
+import { DryRunDisk } from '#runtime/dry-run-disk.js';
+import { DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { inWords, SETTINGS, txn } from './grade-files.js';
 
 type Recover = typeof import('#32-storage/recovery.js').recover;
@@ -24,10 +24,10 @@ export class StoredFolder {
 
   /** Ten transactions, and snapshots after 0, 4 and 8. That of 4 was finished when 6 was done. */
   private static async make(): Promise<StoredFolder> {
-    const stored = new StoredData();
+    const stored = new DataDirFixture();
     const data = { tree: DataTree.fresh({ extendedTypes: true, digest: true }), sessionTimeoutsMs: new Map() };
     const apply = (from: number, to: number): void => {
-      for (const transaction of range(from, to)) applyTo(data, transaction);
+      for (const transaction of range(from, to)) applyTransaction(data, transaction);
     };
     const writeSnapshot = (): Promise<string> => stored.writeSnapshot(data.tree, data.sessionTimeoutsMs);
     await writeSnapshot();
@@ -51,7 +51,7 @@ export class StoredFolder {
 
   private constructor(disk: Disk) {
     this.disk = disk;
-    this.names = [SNAPSHOTS, LOGS].flatMap((folder) => disk.list(folder));
+    this.names = [SNAPSHOT_DIR, LOG_DIR].flatMap((folder) => disk.list(folder));
   }
 
   /** What a start finds, by the name of each thing. */
@@ -60,15 +60,15 @@ export class StoredFolder {
     gone: readonly string[],
     settings: Partial<RecoverySettings> = {},
   ): Readonly<Record<string, unknown>> {
-    const disk = new ReadOnlyDisk(this.disk);
-    for (const name of gone) disk.remove(`${name.startsWith('log') ? LOGS : SNAPSHOTS}/${name}`);
+    const disk = new DryRunDisk(this.disk);
+    for (const name of gone) disk.remove(`${name.startsWith('log') ? LOG_DIR : SNAPSHOT_DIR}/${name}`);
     let warnings = 0;
     const log: Log = { info() {}, warn: () => void warnings++, error() {} };
-    const folders = { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS, digest: true };
+    const folders = { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR, digest: true };
     const found = recover(disk, log, { ...SETTINGS, ...folders, ...settings });
-    const { replayed, lastTimeMs, lastSessions, digestsCompared, digestMismatches, isNew, isWhole } = found;
+    const { replayed, lastTimeMs, lastSessions, digestsCompared, digestMismatches, isNew, isComplete } = found;
     return {
-      ...{ 'the data': inWords(found), 'how many were replayed': replayed, warnings, isNew, isWhole },
+      ...{ 'the data': inWords(found), 'how many were replayed': replayed, warnings, isNew, isWhole: isComplete },
       ...{ lastTimeMs, lastSessions: [...lastSessions].map(String), digestsCompared, digestMismatches },
     };
   }

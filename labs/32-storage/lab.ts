@@ -23,7 +23,7 @@ export default defineLab({
       hints: [
         'Write down some numbers as they may follow each other: 5 and 6, 5 and 5, 5 and 7. Which of them is an error?',
         'The epoch is `zxid >> 32n`. A new leader counts from 1 again.',
-        '`dueZxid` of chapter 20 says which number should come. Is a smaller one an error?',
+        '`expectedNextZxid` of chapter 20 says which number should come. Is a smaller one an error?',
       ],
     },
     {
@@ -31,7 +31,7 @@ export default defineLab({
       title: 'A transaction, once more',
       hints: [
         '`firstZxid` and `upTo` say what is to be repeated. Two of the fields are about the others as well.',
-        '`applyTo` does what a transaction says. It tells of errors by its result, and here that is not worth a look. Why?',
+        '`applyTransaction` does what a transaction says. It tells of errors by its result, and here that is not worth a look. Why?',
         'Look for the gap before the transaction changes what the data have.',
       ],
     },
@@ -55,9 +55,9 @@ export default defineLab({
       id: '32.6',
       title: 'All of it together',
       hints: [
-        'The parts are there: `loadNewest`, `Replay`, `replayLogs` and `checkEndIsThere`, in this order.',
+        'The parts are there: `loadNewestSnapshot`, `LogReplay`, `replayLogs` and `checkLogCoversSkippedSnapshots`, in this order.',
         'Whether there are logs has to be asked before the replay: it removes those in which nothing was ever written.',
-        'For `isWhole`, compare the zxid in the digest of the snapshot with the last transaction that is there.',
+        'For `isComplete`, compare the zxid in the digest of the snapshot with the last transaction that is there.',
       ],
     },
   ],

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { GradeResult } from './grading/result.js';
-import { allLabs, copyWorkspace, type Lab, labNamed, project, type Workspace } from './project.node.js';
+import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
 
 // Each test grades, some a class of files; what watches a learner's file may take minutes until it speaks.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
@@ -16,10 +16,10 @@ let workspace: Workspace & Disposable;
 let answer: string;
 
 beforeAll(async () => {
-  const labs = await allLabs();
-  lab = labNamed(labs, '11');
+  const labs = await loadLabs();
+  lab = findLab(labs, '11');
   workspace = copyWorkspace(labs);
-  cpSync(join(project, 'solutions'), workspace.path('solutions'), { recursive: true });
+  cpSync(join(projectRoot, 'solutions'), workspace.path('solutions'), { recursive: true });
   answer = readFileSync(workspace.referenceFile(lab), 'utf8');
 });
 afterAll(() => workspace[Symbol.dispose]());
@@ -310,7 +310,7 @@ test('a class is graded to CSV and JSON, and the files of the teacher stay as th
 
 test('the autograder grades in an empty folder, with seeds that nobody is told', async () => {
   writeFileSync(workspace.path('seeds.txt'), '424242\n');
-  cpSync(join(project, 'package-lock.json'), workspace.path('package-lock.json'));
+  cpSync(join(projectRoot, 'package-lock.json'), workspace.path('package-lock.json'));
   const { out } = await run([
     'autograder',
     '11',

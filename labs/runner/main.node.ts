@@ -7,27 +7,27 @@
  *     npm run lab 11 -- --check u3   flags come after --
  */
 import { CommanderError } from 'commander';
-import { swallowedFlags } from './commands/npm-flags.js';
-import { initialCwdLab, isLabName, normalize, programOf, VERB_FLAGS } from './commands/program.node.js';
-import { allLabs, LabError, ownWorkspace } from './project.node.js';
-import { endWithReader, terminalPaint } from './report/terminal.node.js';
+import { explainSwallowedFlags } from './commands/npm-flags.js';
+import { COMMAND_FLAGS, createProgram, initialCwdLab, isLabName, normalizeArgs } from './commands/program.node.js';
+import { LabError, loadLabs, projectWorkspace } from './project.node.js';
+import { exitOnBrokenPipe, terminalTheme } from './report/terminal.node.js';
 import { wrap } from './report/theme.js';
 import { lastLab } from './workspace/progress.node.js';
 
-endWithReader();
+exitOnBrokenPipe();
 try {
-  const labs = await allLabs();
+  const labs = await loadLabs();
   const args = process.argv.slice(2);
-  const here = initialCwdLab(labs);
-  const lab = here ?? lastLab(ownWorkspace, labs);
-  const known = { isLab: (word: string) => isLabName(labs, word), lab: lab && String(Number(lab.number)) };
-  const swallowed = swallowedFlags(VERB_FLAGS, args, process.env, known);
+  const cwdLab = initialCwdLab(labs);
+  const lab = cwdLab ?? lastLab(projectWorkspace, labs);
+  const hints = { isLab: (arg: string) => isLabName(labs, arg), lab: lab && String(Number(lab.number)) };
+  const swallowed = explainSwallowedFlags(COMMAND_FLAGS, args, process.env, hints);
   if (swallowed !== null) throw new LabError(swallowed);
-  const program = programOf(labs);
-  await program.parseAsync(normalize(args, labs, here), { from: 'user' });
+  const program = createProgram(labs);
+  await program.parseAsync(normalizeArgs(args, labs, cwdLab), { from: 'user' });
 } catch (error) {
   if (error instanceof LabError) {
-    const { width } = terminalPaint({}, process.stderr).terminal;
+    const { width } = terminalTheme({}, process.stderr).terminal;
     console.error(`\n${wrap(error.message, width, false).join('\n')}`);
   } else if (!(error instanceof CommanderError)) throw error;
   process.exitCode = error instanceof CommanderError && error.exitCode === 0 ? 0 : 2;

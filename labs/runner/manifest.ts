@@ -12,14 +12,14 @@ export interface LabManifest {
   /** Numbers of labs, or of chapters, that help: `04`. */
   readonly after: readonly string[];
   /** In the order of the text. */
-  readonly gaps: readonly GapText[];
+  readonly gaps: readonly GapInfo[];
   /** The sum of all checks; `npm run labs:verify` makes sure of it. */
   readonly points: number;
   /** Whether the file is a part of the client: then no server has it in it. */
-  readonly isOfClient?: boolean;
+  readonly isClientSide?: boolean;
 }
 
-export interface GapText {
+export interface GapInfo {
   readonly id: string;
   readonly title: string;
   /** From a nudge to nearly the answer. */

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 import type { GradeResult } from './grading/result.js';
-import { allLabs, copyWorkspace, labNamed, readText } from './project.node.js';
+import { copyWorkspace, findLab, loadLabs, readText } from './project.node.js';
 
 const home = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
 for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, home);
-const labs = await allLabs();
+const labs = await loadLabs();
 const workspace = copyWorkspace(labs);
 afterAll(() => {
   vi.unstubAllEnvs();
@@ -23,7 +23,7 @@ const withCrlf = (text: string): string => text.replaceAll('\n', '\r\n');
 const withBom = (text: string): string => `\ufeff${withCrlf(text)}`;
 
 test('the answer to lab 5 passes with a BOM and CRLF, in a checkout with CRLF', async () => {
-  const lab = labNamed(labs, '5');
+  const lab = findLab(labs, '5');
   for (const directory of ['zookeeper', 'records'].map((name) => workspace.path('chapters/05-jute', name))) {
     for (const path of readdirSync(directory).map((name) => join(directory, name))) {
       writeFileSync(path, (path.endsWith('.jute') ? withBom : withCrlf)(readText(path)));
@@ -35,7 +35,7 @@ test('the answer to lab 5 passes with a BOM and CRLF, in a checkout with CRLF', 
 });
 
 test("an exception is reported with its line in the learner's file", async () => {
-  const lab = labNamed(labs, '0');
+  const lab = findLab(labs, '0');
   const starter = readText(workspace.starterFile(lab));
   const lines = starter.replace(/throw new Error\(.*\);/g, "throw new RangeError('oops');").split('\n');
   writeFileSync(workspace.learnerFile(lab), withBom(lines.join('\n')));
@@ -46,7 +46,7 @@ test("an exception is reported with its line in the learner's file", async () =>
 });
 
 test('a submission in UTF-16 gets full marks', async () => {
-  const lab = labNamed(labs, '0');
+  const lab = findLab(labs, '0');
   const submissions = join(home, 'class');
   mkdirSync(submissions);
   writeFileSync(join(submissions, 'Jürgen.ts'), withBom(readText(workspace.referenceFile(lab))), 'utf16le');

@@ -26,7 +26,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { LabManifest } from './manifest.js';
 
 /** Where this program is part of. */
-export const project = resolve(fileURLToPath(new URL('../..', import.meta.url)));
+export const projectRoot = resolve(fileURLToPath(new URL('../..', import.meta.url)));
 
 /** Something is not as it has to be; the message says what, where, and how to mend it. No stack is shown. */
 export class LabError extends Error {
@@ -67,15 +67,15 @@ export class Workspace {
   labFile({ folder }: Lab, name: string): string {
     return this.path('labs', folder, name);
   }
-  solutionFolder({ folder }: Lab): string {
+  solutionDir({ folder }: Lab): string {
     return this.path('solutions', folder);
   }
 }
 
-export const ownWorkspace = new Workspace(project);
+export const projectWorkspace = new Workspace(projectRoot);
 
 /** The labs, in their order. */
-export async function allLabs(root = project): Promise<Lab[]> {
+export async function loadLabs(root = projectRoot): Promise<Lab[]> {
   const folders = readdirSync(join(root, 'labs')).filter((name) => existsSync(join(root, 'labs', name, 'lab.ts')));
   return Promise.all(folders.sort().map((folder) => loadLab(root, folder)));
 }
@@ -84,12 +84,12 @@ export async function allLabs(root = project): Promise<Lab[]> {
  * @param name `11`, `session-buckets`, or `11-session-buckets`; `4` is `04`
  * @throws {LabError} there is none of that name
  */
-export function labNamed(labs: readonly Lab[], name: string): Lab {
+export function findLab(labs: readonly Lab[], name: string): Lab {
   const number = /^\d+$/.test(name) ? name.padStart(2, '0') : name;
   const lab = labs.find(({ folder }) => folder === name || folder.startsWith(`${number}-`) || folder.slice(3) === name);
   if (lab) return lab;
-  const known = labs.map((each) => `${each.number} (${each.manifest.title})`).join(', ');
-  throw new LabError(`There is no lab "${name}". There are: ${known}.`);
+  const available = labs.map((each) => `${each.number} (${each.manifest.title})`).join(', ');
+  throw new LabError(`There is no lab "${name}". There are: ${available}.`);
 }
 
 async function loadLab(root: string, folder: string): Promise<Lab> {
@@ -105,24 +105,24 @@ async function loadLab(root: string, folder: string): Promise<Lab> {
 }
 
 /** What a copy needs to run a lab. */
-const COPIED = ['chapters', 'labs', 'package.json', 'tsconfig.json'] as const;
+const COPIED_PATHS = ['chapters', 'labs', 'package.json', 'tsconfig.json'] as const;
 
 /** In labs/, for what the runner remembers about the learner. */
-export const PROGRESS_FOLDER = '.progress';
+export const PROGRESS_DIR = '.progress';
 
 /**
  * Makes a copy of the project in which a file can be graded without touching anybody's work. Packages are linked, the
  * rest is copied; files of learners stay behind.
  */
-export function copyWorkspace(labs: readonly Lab[], from = project): Workspace & Disposable {
+export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspace & Disposable {
   // Stack traces name real paths, and the temporary directory of macOS is behind a symbolic link.
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'zoowalk-lab-')));
-  const own = new Workspace(from);
-  const learnerFiles = new Set(labs.map((lab) => own.learnerFile(lab)));
-  for (const name of COPIED) {
+  const source = new Workspace(from);
+  const learnerFiles = new Set(labs.map((lab) => source.learnerFile(lab)));
+  for (const name of COPIED_PATHS) {
     cpSync(join(from, name), join(root, name), {
       recursive: true,
-      filter: (path) => !learnerFiles.has(path) && basename(path) !== PROGRESS_FOLDER,
+      filter: (path) => !learnerFiles.has(path) && basename(path) !== PROGRESS_DIR,
     });
   }
   symlinkSync(join(from, 'node_modules'), join(root, 'node_modules'), 'junction');
@@ -138,15 +138,15 @@ export function readText(path: string): string {
 
 export function readWithLineEndings(path: string): string {
   const bytes = readFileSync(path);
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  return new TextDecoder(detectEncoding(bytes)).decode(bytes);
 }
 
 /** By the byte order mark. Windows PowerShell writes UTF-16 when output is redirected to a file. */
-export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function detectEncoding([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-export function makeFolder(path: string): void {
+export function ensureDir(path: string): void {
   mkdirSync(path, { recursive: true });
 }

@@ -2,14 +2,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { growthText, medianOf, slopeOf } from './checks/bench-checks.js';
-import { csvLine } from './classroom/csv.js';
+import { formatGrowth, logLogSlope, median } from './checks/bench-checks.js';
+import { formatCsvLine } from './classroom/csv.js';
 import { readSeeds } from './classroom/seeds.node.js';
 import { findSubmissions, type MissingSubmission } from './classroom/submissions.node.js';
-import { swallowedFlags } from './commands/npm-flags.js';
-import { normalize } from './commands/program.node.js';
+import { explainSwallowedFlags } from './commands/npm-flags.js';
+import { normalizeArgs } from './commands/program.node.js';
 import type { Lab } from './project.node.js';
-import { show } from './report/format-value.js';
+import { formatValue } from './report/format-value.js';
 import { wrap } from './report/theme.js';
 
 const lab = (number: string, folder: string, file: string): Lab => ({
@@ -63,16 +63,18 @@ describe('what people type', () => {
     [['--help'], ['--help']],
     [['doctor'], ['doctor']],
   ])('%j means %j', (args, expected) => {
-    expect(normalize(args, LABS, null)).toEqual(expected);
+    expect(normalizeArgs(args, LABS, null)).toEqual(expected);
   });
 
   test("in a lab's folder it is that lab", () => {
-    expect(normalize([], LABS, LABS[1] as Lab)).toEqual(['run', '11']);
-    expect(normalize(['doctor'], LABS, LABS[1] as Lab)).toEqual(['doctor']);
+    expect(normalizeArgs([], LABS, LABS[1] as Lab)).toEqual(['run', '11']);
+    expect(normalizeArgs(['doctor'], LABS, LABS[1] as Lab)).toEqual(['doctor']);
   });
 
   test('a number that no lab has is named, with those that there are', () => {
-    expect(() => normalize(['77'], LABS, null)).toThrow('There is no lab "77". There are: 04 (04-serialization), 11');
+    expect(() => normalizeArgs(['77'], LABS, null)).toThrow(
+      'There is no lab "77". There are: 04 (04-serialization), 11',
+    );
   });
 });
 
@@ -95,26 +97,26 @@ describe('flags that npm keeps for itself', () => {
     [['doctor'], ['json'], '-- doctor --json'],
     [['s4'], ['check'], 'NN -- --check s4'],
   ])('%j and %j: npm run lab %s', (args, flags, command) => {
-    expect(swallowedFlags(all, args, took(...flags), known)).toContain(`\n    npm run lab ${command}\n`);
+    expect(explainSwallowedFlags(all, args, took(...flags), known)).toContain(`\n    npm run lab ${command}\n`);
   });
 
   test('without a lab it is that of the learner, and otherwise a placeholder', () => {
-    const said = swallowedFlags(all, ['s4'], took('check'), { ...known, lab: '11' });
+    const said = explainSwallowedFlags(all, ['s4'], took('check'), { ...known, lab: '11' });
     expect(said).toContain('npm kept --check for itself');
     expect(said).toContain('npm run lab 11 -- --check s4\n');
     expect(said).not.toContain('NN');
-    expect(swallowedFlags(all, ['s4'], took('check'), known)).toContain('NN is the number of the lab.');
+    expect(explainSwallowedFlags(all, ['s4'], took('check'), known)).toContain('NN is the number of the lab.');
   });
 
   test('a value that npm has kept, too, is repeated', () => {
-    expect(swallowedFlags(all, ['11'], { ...npm, npm_config_seed: '7' }, known)).toContain(
+    expect(explainSwallowedFlags(all, ['11'], { ...npm, npm_config_seed: '7' }, known)).toContain(
       'npm run lab 11 -- --seed 7\n',
     );
   });
 
   test('are none when nothing was taken, or npm is not there', () => {
-    expect(swallowedFlags(all, ['11'], npm, known)).toBeNull();
-    expect(swallowedFlags(all, ['11'], { npm_config_check: 'true' }, known)).toBeNull();
+    expect(explainSwallowedFlags(all, ['11'], npm, known)).toBeNull();
+    expect(explainSwallowedFlags(all, ['11'], { npm_config_check: 'true' }, known)).toBeNull();
   });
 });
 
@@ -126,15 +128,17 @@ test('words go to the next line, and keep the indentation', () => {
 });
 
 test('a value in CSV can hold anything, and is no formula', () => {
-  expect(csvLine(['a', 1, 'b,"c"', 'two\nlines', '=1+1'])).toBe(`a,1,"b,""c""","two\nlines",'=1+1\r\n`);
+  expect(formatCsvLine(['a', 1, 'b,"c"', 'two\nlines', '=1+1'])).toBe(`a,1,"b,""c""","two\nlines",'=1+1\r\n`);
 });
 
 test('a value is shown so that every character of it can be read', () => {
-  expect(show('w1 é € 💰')).toBe("'w1 é € 💰'");
-  expect(show('\u07ff\u0800')).toBe("'\\u07ff\\u0800'");
-  expect(show('a\u0301\u05d0\u200b\ufeff\u{10800}\ue000')).toBe("'a\\u0301\\u05d0\\u200b\\ufeff\\u{10800}\\ue000'");
-  expect(show({ name: '\u0000\ud83d\n' })).toBe("{ name: '\\x00\\ud83d\\n' }");
-  expect(show(['a'.repeat(40), 'b'.repeat(40)])).toBe(`[\n  '${'a'.repeat(40)}',\n  '${'b'.repeat(40)}'\n]`);
+  expect(formatValue('w1 é € 💰')).toBe("'w1 é € 💰'");
+  expect(formatValue('\u07ff\u0800')).toBe("'\\u07ff\\u0800'");
+  expect(formatValue('a\u0301\u05d0\u200b\ufeff\u{10800}\ue000')).toBe(
+    "'a\\u0301\\u05d0\\u200b\\ufeff\\u{10800}\\ue000'",
+  );
+  expect(formatValue({ name: '\u0000\ud83d\n' })).toBe("{ name: '\\x00\\ud83d\\n' }");
+  expect(formatValue(['a'.repeat(40), 'b'.repeat(40)])).toBe(`[\n  '${'a'.repeat(40)}',\n  '${'b'.repeat(40)}'\n]`);
 });
 
 test('seeds are numbers, however they are parted', () => {
@@ -209,26 +213,26 @@ test('when the lab is known, a file may have any name, and a folder without one 
 test('the slope of a power law is its power', () => {
   const sizes = [100, 400, 1600];
   expect(
-    slopeOf(
+    logLogSlope(
       sizes,
       sizes.map((size) => 3 * size),
     ),
   ).toBeCloseTo(1);
   expect(
-    slopeOf(
+    logLogSlope(
       sizes,
       sizes.map((size) => size ** 2 / 7),
     ),
   ).toBeCloseTo(2);
-  expect(slopeOf(sizes, [5, 5, 5])).toBeCloseTo(0);
+  expect(logLogSlope(sizes, [5, 5, 5])).toBeCloseTo(0);
 });
 
 test('a slope is told in times, not in powers', () => {
-  expect(growthText('sessions', 16, 1.13, 1.5)).toBe(
+  expect(formatGrowth('sessions', 16, 1.13, 1.5)).toBe(
     '16 times the sessions take 23 times the time; in proportion it would be 16 times, and up to 64 times is allowed',
   );
 });
 
 test('the median is in the middle', () => {
-  expect([medianOf([3, 1, 2]), medianOf([4, 1, 2, 3])]).toEqual([2, 2.5]);
+  expect([median([3, 1, 2]), median([4, 1, 2, 3])]).toEqual([2, 2.5]);
 });

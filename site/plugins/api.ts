@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { LoadContext, Plugin } from '@docusaurus/types';
 import { apiDirectory, chapters, project } from '../book';
 import { sourceUrl } from '../repository';
-import { codeOfChapter } from './code-map';
+import { chapterFiles } from './code-map';
 
 const OPTIONS = ['typedoc.json', 'typedoc.package.json'];
 
@@ -40,7 +40,7 @@ function indexPage(out: string): string {
     "What a program may rely on is [the package zoowalk](zoowalk.md). Everything else is the book's own code, file by file, and may change.",
   ];
   for (const { folder } of chapters) {
-    const files = codeOfChapter(folder).filter(({ name }) =>
+    const files = chapterFiles(folder).filter(({ name }) =>
       existsSync(join(out, folder, name.replace(/\.ts$/, '.md'))),
     );
     if (files.length === 0) continue;

@@ -29,9 +29,9 @@ export interface Counterpart {
 const cache = new Map<string, readonly CodeFile[]>();
 
 /** The files of a chapter, by name; nothing when it has no folder. */
-export function codeOfChapter(folder: string): readonly CodeFile[] {
-  const known = cache.get(folder);
-  if (known) return known;
+export function chapterFiles(folder: string): readonly CodeFile[] {
+  const cached = cache.get(folder);
+  if (cached) return cached;
   const root = join(project, 'chapters', folder);
   let names: string[] = [];
   try {
@@ -43,53 +43,54 @@ export function codeOfChapter(folder: string): readonly CodeFile[] {
     .map((name) => name.replaceAll('\\', '/'))
     .filter((name) => name.endsWith('.ts') && !/(^|\/)testing\//.test(name))
     .sort()
-    .map((name) => readCode(root, folder, name));
+    .map((name) => readCodeFile(root, folder, name));
   cache.set(folder, files);
   return files;
 }
 
-function readCode(root: string, folder: string, name: string): CodeFile {
+function readCodeFile(root: string, folder: string, name: string): CodeFile {
   const text = readFileSync(join(root, name), 'utf8');
   const source = parseSource(name, text);
-  const head = headOf(source);
-  const ofFile = head === null ? [] : [...head.matchAll(/@apache ([^\n]+)/g)].map((match) => match[1] ?? '');
+  const headerComment = headerCommentOf(source);
+  const fileTags =
+    headerComment === null ? [] : [...headerComment.matchAll(/@apache ([^\n]+)/g)].map((match) => match[1] ?? '');
   const counterparts = [
-    ...ofFile.flatMap(namesIn).map((apache) => ({ symbol: null, apache })),
+    ...fileTags.flatMap(splitNames).map((apache) => ({ symbol: null, apache })),
     ...source.statements.flatMap((statement) => counterpartsOf(statement, null)),
   ];
   return {
     path: `chapters/${folder}/${name}`,
     name,
-    summary: firstSentence(head ?? ''),
-    counterparts: counterparts.filter((one, index) => {
+    summary: firstSentence(headerComment ?? ''),
+    counterparts: counterparts.filter((counterpart, index) => {
       // The head's tag may also be found at the first declaration.
-      return counterparts.findIndex(({ apache }) => apache === one.apache) === index;
+      return counterparts.findIndex(({ apache }) => apache === counterpart.apache) === index;
     }),
     isTest: name.endsWith('.test.ts'),
   };
 }
 
 function counterpartsOf(node: ts.Node, outer: string | null): Counterpart[] {
-  const own = nameOf(node);
-  const name = own === null ? null : outer === null ? own : `${outer}.${own}`;
+  const ownName = nameOf(node);
+  const name = ownName === null ? null : outer === null ? ownName : `${outer}.${ownName}`;
   const counterparts =
     name === null
       ? []
       : tagValues(node, 'apache')
-          .flatMap(namesIn)
+          .flatMap(splitNames)
           .map((apache) => ({ symbol: name, apache }));
   const members = ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? [...node.members] : [];
   return [...counterparts, ...members.flatMap((member) => counterpartsOf(member, name))];
 }
 
-const namesIn = (list: string): string[] =>
+const splitNames = (list: string): string[] =>
   list
     .split(/,\s*/)
     .map((name) => name.trim())
     .filter((name) => name !== '');
 
 /** The comment that a file begins with, without its stars. */
-export function headOf(source: ts.SourceFile): string | null {
+export function headerCommentOf(source: ts.SourceFile): string | null {
   const range = ts.getLeadingCommentRanges(source.text, 0)?.[0];
   const text = range === undefined ? '' : source.text.slice(range.pos, range.end);
   if (!text.startsWith('/**')) return null;

@@ -13,16 +13,16 @@ import { project } from '../book';
 const COLUMNS = 78;
 
 /** By the text as it stands in the file. */
-const laidOut = new Map<string, string>();
+const formatted = new Map<string, string>();
 
 /** @param text a file of a chapter */
-export function layOut(text: string): string {
+export function formatForBook(text: string): string {
   // One start of the formatter for all files costs less than one for each that is cited.
-  if (!laidOut.has(text)) layOutChapters();
-  return laidOut.get(text) ?? text;
+  if (!formatted.has(text)) formatChapters();
+  return formatted.get(text) ?? text;
 }
 
-function layOutChapters(): void {
+function formatChapters(): void {
   const chapters = join(project, 'chapters');
   const copy = mkdtempSync(join(tmpdir(), 'zoowalk-site-'));
   try {
@@ -37,7 +37,7 @@ function layOutChapters(): void {
     });
     for (const name of readdirSync(chapters, { recursive: true, encoding: 'utf8' })) {
       if (!name.endsWith('.ts')) continue;
-      laidOut.set(readFileSync(join(chapters, name), 'utf8'), joinComments(readFileSync(join(copy, name), 'utf8')));
+      formatted.set(readFileSync(join(chapters, name), 'utf8'), joinComments(readFileSync(join(copy, name), 'utf8')));
     }
   } finally {
     rmSync(copy, { recursive: true, force: true });
@@ -49,11 +49,13 @@ export function joinComments(code: string): string {
   const lines: string[] = [];
   let isFenced = false;
   for (const line of code.split('\n')) {
-    const [, sign, text = ''] = COMMENT_LINE.exec(line) ?? [];
-    const [, signBefore, textBefore = ''] = COMMENT_LINE.exec(lines.at(-1) ?? '') ?? [];
+    const [, marker, text = ''] = COMMENT_LINE.exec(line) ?? [];
+    const [, previousMarker, previousText = ''] = COMMENT_LINE.exec(lines.at(-1) ?? '') ?? [];
     const isFence = text.startsWith('```');
-    const goesOn = /^\s/.test(text) ? POINT.test(textBefore) : !/^(\s|```)/.test(textBefore) && !POINT.test(text);
-    if (sign !== undefined && sign === signBefore && goesOn && !isFence && !isFenced) {
+    const continuesParagraph = /^\s/.test(text)
+      ? LIST_ITEM.test(previousText)
+      : !/^(\s|```)/.test(previousText) && !LIST_ITEM.test(text);
+    if (marker !== undefined && marker === previousMarker && continuesParagraph && !isFence && !isFenced) {
       lines.push(`${lines.pop()} ${text.trim()}`);
     } else {
       lines.push(line);
@@ -64,4 +66,4 @@ export function joinComments(code: string): string {
 }
 
 const COMMENT_LINE = /^(\s*(?:\*|\/\/)) (.*\S)$/;
-const POINT = /^(@|- |--|\d+\. |\|)/;
+const LIST_ITEM = /^(@|- |--|\d+\. |\|)/;

@@ -6,13 +6,13 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
 import { median } from '../../bench/report/statistics';
-import type { BenchResults, LockResult, Machine, Measured } from '../../bench/results';
-import { readFacts, readLeftOut } from '../../chapters/testing/harness/facts.node';
+import type { BenchResults, LockResult, Machine, MeasurementSeries } from '../../bench/results';
+import { readExcludedFacts, readFacts } from '../../chapters/testing/harness/facts.node';
 import { type ChapterCoverage, coverageByChapter, type Proof } from '../../chapters/testing/harness/facts-coverage';
 import { chapters, chapterUrl, project } from '../book';
 import { glossary, termId } from '../glossary';
 import { sourceUrl } from '../repository';
-import { codeOfChapter } from './code-map';
+import { chapterFiles } from './code-map';
 
 export interface CounterpartRow {
   readonly apache: string;
@@ -97,7 +97,7 @@ function contents(): ContentsData {
 function counterpartRows(): CounterpartRow[] {
   return chapters
     .flatMap(({ folder }) =>
-      codeOfChapter(folder)
+      chapterFiles(folder)
         .filter(({ isTest }) => !isTest)
         .flatMap(({ path, name, counterparts }) =>
           counterparts.map(({ symbol, apache }) => ({
@@ -115,9 +115,9 @@ function glossaryRows(): GlossaryRow[] {
   return [...glossary]
     .sort((a, b) => a.term.localeCompare(b.term))
     .map(({ term, meaning, chapter }) => {
-      const found = chapters.find(({ folder }) => folder === chapter);
-      if (found === undefined) throw new Error(`the glossary's ${term} names chapter ${chapter}, which there is not`);
-      const label = `${found.number} ${found.label}`;
+      const owner = chapters.find(({ folder }) => folder === chapter);
+      if (owner === undefined) throw new Error(`the glossary's ${term} names chapter ${chapter}, which there is not`);
+      const label = `${owner.number} ${owner.label}`;
       return { id: termId(term), term, meaning, chapter: { href: chapterUrl(chapter), label } };
     });
 }
@@ -130,7 +130,7 @@ function coverage(): ProofsData['coverage'] {
   const file = join(project, 'coverage', 'facts.json');
   if (!existsSync(file)) return null;
   const { proofs } = JSON.parse(readFileSync(file, 'utf8')) as { proofs: Proof[] };
-  return coverageByChapter(readFacts().values(), readLeftOut(), proofs).map((row) => ({
+  return coverageByChapter(readFacts().values(), readExcludedFacts(), proofs).map((row) => ({
     ...row,
     href: `${chapterUrl(row.chapter)}/facts`,
   }));
@@ -160,43 +160,44 @@ function results(): ProofsData['results'] {
 /** Medians of the rounds, one for each client. */
 function lockRows({ lock }: BenchResults): LockResult[] {
   if (!lock) return [];
-  return (lock.rounds[0] ?? []).map(({ client, count }, at) => {
-    const middle = (value: (result: LockResult) => number): number =>
-      median(lock.rounds.flatMap((round) => (round[at] ? [value(round[at])] : [])));
+  return (lock.rounds[0] ?? []).map(({ client, count }, index) => {
+    const medianOf = (value: (result: LockResult) => number): number =>
+      median(lock.rounds.flatMap((round) => (round[index] ? [value(round[index])] : [])));
     return {
       client,
       count,
-      seconds: middle(({ seconds }) => seconds),
-      requestsPerHandover: middle(({ requestsPerHandover }) => requestsPerHandover),
-      eventsPerHandover: middle(({ eventsPerHandover }) => eventsPerHandover),
+      seconds: medianOf(({ seconds }) => seconds),
+      requestsPerHandover: medianOf(({ requestsPerHandover }) => requestsPerHandover),
+      eventsPerHandover: medianOf(({ eventsPerHandover }) => eventsPerHandover),
     };
   });
 }
 
 /** What one idle session costs, and one watch. */
 function memoryRows(result: BenchResults): ResultRow[] {
-  return (['sessions', 'watches'] as const).flatMap((what) => {
-    const held = result.memory.map((ofServer) => ofServer[what]);
-    const [first] = held;
+  return (['sessions', 'watches'] as const).flatMap((kind) => {
+    const samples = result.memory.map((ofServer) => ofServer[kind]);
+    const [first] = samples;
     if (first === undefined) return [];
-    const name = `memory of each of ${first.count.toLocaleString('en')} ${what}`;
-    return [resultRow(result, { name, rounds: [held] }, 'B', ({ rssBytes, count }) => rssBytes / count)];
+    const name = `memory of each of ${first.count.toLocaleString('en')} ${kind}`;
+    return [resultRow(result, { name, rounds: [samples] }, 'B', ({ rssBytes, count }) => rssBytes / count)];
   });
 }
 
 function resultRow<Result>(
   { servers }: BenchResults,
-  { name, rounds }: Measured<Result>,
+  { name, rounds }: MeasurementSeries<Result>,
   unit: ResultRow['unit'],
   value: (result: Result) => number,
 ): ResultRow {
   const valuesOf = (server: 'ours' | 'apache'): number[] => {
-    const at = servers.indexOf(server);
-    return at === -1 ? [] : rounds.flatMap((round) => (round[at] === undefined ? [] : [value(round[at])]));
+    const index = servers.indexOf(server);
+    return index === -1 ? [] : rounds.flatMap((round) => (round[index] === undefined ? [] : [value(round[index])]));
   };
   const ours = valuesOf('ours');
   const apache = valuesOf('apache');
-  const ratios = ours.length === apache.length ? ours.map((mine, round) => mine / (apache[round] ?? Number.NaN)) : [];
+  const ratios =
+    ours.length === apache.length ? ours.map((ourValue, round) => ourValue / (apache[round] ?? Number.NaN)) : [];
   return {
     name,
     unit,

@@ -6,11 +6,11 @@ import type { VFile } from 'vfile';
 import { readFacts } from '../../chapters/testing/harness/facts.node';
 import { apiDirectory, chapterOf, chapterUrl, labs, project, projectPath } from '../book';
 import { sourceUrl } from '../repository';
-import { codeOfChapter } from './code-map';
+import { chapterFiles } from './code-map';
 import { element } from './element';
 
 /** What the component is handed, as JSON. */
-export interface ChapterFootData {
+export interface ChapterFooterData {
   readonly files: readonly {
     readonly name: string;
     readonly href: string;
@@ -23,14 +23,14 @@ export interface ChapterFootData {
   readonly labs: readonly { readonly href: string; readonly number: string }[];
 }
 
-export default function remarkChapterFoot() {
+export default function remarkChapterFooter() {
   return (tree: Root, page: VFile): void => {
     const path = projectPath(page.path);
     const chapter = chapterOf(path);
     if (chapter === null || path !== chapter.page) return;
-    const files = codeOfChapter(chapter.folder);
+    const files = chapterFiles(chapter.folder);
     const rows = [...readFacts().values()].filter((fact) => fact.chapter === chapter.folder).length;
-    const data: ChapterFootData = {
+    const data: ChapterFooterData = {
       files: files
         .filter(({ isTest }) => !isTest)
         .map(({ name, path: file, summary, counterparts }) => ({

@@ -4,20 +4,20 @@ import type { VFile } from 'vfile';
 import { chapterOf, chapters, chapterUrl, projectPath } from '../book';
 import { replaceInText } from './replace-in-text';
 
-const NUMBER = /\bchapter\s+\d\d\b|(?<=\bchapters\s(?:\d\d|,|and|or|to|\s)*)\b\d\d\b/gi;
-const NOT_IN = new Set(['link', 'linkReference', 'heading']);
+const CHAPTER_REFERENCE = /\bchapter\s+\d\d\b|(?<=\bchapters\s(?:\d\d|,|and|or|to|\s)*)\b\d\d\b/gi;
+const SKIPPED_NODE_TYPES = new Set(['link', 'linkReference', 'heading']);
 
 export default function remarkChapters() {
   return (tree: Root, page: VFile): void => {
     const path = projectPath(page.path);
-    const own = chapterOf(path);
-    replaceInText(tree, NUMBER, NOT_IN, ([words], { position }) => {
-      const number = words.slice(-2);
-      const chapter = chapters.find((one) => one.number === number);
+    const currentChapter = chapterOf(path);
+    replaceInText(tree, CHAPTER_REFERENCE, SKIPPED_NODE_TYPES, ([matchedText], { position }) => {
+      const number = matchedText.slice(-2);
+      const chapter = chapters.find((candidate) => candidate.number === number);
       if (chapter === undefined)
         throw new Error(`${path}, line ${position?.start.line}: there is no chapter ${number}`);
-      if (chapter === own) return null;
-      return { type: 'link', url: chapterUrl(chapter.folder), children: [{ type: 'text', value: words }] };
+      if (chapter === currentChapter) return null;
+      return { type: 'link', url: chapterUrl(chapter.folder), children: [{ type: 'text', value: matchedText }] };
     });
   };
 }

@@ -17,7 +17,7 @@ export default function remarkFacts() {
     const facts = allFacts();
     const path = projectPath(page.path);
     if (path.endsWith('/facts.md')) anchorRows(tree, facts);
-    replaceInText(tree, ID, NOT_IN, ([id], { position }) => {
+    replaceInText(tree, ID, SKIPPED_NODE_TYPES, ([id], { position }) => {
       const fact = facts.get(id);
       if (fact === undefined) {
         if (prefixes.has(prefixOf(id)))
@@ -25,24 +25,24 @@ export default function remarkFacts() {
         return null;
       }
       const since = fact.since === '' ? '' : ` (${fact.since})`;
-      const properties = { 'data-href': factUrl(fact), 'data-text': plain(fact.text) + since };
+      const properties = { 'data-href': factUrl(fact), 'data-text': stripMarkdown(fact.text) + since };
       return element('fact-ref', properties, [{ type: 'text', value: id }]);
     });
   };
 }
 
 /** In headings, a link would become part of the table of contents. */
-const NOT_IN = new Set(['link', 'linkReference', 'heading', 'fact-id']);
+const SKIPPED_NODE_TYPES = new Set(['link', 'linkReference', 'heading', 'fact-id']);
 
-let known: ReadonlyMap<string, Fact> | null = null;
+let cachedFacts: ReadonlyMap<string, Fact> | null = null;
 let prefixes: ReadonlySet<string> = new Set();
 
 function allFacts(): ReadonlyMap<string, Fact> {
-  if (known === null) {
-    known = readFacts();
-    prefixes = new Set([...known.keys()].map(prefixOf));
+  if (cachedFacts === null) {
+    cachedFacts = readFacts();
+    prefixes = new Set([...cachedFacts.keys()].map(prefixOf));
   }
-  return known;
+  return cachedFacts;
 }
 
 const prefixOf = (id: string): string => id.slice(0, id.indexOf('-'));
@@ -50,7 +50,7 @@ const prefixOf = (id: string): string => id.slice(0, id.indexOf('-'));
 export const factUrl = (fact: Fact): string => `${chapterUrl(fact.chapter)}/facts#${fact.id}`;
 
 /** A row as a text to hover: without the signs of Markdown. */
-function plain(markdown: string): string {
+function stripMarkdown(markdown: string): string {
   return markdown.replace(/\*\*|`/g, '').replace(/\[([^\]]*)\]\([^)]*\)/g, '$1');
 }
 

@@ -10,7 +10,7 @@ export default function remarkGlossary() {
   return (tree: Root, page: VFile): void => {
     if (!/^(chapters\/.*index\.mdx|labs\/)/.test(projectPath(page.path))) return;
     const seen = new Set<string>();
-    replaceInText(tree, WORDS, NOT_IN, ([word]) => {
+    replaceInText(tree, TERM_PATTERN, SKIPPED_NODE_TYPES, ([word]) => {
       const entry = definitions.get(word);
       if (entry === undefined || seen.has(entry.term)) return null;
       seen.add(entry.term);
@@ -20,7 +20,7 @@ export default function remarkGlossary() {
   };
 }
 
-const NOT_IN = new Set([
+const SKIPPED_NODE_TYPES = new Set([
   'link',
   'linkReference',
   'heading',
@@ -31,11 +31,11 @@ const NOT_IN = new Set([
 ]);
 
 const definitions = new Map(
-  glossary.flatMap((entry) => [entry.term, ...(entry.also ?? [])].map((word) => [word, entry])),
+  glossary.flatMap((entry) => [entry.term, ...(entry.aliases ?? [])].map((word) => [word, entry])),
 );
 
 /** Longer words first, so that "session time-out" is not found as "session". */
-const WORDS = new RegExp(
+const TERM_PATTERN = new RegExp(
   `\\b(${[...definitions.keys()].sort((a, b) => b.length - a.length).join('|')})(?![\\w-]|\\.\\w)`,
   'g',
 );

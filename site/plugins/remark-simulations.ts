@@ -15,7 +15,7 @@ const REGISTRIES = {
     symbol: 'electionScenarios',
   },
   ensemble: { path: 'chapters/simulator/player/ensemble-scenarios.ts', symbol: 'ensembleScenarios' },
-  parties: { path: 'chapters/simulator/player/protocol-scenarios.ts', symbol: 'partiesScenarios' },
+  parties: { path: 'chapters/simulator/player/protocol-scenarios.ts', symbol: 'protocolScenarios' },
 };
 
 export default function remarkSimulations() {
@@ -27,8 +27,8 @@ export default function remarkSimulations() {
       const kind = (['election', 'ensemble', 'parties'] as const).find(has) ?? 'server';
       const names = scenarioNames(kind);
       if (typeof scenario === 'string' && names.includes(scenario)) return;
-      const where = `${projectPath(page.path)}, line ${node.position?.start.line}`;
-      throw new Error(`${where}: there is no scenario ${String(scenario)}; there are ${names.join(', ')}`);
+      const location = `${projectPath(page.path)}, line ${node.position?.start.line}`;
+      throw new Error(`${location}: there is no scenario ${String(scenario)}; there are ${names.join(', ')}`);
     });
   };
 }
@@ -42,12 +42,13 @@ function isPanel(node: { readonly type: string }): node is Panel & { type: strin
   return node.type === 'mdxJsxFlowElement' && 'name' in node && node.name === 'Simulation';
 }
 
-const known = new Map<keyof typeof REGISTRIES, readonly string[]>();
+const namesCache = new Map<keyof typeof REGISTRIES, readonly string[]>();
 
 /** Read from the source, since the scenarios themselves belong into the reader's browser. */
 function scenarioNames(kind: keyof typeof REGISTRIES): readonly string[] {
   const { path, symbol } = REGISTRIES[kind];
-  const names = known.get(kind) ?? memberNames(parseSource(path, readFileSync(join(project, path), 'utf8')), symbol);
-  known.set(kind, names);
+  const names =
+    namesCache.get(kind) ?? memberNames(parseSource(path, readFileSync(join(project, path), 'utf8')), symbol);
+  namesCache.set(kind, names);
   return names;
 }

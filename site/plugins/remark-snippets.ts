@@ -15,15 +15,15 @@ import type { VFile } from 'vfile';
 import { project, projectPath } from '../book';
 import { sourceUrl } from '../repository';
 import { element } from './element';
-import { layOut } from './format-code';
-import { type CodeOfSymbol, codeOfSymbol, parseSource } from './source-symbols';
+import { formatForBook } from './format-code';
+import { extractSymbol, parseSource, type SymbolSource } from './source-symbols';
 
 export default function remarkSnippets() {
   return (tree: Root, page: VFile): void => {
     visit(tree, 'code', (node, index, parent) => {
-      const cited = citationOf(node.meta ?? '');
-      if (cited === null || parent === undefined || index === undefined) return;
-      parent.children[index] = snippet(node, cited, page);
+      const citation = parseCitation(node.meta ?? '');
+      if (citation === null || parent === undefined || index === undefined) return;
+      parent.children[index] = snippet(node, citation, page);
     });
   };
 }
@@ -33,32 +33,32 @@ interface Citation {
   readonly symbol: string;
 }
 
-function citationOf(meta: string): Citation | null {
+function parseCitation(meta: string): Citation | null {
   const file = /(?:^|\s)file=(\S+)/.exec(meta)?.[1];
   const symbol = /(?:^|\s)symbol=(\S+)/.exec(meta)?.[1];
   return file !== undefined && symbol !== undefined ? { file, symbol } : null;
 }
 
 function snippet(node: Code, { file, symbol }: Citation, page: VFile): RootContent {
-  const where = `${projectPath(page.path)}, line ${node.position?.start.line}`;
-  if (node.value.trim() !== '') throw new Error(`${where}: the fence cites ${symbol}, so it must be empty`);
+  const location = `${projectPath(page.path)}, line ${node.position?.start.line}`;
+  if (node.value.trim() !== '') throw new Error(`${location}: the fence cites ${symbol}, so it must be empty`);
   const path = projectPath(join(dirname(page.path), file));
-  if (!existsSync(join(project, path))) throw new Error(`${where}: there is no ${path}`);
+  if (!existsSync(join(project, path))) throw new Error(`${location}: there is no ${path}`);
   const text = readFileSync(join(project, path), 'utf8');
-  let found: CodeOfSymbol;
-  let shown: CodeOfSymbol;
+  let original: SymbolSource;
+  let formatted: SymbolSource;
   try {
-    found = codeOfSymbol(parseSource(path, text), symbol);
-    shown = codeOfSymbol(parseSource(path, layOut(text)), symbol);
+    original = extractSymbol(parseSource(path, text), symbol);
+    formatted = extractSymbol(parseSource(path, formatForBook(text)), symbol);
   } catch (error) {
-    throw new Error(`${where}: ${error instanceof Error ? error.message : error}`);
+    throw new Error(`${location}: ${error instanceof Error ? error.message : error}`);
   }
   return element('code-snippet', {
-    'data-code': shown.code,
-    'data-answer': shown.gaps.length === 0 ? '' : shown.answer,
+    'data-code': formatted.code,
+    'data-answer': formatted.gaps.length === 0 ? '' : formatted.answer,
     'data-symbol': symbol,
     'data-path': path,
-    'data-href': sourceUrl(path, found.fromLine, found.toLine),
-    'data-gaps': found.gaps.join(' '),
+    'data-href': sourceUrl(path, original.fromLine, original.toLine),
+    'data-gaps': original.gaps.join(' '),
   });
 }

@@ -4,29 +4,29 @@ import { SKIP, visit } from 'unist-util-visit';
 
 /**
  * @param pattern with the flag g
- * @param notIn types of nodes that are left as they are
- * @param instead null: the words stay
+ * @param skippedTypes types of nodes that are left as they are
+ * @param replacer null: the words stay
  */
 export function replaceInText(
   tree: Root,
   pattern: RegExp,
-  notIn: ReadonlySet<string>,
-  instead: (match: RegExpExecArray, text: Text) => PhrasingContent | null,
+  skippedTypes: ReadonlySet<string>,
+  replacer: (match: RegExpExecArray, text: Text) => PhrasingContent | null,
 ): void {
   visit(tree, (node, index, parent) => {
-    if (notIn.has(node.type)) return SKIP;
+    if (skippedTypes.has(node.type)) return SKIP;
     if (node.type !== 'text' || parent === undefined || index === undefined) return undefined;
     const pieces: PhrasingContent[] = [];
-    let at = 0;
+    let offset = 0;
     for (const match of node.value.matchAll(pattern)) {
-      const piece = instead(match, node);
+      const piece = replacer(match, node);
       if (piece === null) continue;
-      if (match.index > at) pieces.push({ type: 'text', value: node.value.slice(at, match.index) });
+      if (match.index > offset) pieces.push({ type: 'text', value: node.value.slice(offset, match.index) });
       pieces.push(piece);
-      at = match.index + match[0].length;
+      offset = match.index + match[0].length;
     }
     if (pieces.length === 0) return undefined;
-    if (at < node.value.length) pieces.push({ type: 'text', value: node.value.slice(at) });
+    if (offset < node.value.length) pieces.push({ type: 'text', value: node.value.slice(offset) });
     parent.children.splice(index, 1, ...pieces);
     return index + pieces.length;
   });

@@ -6,7 +6,7 @@
  */
 import ts from 'typescript';
 
-export interface CodeOfSymbol {
+export interface SymbolSource {
   /** With `// You write this in lab 15.2.` where a gap is. */
   readonly code: string;
   /** With our answer in each gap. */
@@ -23,7 +23,7 @@ export class MissingSymbolError extends Error {
 }
 
 /** @throws {MissingSymbolError} when the file does not have it; the message names what it has */
-export function codeOfSymbol(source: ts.SourceFile, symbol: string): CodeOfSymbol {
+export function extractSymbol(source: ts.SourceFile, symbol: string): SymbolSource {
   const nodes = declarationsOf(source, symbol);
   const first = nodes[0];
   const last = nodes.at(-1);
@@ -32,8 +32,8 @@ export function codeOfSymbol(source: ts.SourceFile, symbol: string): CodeOfSymbo
   }
   const holes = nodes.map(holesIn);
   return {
-    code: nodes.map((node, index) => cutOut(source, node, holes[index])).join('\n\n'),
-    answer: nodes.map((node) => cutOut(source, node)).join('\n\n'),
+    code: nodes.map((node, index) => extractText(source, node, holes[index])).join('\n\n'),
+    answer: nodes.map((node) => extractText(source, node)).join('\n\n'),
     fromLine: source.getLineAndCharacterOfPosition(first.getStart(source, true)).line + 1,
     toLine: source.getLineAndCharacterOfPosition(last.getEnd()).line + 1,
     gaps: holes.flat().map(({ gap }) => gap),
@@ -74,9 +74,9 @@ export function memberNames(source: ts.SourceFile, symbol: string): string[] {
 
 function declarationsOf(source: ts.SourceFile, symbol: string): ts.Node[] {
   const [outer = '', ...path] = symbol.split('.');
-  let found: ts.Node[] = source.statements.filter((statement) => nameOf(statement) === outer);
-  for (const name of path) found = found.flatMap(membersOf).filter((member) => memberName(member) === name);
-  return found;
+  let matches: ts.Node[] = source.statements.filter((statement) => nameOf(statement) === outer);
+  for (const name of path) matches = matches.flatMap(membersOf).filter((member) => memberName(member) === name);
+  return matches;
 }
 
 function membersOf(node: ts.Node): readonly ts.Node[] {
@@ -109,16 +109,16 @@ function namesIn(source: ts.SourceFile): string[] {
 
 // ------------------------------------------------------------------------------------------ cutting
 
-function cutOut(source: ts.SourceFile, node: ts.Node, holes: readonly Hole[] = []): string {
+function extractText(source: ts.SourceFile, node: ts.Node, holes: readonly Hole[] = []): string {
   const start = startOf(source, node);
   const end = node.getEnd();
   let text = '';
-  let at = start;
+  let offset = start;
   for (const hole of holes) {
-    text += source.text.slice(at, hole.from) + hole.instead;
-    at = hole.to;
+    text += source.text.slice(offset, hole.from) + hole.replacement;
+    offset = hole.to;
   }
-  text += source.text.slice(at, end);
+  text += source.text.slice(offset, end);
   const { character } = source.getLineAndCharacterOfPosition(start);
   return ts.isPropertyAssignment(node) || !ts.isStatement(node) ? dedent(text, character) : text;
 }
@@ -134,7 +134,7 @@ interface Hole {
   readonly gap: string;
   readonly from: number;
   readonly to: number;
-  readonly instead: string;
+  readonly replacement: string;
 }
 
 function holesIn(node: ts.Node): Hole[] {
@@ -151,7 +151,7 @@ function holesIn(node: ts.Node): Hole[] {
       gap,
       from: body.getStart(),
       to: body.getEnd(),
-      instead: `{\n${indentOf(inner)}  // You write this in lab ${gap}.\n${indentOf(inner)}}`,
+      replacement: `{\n${indentOf(inner)}  // You write this in lab ${gap}.\n${indentOf(inner)}}`,
     });
   };
   visit(node);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
 import { chapters, project } from '../book';
 import { repositoryUrl, sourceUrl } from '../repository';
-import { codeOfChapter } from './code-map';
+import { chapterFiles } from './code-map';
 
 export interface SourceData {
   /** From the project's folder on. */
@@ -34,6 +34,6 @@ export default function sources(): Plugin {
 }
 
 const sourcesOf = (folder: string): string[] =>
-  codeOfChapter(folder)
+  chapterFiles(folder)
     .filter(({ isTest }) => !isTest)
     .map(({ path }) => path);

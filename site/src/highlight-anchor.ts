@@ -4,13 +4,13 @@
  */
 import type { ClientModule } from '@docusaurus/types';
 
-const MARK = 'data-named';
+const TARGET_ATTRIBUTE = 'data-named';
 
-const places: ClientModule = {
+const highlightAnchor: ClientModule = {
   onRouteDidUpdate({ location: { hash } }) {
-    document.querySelector(`[${MARK}]`)?.removeAttribute(MARK);
-    document.getElementById(decodeURIComponent(hash.slice(1)))?.setAttribute(MARK, '');
+    document.querySelector(`[${TARGET_ATTRIBUTE}]`)?.removeAttribute(TARGET_ATTRIBUTE);
+    document.getElementById(decodeURIComponent(hash.slice(1)))?.setAttribute(TARGET_ATTRIBUTE, '');
   },
 };
 
-export default places;
+export default highlightAnchor;

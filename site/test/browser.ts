@@ -7,20 +7,20 @@ import { afterAll, beforeAll, describe, test } from 'vitest';
 import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers/peers.node.js';
 import { type StaticServer, serveDirectory } from './static-server.js';
 
-const built = fileURLToPath(new URL('../build', import.meta.url));
+const buildDirectory = fileURLToPath(new URL('../build', import.meta.url));
 const axeFile = fileURLToPath(new URL('../node_modules/axe-core/axe.min.js', import.meta.url));
 
 export const WIDE = { width: 1280, height: 860 };
 export const NARROW = { width: 390, height: 844 };
 
 /** Only there so that a hang is reported. */
-const GUARD_MS = 240_000;
+const HANG_TIMEOUT_MS = 240_000;
 
 export interface OpenOptions {
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly dark?: boolean;
   /** Simulations play by themselves. Default: as for those who have asked for less motion. */
-  readonly moves?: boolean;
+  readonly allowMotion?: boolean;
 }
 
 export interface Site {
@@ -32,8 +32,8 @@ let sharedSite: Site | undefined;
 
 /** Skipped where there is no browser, aloud; a failure where there has to be one. */
 export function describeSite(name: string, define: (site: Site) => void): void {
-  const isThere = peers.chromium.isInstalled() || peersAreRequired();
-  if (!isThere) {
+  const shouldRun = peers.chromium.isInstalled() || peersAreRequired();
+  if (!shouldRun) {
     test.skip(`${name} (no ${peers.chromium.title} here)`, () => {});
     return;
   }
@@ -49,8 +49,9 @@ function startSite(): Site {
   let server: StaticServer;
   beforeAll(async () => {
     assertInstalled(peers.chromium);
-    if (!existsSync(join(built, 'index.html'))) throw new Error('there is no site/build: npm run site:build first');
-    server = await serveDirectory(built);
+    if (!existsSync(join(buildDirectory, 'index.html')))
+      throw new Error('there is no site/build: npm run site:build first');
+    server = await serveDirectory(buildDirectory);
     // A browser that root starts has no sandbox; it sees nothing but our own pages.
     const args = ['--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])];
     // All visits share one tab of a temporary profile: a new context costs seconds of CPU time, and has no scripts cached.
@@ -62,33 +63,33 @@ function startSite(): Site {
     await server?.close();
   });
   return {
-    async visit(path, { viewport = WIDE, dark = false, moves = false }, use) {
+    async visit(path, { viewport = WIDE, dark = false, allowMotion = false }, use) {
       const page = tab;
       await page.setViewportSize(viewport);
       await page.emulateMedia({
         colorScheme: dark ? 'dark' : 'light',
-        reducedMotion: moves ? 'no-preference' : 'reduce',
+        reducedMotion: allowMotion ? 'no-preference' : 'reduce',
       });
-      page.setDefaultTimeout(GUARD_MS);
+      page.setDefaultTimeout(HANG_TIMEOUT_MS);
       // The first complaint ends the visit: what it has broken may never come, and would be waited for.
-      const complaint = new Promise<never>((_, reject) => {
-        const complain = (text: string): void => reject(new Error(`${path}: ${text}`));
+      const pageError = new Promise<never>((_, reject) => {
+        const fail = (text: string): void => reject(new Error(`${path}: ${text}`));
         page.on('console', (message) => {
-          if (message.type() === 'error') complain(message.text());
+          if (message.type() === 'error') fail(message.text());
         });
-        page.on('pageerror', (error) => complain(String(error.stack ?? error)));
+        page.on('pageerror', (error) => fail(String(error.stack ?? error)));
         page.on('requestfailed', (request) => {
-          const why = request.failure()?.errorText;
+          const reason = request.failure()?.errorText;
           // A page that is left gives up what it was still asking for.
-          if (why !== 'net::ERR_ABORTED') complain(`${request.url()} ${why}`);
+          if (reason !== 'net::ERR_ABORTED') fail(`${request.url()} ${reason}`);
         });
         page.on('request', (request) => {
           if (!request.url().startsWith(server.url) && !/^(data|blob):/.test(request.url())) {
-            complain(`asked somebody else: ${request.url()}`);
+            fail(`asked somebody else: ${request.url()}`);
           }
         });
       });
-      const visited = async (): Promise<void> => {
+      const runVisit = async (): Promise<void> => {
         await page.goto(server.url + path);
         await pageReady(page);
         await use(page);
@@ -96,7 +97,7 @@ function startSite(): Site {
         await page.evaluate(() => {});
       };
       try {
-        await Promise.race([visited(), complaint]);
+        await Promise.race([runVisit(), pageError]);
       } catch (error) {
         // Closing the tab also stops `use`, which may still be running. The browser exits without a tab.
         tab = await context.newPage();

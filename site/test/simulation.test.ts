@@ -1,7 +1,7 @@
 /** The world in the page: it is the code of the tests, and one can do with it what one likes. */
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { leaderDies } from '../../chapters/29-zab/scenarios/leader-crash.js';
+import { leaderCrash } from '../../chapters/29-zab/scenarios/leader-crash.js';
 import { ElectionRun } from '../../chapters/simulator/player/election-run.js';
 import { electionScenarios } from '../../chapters/simulator/player/election-scenarios.js';
 import { EnsembleRun } from '../../chapters/simulator/player/ensemble-run.js';
@@ -17,7 +17,7 @@ if (threeWorkers === undefined || fivePeers === undefined) throw new Error('a sc
 const expected = {
   server: await ScenarioRun.of(threeWorkers, { seed: 7 }),
   election: await ElectionRun.of(fivePeers, { seed: 15 }),
-  ensemble: await EnsembleRun.of(leaderDies, { seed: 7 }),
+  ensemble: await EnsembleRun.of(leaderCrash, { seed: 7 }),
 };
 
 async function panelOn(page: Page, scenario: string): Promise<Locator> {
@@ -83,7 +83,7 @@ describeSite('a simulation in the page', (site) => {
   });
 
   test('plays when it is seen, and waits for those who have asked for less motion', async () => {
-    await site.visit('/', { moves: true }, async (page) => {
+    await site.visit('/', { allowMotion: true }, async (page) => {
       const panel = await panelOn(page, 'three-workers');
       await panel.getByRole('slider', { name: 'Step' }).scrollIntoViewIfNeeded();
       await expect.poll(() => panel.locator('[data-outcome]').count()).toBe(1);
@@ -162,7 +162,7 @@ describeSite('an election in the page', (site) => {
       await panel.getByRole('button', { name: 'To the end' }).click();
       expect(await panel.locator('[data-outcome]').textContent()).toBe(run.outcome);
       expect(await panel.locator('[data-transcript]').textContent()).toBe(run.text());
-      const doings = run.frames.at(-1)?.servers.map(({ doing }) => doing);
+      const doings = run.frames.at(-1)?.servers.map(({ status }) => status);
       expect(await panel.locator('[class*="laneDoing_"]').allTextContents()).toEqual(doings);
     });
   });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { codeOfSymbol, parseSource } from '../plugins/source-symbols.js';
+import { extractSymbol, parseSource } from '../plugins/source-symbols.js';
 
 const SOURCE = `/** The head of the file. */
 import { a } from './a.js';
@@ -54,10 +54,10 @@ export const table = {
 `;
 
 const source = parseSource('queue.ts', SOURCE);
-const code = (symbol: string) => codeOfSymbol(source, symbol).code;
+const code = (symbol: string) => extractSymbol(source, symbol).code;
 
 test('a declaration, with its doc comment and its place', () => {
-  const found = codeOfSymbol(source, 'Queue.size');
+  const found = extractSymbol(source, 'Queue.size');
   expect(found.code).toBe('get size(): number {\n  return this.count;\n}');
   const line = SOURCE.split('\n').indexOf('  get size(): number {') + 1;
   expect([found.fromLine, found.toLine]).toEqual([line, line + 2]);
@@ -80,7 +80,7 @@ test('what an object has', () => {
 });
 
 test('a gap is folded, with the contract above it', () => {
-  const found = codeOfSymbol(source, 'Queue.take');
+  const found = extractSymbol(source, 'Queue.take');
   expect(found.gaps).toEqual(['11.3']);
   expect(found.code).toBe(
     '/**\n * Takes one out.\n *\n * @lab 11.3\n */\ntake(): string {\n  // You write this in lab 11.3.\n}',
@@ -90,7 +90,7 @@ test('a gap is folded, with the contract above it', () => {
 });
 
 test('a class with a gap in it is shown with the hole', () => {
-  const found = codeOfSymbol(source, 'Queue');
+  const found = extractSymbol(source, 'Queue');
   expect(found.gaps).toEqual(['11.3']);
   expect(found.code).toContain('  take(): string {\n    // You write this in lab 11.3.\n  }');
   expect(found.code).not.toContain("return 'x'");

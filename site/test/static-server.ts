@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, extname, join, normalize } from 'node:path';
 
-const TYPES: Readonly<Record<string, string>> = {
+const CONTENT_TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript',
   '.css': 'text/css',
@@ -21,17 +21,17 @@ export interface StaticServer {
 export async function serveDirectory(directory: string): Promise<StaticServer> {
   const server: Server = createServer((request, response) => {
     const { pathname, search } = new URL(request.url ?? '/', 'http://localhost');
-    const file = fileOf(directory, decodeURIComponent(pathname));
+    const file = resolveFile(directory, decodeURIComponent(pathname));
     if (file !== null && basename(file) === 'index.html' && !pathname.endsWith('/')) {
       response.writeHead(301, { location: `${pathname}/${search}` }).end();
       return;
     }
     response.statusCode = file === null ? 404 : 200;
-    const shown = file ?? join(directory, '404.html');
-    response.setHeader('content-type', TYPES[extname(shown)] ?? 'application/octet-stream');
+    const servedFile = file ?? join(directory, '404.html');
+    response.setHeader('content-type', CONTENT_TYPES[extname(servedFile)] ?? 'application/octet-stream');
     // Their names contain a hash of their content.
     if (file !== null && pathname.startsWith('/assets/')) response.setHeader('cache-control', 'max-age=3600');
-    createReadStream(shown).pipe(response);
+    createReadStream(servedFile).pipe(response);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
@@ -45,7 +45,7 @@ export async function serveDirectory(directory: string): Promise<StaticServer> {
   };
 }
 
-function fileOf(directory: string, path: string): string | null {
+function resolveFile(directory: string, path: string): string | null {
   const base = join(directory, normalize(path));
   if (!base.startsWith(directory)) return null;
   return [base, join(base, 'index.html')].find((file) => statSync(file, { throwIfNoEntry: false })?.isFile()) ?? null;

@@ -2,14 +2,14 @@
 
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
-import { ORDINARY_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 export const threeWorkers: Scenario = {
   title: "Who runs tonight's payout?",
-  about: 'Three workers try to create /payout/leader at the same time. One succeeds; the others watch the node.',
+  description: 'Three workers try to create /payout/leader at the same time. One succeeds; the others watch the node.',
   clients: ['w1', 'w2', 'w3'],
-  network: { ...ORDINARY_NETWORK, splitChance: 0, singleByteChance: 0 },
-  async play({ zoo, connect, say }) {
+  network: { ...DEFAULT_NETWORK, splitProbability: 0, singleByteProbability: 0 },
+  async run({ zoo, connect, narrate }) {
     await zoo.start();
     const workers = ['w1', 'w2', 'w3'];
     const clients = await Promise.all(workers.map(connect));
@@ -19,11 +19,11 @@ export const threeWorkers: Scenario = {
         const worker = workers[index] ?? '';
         try {
           await client.create('/payout/leader', worker, { mode: CreateMode.ephemeral });
-          say(worker, 'leads');
+          narrate(worker, 'leads');
           return [worker];
         } catch {
-          await client.exists('/payout/leader', { watch: () => say(worker, 'hears that the leader has changed') });
-          say(worker, 'waits');
+          await client.exists('/payout/leader', { watch: () => narrate(worker, 'hears that the leader has changed') });
+          narrate(worker, 'waits');
           return [];
         }
       }),

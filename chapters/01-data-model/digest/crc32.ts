@@ -16,19 +16,19 @@ export const CRC32_START = -1;
 export function updateCrc32(crc: number, bytes: Uint8Array, start: number, end: number): number {
   const t = TABLES;
   let c = crc;
-  let at = start;
-  for (const lastEight = end - 8; at <= lastEight; at += 8) {
+  let offset = start;
+  for (const lastEight = end - 8; offset <= lastEight; offset += 8) {
     c =
-      (t[1792 + ((c ^ (bytes[at] as number)) & 0xff)] as number) ^
-      (t[1536 + (((c >>> 8) ^ (bytes[at + 1] as number)) & 0xff)] as number) ^
-      (t[1280 + (((c >>> 16) ^ (bytes[at + 2] as number)) & 0xff)] as number) ^
-      (t[1024 + ((c >>> 24) ^ (bytes[at + 3] as number))] as number) ^
-      (t[768 + (bytes[at + 4] as number)] as number) ^
-      (t[512 + (bytes[at + 5] as number)] as number) ^
-      (t[256 + (bytes[at + 6] as number)] as number) ^
-      (t[bytes[at + 7] as number] as number);
+      (t[1792 + ((c ^ (bytes[offset] as number)) & 0xff)] as number) ^
+      (t[1536 + (((c >>> 8) ^ (bytes[offset + 1] as number)) & 0xff)] as number) ^
+      (t[1280 + (((c >>> 16) ^ (bytes[offset + 2] as number)) & 0xff)] as number) ^
+      (t[1024 + ((c >>> 24) ^ (bytes[offset + 3] as number))] as number) ^
+      (t[768 + (bytes[offset + 4] as number)] as number) ^
+      (t[512 + (bytes[offset + 5] as number)] as number) ^
+      (t[256 + (bytes[offset + 6] as number)] as number) ^
+      (t[bytes[offset + 7] as number] as number);
   }
-  for (; at < end; at++) c = (c >>> 8) ^ (t[(c ^ (bytes[at] as number)) & 0xff] as number);
+  for (; offset < end; offset++) c = (c >>> 8) ^ (t[(c ^ (bytes[offset] as number)) & 0xff] as number);
   return c;
 }
 
@@ -64,26 +64,26 @@ export function updateCrc32ByInts(crc: number, first: number, second: number): n
  */
 export function updateCrc32ByAscii(crc: number, text: string): number | null {
   let c = crc;
-  let all = 0;
-  let at = 0;
-  for (const lastEight = text.length - 8; at <= lastEight; at += 8) {
-    const c0 = text.charCodeAt(at);
-    const c1 = text.charCodeAt(at + 1);
-    const c2 = text.charCodeAt(at + 2);
-    const c3 = text.charCodeAt(at + 3);
-    const c4 = text.charCodeAt(at + 4);
-    const c5 = text.charCodeAt(at + 5);
-    const c6 = text.charCodeAt(at + 6);
-    const c7 = text.charCodeAt(at + 7);
-    all |= c0 | c1 | c2 | c3 | c4 | c5 | c6 | c7;
+  let combinedBits = 0;
+  let offset = 0;
+  for (const lastEight = text.length - 8; offset <= lastEight; offset += 8) {
+    const c0 = text.charCodeAt(offset);
+    const c1 = text.charCodeAt(offset + 1);
+    const c2 = text.charCodeAt(offset + 2);
+    const c3 = text.charCodeAt(offset + 3);
+    const c4 = text.charCodeAt(offset + 4);
+    const c5 = text.charCodeAt(offset + 5);
+    const c6 = text.charCodeAt(offset + 6);
+    const c7 = text.charCodeAt(offset + 7);
+    combinedBits |= c0 | c1 | c2 | c3 | c4 | c5 | c6 | c7;
     c = updateCrc32ByInts(c, (c0 << 24) | (c1 << 16) | (c2 << 8) | c3, (c4 << 24) | (c5 << 16) | (c6 << 8) | c7);
   }
-  for (; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    all |= unit;
+  for (; offset < text.length; offset++) {
+    const unit = text.charCodeAt(offset);
+    combinedBits |= unit;
     c = (c >>> 8) ^ (TABLES[(c ^ unit) & 0xff] as number);
   }
-  return all < 0x80 ? c : null;
+  return combinedBits < 0x80 ? c : null;
 }
 
 /** @returns the checksum as a signed int of 32 bits */
@@ -92,18 +92,18 @@ export const finishCrc32 = (crc: number): number => ~crc;
 const POLYNOMIAL = 0xedb88320;
 
 /** Table k says what a byte does to the checksum when k more bytes follow it. */
-const TABLES = makeTables();
+const TABLES = createTables();
 
-function makeTables(): Int32Array {
+function createTables(): Int32Array {
   const tables = new Int32Array(8 * 256);
   for (let byte = 0; byte < 256; byte++) {
     let c = byte;
     for (let bit = 0; bit < 8; bit++) c = (c & 1) === 1 ? (c >>> 1) ^ POLYNOMIAL : c >>> 1;
     tables[byte] = c;
   }
-  for (let at = 256; at < tables.length; at++) {
-    const before = tables[at - 256] as number;
-    tables[at] = (before >>> 8) ^ (tables[before & 0xff] as number);
+  for (let offset = 256; offset < tables.length; offset++) {
+    const previous = tables[offset - 256] as number;
+    tables[offset] = (previous >>> 8) ^ (tables[previous & 0xff] as number);
   }
   return tables;
 }

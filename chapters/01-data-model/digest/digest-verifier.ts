@@ -14,16 +14,16 @@ import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-dige
 import type { TxnDigest } from '#05-jute/records/txn.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 
-export class DigestCheck {
+export class DigestVerifier {
   /** How many digests were compared, and how many of them were others. */
   compared = 0;
   mismatches = 0;
   private readonly tree: DataTree;
   private readonly warn: (message: string) => void;
   /** What the snapshot says of itself, until the tree is exact. */
-  private awaited: ZxidDigest | null;
+  private snapshotDigest: ZxidDigest | null;
   /** The transaction that it names has not come yet. */
-  private isMissing: boolean;
+  private isSnapshotTxnMissing: boolean;
 
   /**
    * @param loaded the digest in the snapshot that the tree was loaded from; null when there was none
@@ -34,57 +34,57 @@ export class DigestCheck {
     this.warn = warn;
     // One from before the snapshot's own zxid is not of this tree: a new leader begins its epoch without a transaction.
     const isUsable = tree.digest !== null && loaded !== null && loaded.zxid >= tree.lastProcessedZxid;
-    this.awaited = isUsable && loaded.zxid !== 0n ? loaded : null;
-    this.isMissing = this.awaited !== null && this.awaited.zxid !== tree.lastProcessedZxid;
+    this.snapshotDigest = isUsable && loaded.zxid !== 0n ? loaded : null;
+    this.isSnapshotTxnMissing = this.snapshotDigest !== null && this.snapshotDigest.zxid !== tree.lastProcessedZxid;
   }
 
   /**
    * A transaction was applied.
-   * @param where what it was read from, for the message
+   * @param source what it was read from, for the message
    */
-  applied(zxid: Zxid, digest: TxnDigest | null, where: string): void {
+  onTxnApplied(zxid: Zxid, digest: TxnDigest | null, source: string): void {
     if (this.tree.digest === null) return;
-    if (this.awaited !== null) {
-      if (zxid === this.awaited.zxid) this.isMissing = false;
-      if (zxid <= this.awaited.zxid) return;
-      if (this.isMissing) {
-        this.warn(`${where}: the transaction 0x${hex(this.awaited.zxid)} that the snapshot names is missing`);
+    if (this.snapshotDigest !== null) {
+      if (zxid === this.snapshotDigest.zxid) this.isSnapshotTxnMissing = false;
+      if (zxid <= this.snapshotDigest.zxid) return;
+      if (this.isSnapshotTxnMissing) {
+        this.warn(`${source}: the transaction 0x${hex(this.snapshotDigest.zxid)} that the snapshot names is missing`);
       }
-      this.isExact();
+      this.endFuzzyRange();
     }
-    if (digest !== null) this.compare(zxid, digest.version, digest.treeDigest, where);
+    if (digest !== null) this.compare(zxid, digest.version, digest.treeDigest, source);
   }
 
   /** There are no more transactions to replay. */
   finish(): void {
-    const { awaited } = this;
-    if (awaited === null) return;
-    this.isExact();
-    if (!this.isMissing) {
-      this.compare(awaited.zxid, awaited.version, awaited.digest, 'the snapshot');
+    const { snapshotDigest } = this;
+    if (snapshotDigest === null) return;
+    this.endFuzzyRange();
+    if (!this.isSnapshotTxnMissing) {
+      this.compare(snapshotDigest.zxid, snapshotDigest.version, snapshotDigest.digest, 'the snapshot');
       return;
     }
     this.warn(
-      `the snapshot was finished after 0x${hex(awaited.zxid)}, but the transactions end at ` +
+      `the snapshot was finished after 0x${hex(snapshotDigest.zxid)}, but the transactions end at ` +
         `0x${hex(this.tree.lastProcessedZxid)}: some are missing, and the tree may hold half of what they did`,
     );
   }
 
   /** What was noted before is not: the tree was ahead. */
-  private isExact(): void {
-    this.awaited = null;
+  private endFuzzyRange(): void {
+    this.snapshotDigest = null;
     if (this.tree.digest !== null) this.tree.digest.history.length = 0;
   }
 
-  private compare(zxid: Zxid, version: number, expected: bigint, where: string): void {
+  private compare(zxid: Zxid, version: number, expected: bigint, source: string): void {
     if (version !== DIGEST_VERSION || this.tree.digest === null) return;
     this.compared++;
-    const found = this.tree.digest.value;
-    if (found === expected) return;
+    const actual = this.tree.digest.value;
+    if (actual === expected) return;
     this.mismatches++;
     if (this.mismatches > 1) return;
     this.warn(
-      `${where}: after the transaction 0x${hex(zxid)} the tree has the digest 0x${hex(found)}, but it should have ` +
+      `${source}: after the transaction 0x${hex(zxid)} the tree has the digest 0x${hex(actual)}, but it should have ` +
         `0x${hex(expected)}. This server's data are not what the server had that wrote them. Compare it with the others ` +
         'of its ensemble; it gets its data from the leader when its version-2 folders are moved away.',
     );

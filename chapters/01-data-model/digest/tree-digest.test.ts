@@ -5,7 +5,7 @@ import { applyTxn } from '#01-data-model/apply-txn.js';
 import { newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { CRC32_START, finishCrc32, updateCrc32 } from '#01-data-model/digest/crc32.js';
-import { DigestCheck } from '#01-data-model/digest/digest-verifier.js';
+import { DigestVerifier } from '#01-data-model/digest/digest-verifier.js';
 import { AdHash, nodeDigest } from '#01-data-model/digest/tree-digest.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -159,10 +159,10 @@ describe("a tree's digest", () => {
     const right = digest();
     tree.setData('/a', null, 0, zxid(1n), 5);
     tree.markChanged('/a');
-    tree.giveDigest('/a', tree.require('/a').digest ?? nodeDigest('/a', null, tree.require('/a')));
+    tree.setPrecalculatedDigest('/a', tree.require('/a').digest ?? nodeDigest('/a', null, tree.require('/a')));
     expect([digest(), wrong]).toEqual([right, []]);
-    tree.giveDigest('/a', 1);
-    tree.giveDigest('/none', 1);
+    tree.setPrecalculatedDigest('/a', 1);
+    tree.setPrecalculatedDigest('/none', 1);
     expect([digest(), wrong]).toEqual([right, ['/a']]);
   });
 
@@ -173,7 +173,7 @@ describe("a tree's digest", () => {
       [256n, 2],
     ]);
     const last = tree.digest?.history.at(-1);
-    for (let i = 300; i < 255 + 1024 * 128; i++) tree.digest?.transactionDone(zxid(BigInt(i)));
+    for (let i = 300; i < 255 + 1024 * 128; i++) tree.digest?.onTxnApplied(zxid(BigInt(i)));
     expect(tree.digest?.history[0]).toEqual(last);
     expect(tree.digest?.history).toHaveLength(1024);
     proves('DG-6');
@@ -187,16 +187,16 @@ describe("a tree's digest", () => {
 });
 
 describe('comparing', () => {
-  const check = (loaded: ConstructorParameters<typeof DigestCheck>[1] = null): DigestCheck =>
-    new DigestCheck(tree, loaded, (message) => warnings.push(message));
+  const check = (loaded: ConstructorParameters<typeof DigestVerifier>[1] = null): DigestVerifier =>
+    new DigestVerifier(tree, loaded, (message) => warnings.push(message));
 
   test('finds the first transaction that came out otherwise, and only counts the rest', () => {
     const digests = check();
     create('/a');
-    digests.applied(zxid(1n), { version: 2, treeDigest: digest() }, 'log.1');
+    digests.onTxnApplied(zxid(1n), { version: 2, treeDigest: digest() }, 'log.1');
     create('/b');
-    digests.applied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
-    digests.applied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
     expect([digests.compared, digests.mismatches, warnings.length]).toEqual([3, 2, 1]);
     expect(warnings[0]).toMatch(
       /^log\.1: after the transaction 0x2 the tree has the digest 0x\w+, .*should have 0x5\./,
@@ -206,9 +206,9 @@ describe('comparing', () => {
 
   test('leaves out what has no digest, or one of another kind', () => {
     const digests = check();
-    digests.applied(zxid(1n), null, 'log.1');
-    digests.applied(zxid(1n), { version: 1, treeDigest: 5n }, 'log.1');
-    digests.applied(zxid(1n), { version: 3, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(1n), null, 'log.1');
+    digests.onTxnApplied(zxid(1n), { version: 1, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(1n), { version: 3, treeDigest: 5n }, 'log.1');
     expect([digests.compared, warnings]).toEqual([0, []]);
   });
 
@@ -217,12 +217,12 @@ describe('comparing', () => {
     create('/b');
     tree.lastProcessedZxid = zxid(1n);
     const digests = check({ zxid: zxid(2n), version: 2, digest: 5n });
-    digests.applied(zxid(1n), { version: 2, treeDigest: 5n }, 'log.1');
-    digests.applied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(1n), { version: 2, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
     expect(digests.compared).toBe(0);
-    digests.applied(zxid(3n), { version: 2, treeDigest: digest() }, 'log.1');
+    digests.onTxnApplied(zxid(3n), { version: 2, treeDigest: digest() }, 'log.1');
     expect([digests.compared, digests.mismatches]).toEqual([1, 0]);
-    digests.applied(zxid(4n), { version: 2, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(4n), { version: 2, treeDigest: 5n }, 'log.1');
     expect(digests.mismatches).toBe(1);
     digests.finish();
     expect([digests.compared, warnings.length]).toEqual([2, 1]);
@@ -230,7 +230,7 @@ describe('comparing', () => {
   });
 
   test('is done with the digest of the snapshot, when no transaction comes after it', () => {
-    const whole = (loaded: { zxid: Zxid; digest: bigint }): DigestCheck => {
+    const whole = (loaded: { zxid: Zxid; digest: bigint }): DigestVerifier => {
       const digests = check({ ...loaded, version: 2 });
       digests.finish();
       return digests;
@@ -247,7 +247,7 @@ describe('comparing', () => {
   });
 
   test('tells that transactions are missing', () => {
-    check({ zxid: zxid(3n), version: 2, digest: 5n }).applied(zxid(4n), null, 'log.4');
+    check({ zxid: zxid(3n), version: 2, digest: 5n }).onTxnApplied(zxid(4n), null, 'log.4');
     expect(warnings).toEqual(['log.4: the transaction 0x3 that the snapshot names is missing']);
     check({ zxid: zxid(3n), version: 2, digest: 5n }).finish();
     expect(warnings[1]).toMatch(/^the snapshot was finished after 0x3, but the transactions end at 0x0/);
@@ -256,7 +256,7 @@ describe('comparing', () => {
   test('is not done when digests are switched off', () => {
     tree = DataTree.fresh({ extendedTypes: false, digest: false });
     const digests = check({ zxid: zxid(3n), version: 2, digest: 5n });
-    digests.applied(zxid(3n), { version: 2, treeDigest: 5n }, 'log.1');
+    digests.onTxnApplied(zxid(3n), { version: 2, treeDigest: 5n }, 'log.1');
     digests.finish();
     expect([digests.compared, warnings]).toEqual([0, []]);
   });

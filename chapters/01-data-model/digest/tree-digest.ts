@@ -6,7 +6,7 @@
  * so when a node changes, only that node has to be looked at: subtract what it was, add what it is. Not in it: the
  * lists that protect the nodes, and what lies below /zookeeper, where servers keep numbers of their own.
  *
- * A node that changes is only marked. What its digest is now may be known already (`give`): the first processor has
+ * A node that changes is only marked. What its digest is now may be known already (`setPrecalculated`): the first processor has
  * computed it to write it into the log. Otherwise it is computed when the tree's digest is asked for.
  *
  * Invariant: the sum holds the digest of each node that is in the tree and not marked, once.
@@ -42,9 +42,9 @@ export interface ZxidDigest {
 /** A power of two. */
 const HISTORY_INTERVAL = 128;
 const HISTORY_ENTRIES = 1024;
-const NOT_IN_DIGEST = '/zookeeper/';
+const EXCLUDED_PREFIX = '/zookeeper/';
 /** So many nodes may be marked before they are computed unasked. */
-const MAX_MARKED = 4096;
+const MAX_DIRTY_NODES = 4096;
 
 export class TreeDigest {
   /** The digests after every 128th transaction, oldest first: to find out when two servers parted. */
@@ -55,24 +55,24 @@ export class TreeDigest {
   fuzzyUntilZxid: Zxid = NO_ZXID;
 
   private readonly sum = new AdHash();
-  private readonly marked: DataNode[] = [];
+  private readonly dirtyNodes: DataNode[] = [];
 
   /** A node came into the tree. */
-  added(node: DataNode): void {
+  onNodeAdded(node: DataNode): void {
     node.digest = null;
-    this.mark(node);
+    this.markDirty(node);
   }
 
   /** A node of the tree has changed: called after the change. */
-  changed(node: DataNode): void {
+  onNodeChanged(node: DataNode): void {
     if (node.digest === null) return;
     this.sum.remove(node.digest);
     node.digest = null;
-    this.mark(node);
+    this.markDirty(node);
   }
 
   /** A node has left the tree. */
-  removed(node: DataNode): void {
+  onNodeRemoved(node: DataNode): void {
     if (node.digest !== null) this.sum.remove(node.digest);
     node.digest = 0;
   }
@@ -81,7 +81,7 @@ export class TreeDigest {
    * A node's digest as somebody else has computed it. It is believed, but where the tree has computed it already: that
    * is so after every transaction that goes into the history.
    */
-  give(node: DataNode, digest: number): void {
+  setPrecalculated(node: DataNode, digest: number): void {
     if (node.digest === null) {
       node.digest = digest;
       this.sum.add(digest);
@@ -109,24 +109,24 @@ export class TreeDigest {
   }
 
   /** Keeps the digest for those who look for the moment when two servers parted. */
-  transactionDone(zxid: Zxid): void {
+  onTxnApplied(zxid: Zxid): void {
     if ((lowerInt(zxid) & (HISTORY_INTERVAL - 1)) !== 0) return;
     this.history.push({ zxid, version: DIGEST_VERSION, digest: this.value });
     if (this.history.length > HISTORY_ENTRIES) this.history.shift();
   }
 
-  private mark(node: DataNode): void {
-    this.marked.push(node);
-    if (this.marked.length >= MAX_MARKED) this.compute();
+  private markDirty(node: DataNode): void {
+    this.dirtyNodes.push(node);
+    if (this.dirtyNodes.length >= MAX_DIRTY_NODES) this.compute();
   }
 
   private compute(): void {
-    for (const node of this.marked) {
+    for (const node of this.dirtyNodes) {
       if (node.digest !== null) continue;
       node.digest = digestOf(node);
       this.sum.add(node.digest);
     }
-    this.marked.length = 0;
+    this.dirtyNodes.length = 0;
   }
 }
 
@@ -173,15 +173,15 @@ const TWO_POW_32 = 0x1_0000_0000;
  * @returns a signed int of 32 bits; 0 for what is not in the tree's digest
  */
 export function nodeDigest(path: string, data: Uint8Array | null, stat: StatPersisted): number {
-  if (path.startsWith(NOT_IN_DIGEST)) return 0;
+  if (path.startsWith(EXCLUDED_PREFIX)) return 0;
   return finishCrc32(updateStat(updatePathAndData(path, data), stat));
 }
 
 /** The same of a node in a tree, which has its numbers as bytes. */
 function digestOf(node: DataNode): number {
-  if (node.path.startsWith(NOT_IN_DIGEST)) return 0;
-  const ofShort = node.sumShortData(updatePath(CRC32_START, node.path));
-  return finishCrc32(node.sumNumbers(ofShort ?? updatePathAndData(node.path, node.data)));
+  if (node.path.startsWith(EXCLUDED_PREFIX)) return 0;
+  const shortDataCrc = node.checksumShortData(updatePath(CRC32_START, node.path));
+  return finishCrc32(node.checksumStat(shortDataCrc ?? updatePathAndData(node.path, node.data)));
 }
 
 /** Mostly it is a parent's stat that has changed once more: what stands before it in the checksum is still known. */
@@ -204,8 +204,8 @@ let older: typeof newer = { path: null, data: null, crc: 0 };
 /** The root has no name: as the parent of "/x" it is what stands before the slash. */
 function updatePath(crc: number, path: string): number {
   if (path === '/') return crc;
-  const ofAscii = updateCrc32ByAscii(crc, path);
-  if (ofAscii !== null) return ofAscii;
+  const asciiCrc = updateCrc32ByAscii(crc, path);
+  if (asciiCrc !== null) return asciiCrc;
   if (3 * path.length > pathBytes.length) pathBytes = Buffer.alloc(6 * path.length);
   return updateCrc32(crc, pathBytes, 0, writeJuteString(pathBytes, 0, path));
 }

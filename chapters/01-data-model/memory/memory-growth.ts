@@ -5,15 +5,15 @@
  * The heap belongs to the process, so there is one listener per process. A simulated server has none.
  */
 
-const REPORT_EVERY_BYTES = 0x4_0000;
+const REPORT_INTERVAL_BYTES = 0x4_0000;
 
 let listener: (() => void) | null = null;
 let unreportedBytes = 0;
 
 /** @param bytes a rough estimate of what was just allocated */
-export function noteMemoryGrowth(bytes: number): void {
+export function reportMemoryGrowth(bytes: number): void {
   unreportedBytes += bytes;
-  if (unreportedBytes < REPORT_EVERY_BYTES) return;
+  if (unreportedBytes < REPORT_INTERVAL_BYTES) return;
   unreportedBytes = 0;
   listener?.();
 }

@@ -8,24 +8,24 @@
  * the last few nodes out of a slab that is mostly garbage.
  */
 import { Buffer } from 'node:buffer';
-import { noteMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
+import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 
 const SLAB_BYTES = 0x4000;
 
 /** The longest data that is copied into a slab. Node cuts shorter Buffers from a shared pool, which each of them would pin. */
 export const MAX_SLAB_DATA_BYTES = 0x1000;
 
-export class NodeMemory {
+export class Slab {
   readonly bytes = Buffer.allocUnsafeSlow(SLAB_BYTES);
   readonly view = new DataView(this.bytes.buffer, this.bytes.byteOffset, SLAB_BYTES);
   private usedBytes = 0;
   private liveBytes = 0;
 
   /** The slab that has room for a record of this size, which is smaller than a slab. */
-  static withRoom(bytes: number): NodeMemory {
+  static withCapacity(bytes: number): Slab {
     if (current.usedBytes + bytes > SLAB_BYTES) {
-      current = new NodeMemory();
-      noteMemoryGrowth(SLAB_BYTES);
+      current = new Slab();
+      reportMemoryGrowth(SLAB_BYTES);
     }
     return current;
   }
@@ -36,11 +36,11 @@ export class NodeMemory {
   }
 
   /** @returns the offset of the new record */
-  take(bytes: number): number {
-    const at = this.usedBytes;
+  allocate(bytes: number): number {
+    const offset = this.usedBytes;
     this.usedBytes += bytes;
     this.liveBytes += bytes;
-    return at;
+    return offset;
   }
 
   /** Counts these bytes as garbage. They stay readable. */
@@ -49,17 +49,17 @@ export class NodeMemory {
   }
 }
 
-let current = new NodeMemory();
+let current = new Slab();
 
 /** For a few hundred bytes this is much quicker than `set`, which has to be told of a piece by a view of it. */
-export function copyBytes(from: DataView, fromAt: number, to: DataView, toAt: number, bytes: number): void {
+export function copyBytes(from: DataView, fromOffset: number, to: DataView, toOffset: number, bytes: number): void {
   let i = 0;
-  for (; i + 4 <= bytes; i += 4) to.setInt32(toAt + i, from.getInt32(fromAt + i, true), true);
-  for (; i < bytes; i++) to.setUint8(toAt + i, from.getUint8(fromAt + i));
+  for (; i + 4 <= bytes; i += 4) to.setInt32(toOffset + i, from.getInt32(fromOffset + i, true), true);
+  for (; i < bytes; i++) to.setUint8(toOffset + i, from.getUint8(fromOffset + i));
 }
 
 /** The same bytes in a Buffer that pins no other memory. Copies only if `bytes` is a view of something larger. */
-export function unshared(bytes: Buffer): Buffer {
+export function toUnpooledBuffer(bytes: Buffer): Buffer {
   if (bytes.buffer.byteLength === bytes.length) return bytes;
   const copy = Buffer.allocUnsafeSlow(bytes.length);
   copy.set(bytes);

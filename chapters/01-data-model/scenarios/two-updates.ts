@@ -4,16 +4,16 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { ANY_VERSION } from '#12-request-processors/operations/versions.js';
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import type { Scenario } from '#simulator/player/scenario.js';
-import { ORDINARY_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 export const twoUpdates: Scenario = {
   title: 'Two workers add to the same number',
-  about:
+  description:
     'w1 has paid 10 orders, w2 has paid 20. Each reads /payout/done, adds its own, and writes the sum: with the version that it has read, or with -1, which accepts any.',
   clients: ['w1', 'w2'],
   choices: { version: ['as read', 'any'] },
-  network: { ...ORDINARY_NETWORK, splitChance: 0, singleByteChance: 0 },
-  async play({ zoo, choice, connect, say }) {
+  network: { ...DEFAULT_NETWORK, splitProbability: 0, singleByteProbability: 0 },
+  async run({ zoo, choice, connect, narrate }) {
     await zoo.start();
     const [w1, w2] = await Promise.all([connect('w1'), connect('w2')]);
     await w1.create('/payout');
@@ -22,13 +22,13 @@ export const twoUpdates: Scenario = {
       for (;;) {
         const { data, stat } = await client.getData('/payout/done');
         const sum = Number(data) + count;
-        say(name, `read ${data}, version ${stat.version}: writes ${sum}`);
+        narrate(name, `read ${data}, version ${stat.version}: writes ${sum}`);
         try {
           await client.setData('/payout/done', String(sum), choice('version') === 'any' ? ANY_VERSION : stat.version);
           return;
         } catch (error) {
           if (!(error instanceof KeeperException) || error.code !== ErrorCode.BadVersion) throw error;
-          say(name, 'was too late, and begins again');
+          narrate(name, 'was too late, and begins again');
         }
       }
     };

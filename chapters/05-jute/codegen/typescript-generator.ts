@@ -30,17 +30,17 @@ export function generateTypeScript(schema: Schema, options: GeneratorOptions): s
   checkNames(schema);
   const records = schema.modules.flatMap((module) => module.records);
   return [
-    ...headComment(schema, options.command),
+    ...headerComment(schema, options.command),
     ...importLines(schema, options.importPrefix),
     '',
-    records.map(recordCode).join('\n\n'),
+    records.map(generateRecord).join('\n\n'),
     '',
   ].join('\n');
 }
 
 // ------------------------------------------------------------------------------------------------ records
 
-function recordCode(record: RecordDeclaration): string {
+function generateRecord(record: RecordDeclaration): string {
   const { name } = record;
   return [
     ...docComment([...record.comment, ...apacheTag(record)], ''),
@@ -74,7 +74,7 @@ function fieldTable(fields: readonly FieldDeclaration[]): string[] {
 
 // ------------------------------------------------------------------------------------------------ comments
 
-function headComment(schema: Schema, command: string): string[] {
+function headerComment(schema: Schema, command: string): string[] {
   const generated = [
     `Generated from ${baseName(schema.path)}.jute. Change that file, not this one, and run:`,
     `    ${command}`,
@@ -85,16 +85,16 @@ function headComment(schema: Schema, command: string): string[] {
 
 function docComment(lines: Comment, indent: string): string[] {
   if (lines.length === 0) return [];
-  if (lines.length === 1) return [`${indent}/** ${harmless(lines[0] as string)} */`];
-  return [`${indent}/**`, ...starred(lines, indent), `${indent} */`];
+  if (lines.length === 1) return [`${indent}/** ${escapeComment(lines[0] as string)} */`];
+  return [`${indent}/**`, ...commentBodyLines(lines, indent), `${indent} */`];
 }
 
-function starred(lines: Comment, indent: string): string[] {
-  return lines.map((line) => (line === '' ? `${indent} *` : `${indent} * ${harmless(line)}`));
+function commentBodyLines(lines: Comment, indent: string): string[] {
+  return lines.map((line) => (line === '' ? `${indent} *` : `${indent} * ${escapeComment(line)}`));
 }
 
 /** A comment of the .jute file must not end the comment that it is put into. */
-function harmless(line: string): string {
+function escapeComment(line: string): string {
   return line.replaceAll('*/', '*\\/');
 }
 

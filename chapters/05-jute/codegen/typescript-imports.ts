@@ -2,7 +2,7 @@
  * The import lines of a generated file: what its records use, and nothing else, in the order that Biome wants.
  */
 import { generatedFileName } from '#05-jute/codegen/generated-file-name.js';
-import { brandOf, elementFunction, partsOf } from '#05-jute/codegen/typescript-types.js';
+import { brandOf, elementFunction, flattenType } from '#05-jute/codegen/typescript-types.js';
 import type { FieldDeclaration, RecordDeclaration, Schema, Type } from '#05-jute/schema.js';
 
 /** Biome's, as this repository sets it. */
@@ -12,15 +12,15 @@ const LINE_WIDTH = 120;
 export function importLines(schema: Schema, importPrefix: string): string[] {
   const records = schema.modules.flatMap((module) => module.records);
   const imports = new Map<string, Import>();
-  for (const { from, name, typeOnly } of records.flatMap((record) => needsOf(record, importPrefix))) {
+  for (const { from, name, typeOnly } of records.flatMap((record) => requiredImportsOf(record, importPrefix))) {
     const entry = imports.get(from) ?? { from, names: new Set<string>(), typeOnly };
     imports.set(from, entry);
     entry.names.add(name);
   }
-  return [...imports.values()].sort(inBiomesOrder).map(importLine);
+  return [...imports.values()].sort(compareImports).map(formatImport);
 }
 
-interface Need {
+interface RequiredImport {
   readonly from: string;
   readonly name: string;
   readonly typeOnly: boolean;
@@ -32,27 +32,27 @@ interface Import {
   readonly typeOnly: boolean;
 }
 
-function needsOf(record: RecordDeclaration, importPrefix: string): Need[] {
-  const needs: Need[] = [{ from: '#04-serialization/record-type.js', name: 'RecordType', typeOnly: true }];
+function requiredImportsOf(record: RecordDeclaration, importPrefix: string): RequiredImport[] {
+  const required: RequiredImport[] = [{ from: '#04-serialization/record-type.js', name: 'RecordType', typeOnly: true }];
   for (const field of record.fields) {
-    needs.push(...brandNeeds(field));
-    for (const part of partsOf(field.type)) {
+    required.push(...brandImportsOf(field));
+    for (const part of flattenType(field.type)) {
       if (part.kind === 'primitive' && part.name === 'buffer') {
-        needs.push({ from: 'node:buffer', name: 'Buffer', typeOnly: true });
+        required.push({ from: 'node:buffer', name: 'Buffer', typeOnly: true });
       }
       if (part.kind === 'record' && part.record.path !== record.path) {
         const file = generatedFileName(part.record.path).replace(/\.ts$/, '.js');
-        needs.push({ from: `${importPrefix}${file}`, name: part.record.name, typeOnly: false });
+        required.push({ from: `${importPrefix}${file}`, name: part.record.name, typeOnly: false });
       }
       for (const name of elementFunctionsOf(part)) {
-        needs.push({ from: '#05-jute/elements.js', name, typeOnly: false });
+        required.push({ from: '#05-jute/elements.js', name, typeOnly: false });
       }
     }
   }
-  return needs;
+  return required;
 }
 
-function brandNeeds({ name, type }: FieldDeclaration): Need[] {
+function brandImportsOf({ name, type }: FieldDeclaration): RequiredImport[] {
   const brand = brandOf(type, name);
   if (brand === null) return [];
   return [{ from: '#06-network-protocol/ids.js', name: brand, typeOnly: true }];
@@ -70,7 +70,7 @@ function primitiveFunctions(element: Type): string[] {
   return [elementFunction('read', element.name), elementFunction('write', element.name)];
 }
 
-function importLine({ from, names, typeOnly }: Import): string {
+function formatImport({ from, names, typeOnly }: Import): string {
   const keyword = typeOnly ? 'import type' : 'import';
   const sorted = [...names].sort();
   const line = `${keyword} { ${sorted.join(', ')} } from '${from}';`;
@@ -79,7 +79,7 @@ function importLine({ from, names, typeOnly }: Import): string {
 }
 
 /** Node's own modules, then names with a #, then files. */
-function inBiomesOrder(a: Import, b: Import): number {
+function compareImports(a: Import, b: Import): number {
   const rank = ({ from }: Import) => (from.startsWith('node:') ? 0 : from.startsWith('#') ? 1 : 2);
   return rank(a) - rank(b) || (a.from < b.from ? -1 : 1);
 }

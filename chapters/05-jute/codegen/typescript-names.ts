@@ -3,14 +3,14 @@
  * TypeScript file has no modules inside, so what it declares and what it imports must have names of their own.
  */
 
-import { ELEMENT_FUNCTIONS, partsOf } from '#05-jute/codegen/typescript-types.js';
+import { ELEMENT_FUNCTIONS, flattenType } from '#05-jute/codegen/typescript-types.js';
 import { JuteError } from '#05-jute/jute-error.js';
 import type { RecordDeclaration, Schema } from '#05-jute/schema.js';
 
 /** @throws {JuteError} when a class cannot have its name in TypeScript */
 export function checkNames(schema: Schema): void {
   const records = schema.modules.flatMap((module) => module.records);
-  for (const record of records) refuseTakenName(record);
+  for (const record of records) checkNotReserved(record);
 
   const owners = new Map<string, RecordDeclaration>();
   for (const record of [...records, ...records.flatMap(recordsUsedBy)]) {
@@ -28,12 +28,12 @@ export function checkNames(schema: Schema): void {
 }
 
 function recordsUsedBy(record: RecordDeclaration): RecordDeclaration[] {
-  const parts = record.fields.flatMap((field) => partsOf(field.type));
+  const parts = record.fields.flatMap((field) => flattenType(field.type));
   return parts.flatMap((part) => (part.kind === 'record' ? [part.record] : []));
 }
 
-function refuseTakenName(record: RecordDeclaration): void {
-  if (!TAKEN_NAMES.has(record.name) && !RESERVED_WORDS.has(record.name)) return;
+function checkNotReserved(record: RecordDeclaration): void {
+  if (!RESERVED_NAMES.has(record.name) && !RESERVED_WORDS.has(record.name)) return;
   throw new JuteError(
     record.path,
     record.position,
@@ -42,7 +42,7 @@ function refuseTakenName(record: RecordDeclaration): void {
 }
 
 /** What a generated file imports or uses under that name. */
-const TAKEN_NAMES: ReadonlySet<string> = new Set([
+const RESERVED_NAMES: ReadonlySet<string> = new Set([
   'Buffer',
   'Map',
   'RecordType',

@@ -66,8 +66,8 @@ export const ELEMENT_FUNCTIONS: readonly string[] = [
 ];
 
 /** A type and everything that it is made of. The fields of a record are not looked into. */
-export function partsOf(type: Type): Type[] {
-  if (type.kind === 'vector') return [type, ...partsOf(type.element)];
-  if (type.kind === 'map') return [type, ...partsOf(type.key), ...partsOf(type.value)];
+export function flattenType(type: Type): Type[] {
+  if (type.kind === 'vector') return [type, ...flattenType(type.element)];
+  if (type.kind === 'map') return [type, ...flattenType(type.key), ...flattenType(type.value)];
   return [type];
 }

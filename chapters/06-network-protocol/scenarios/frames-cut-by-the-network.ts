@@ -2,18 +2,18 @@
 
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
-import { ORDINARY_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 const REPETITIONS = 2;
 
 export const framesCutByTheNetwork: Scenario = {
   title: 'Frames, as the network cuts them',
-  about:
+  description:
     'Two workers talk to the server over a network that cuts chunks in two, joins them, and hands over single bytes.',
   clients: ['w1', 'w2'],
-  network: ORDINARY_NETWORK,
+  network: DEFAULT_NETWORK,
   shows: { chunks: true },
-  async play({ zoo, connect }) {
+  async run({ zoo, connect }) {
     await zoo.start();
     const [w1, w2] = await Promise.all([connect('w1'), connect('w2')]);
     await w1.create('/payout');

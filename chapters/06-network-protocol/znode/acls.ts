@@ -25,7 +25,7 @@ export const PERMISSION_LETTERS = {
 } as const;
 
 /** `cdrwa` for all of them. */
-export const permsText = (perms: number): string =>
+export const formatPerms = (perms: number): string =>
   Object.entries(PERMISSION_LETTERS)
     .filter(([, bit]) => (perms & bit) !== 0)
     .map(([letter]) => letter)

@@ -15,10 +15,10 @@ export const CreateMode = {
 
 export type CreateMode = (typeof CreateMode)[keyof typeof CreateMode];
 
-const known = new Set<number>(Object.values(CreateMode));
+const validModes = new Set<number>(Object.values(CreateMode));
 
 /** Whether a client's flags are one of the seven kinds. */
-export const isCreateMode = (flags: number): flags is CreateMode => known.has(flags);
+export const isCreateMode = (flags: number): flags is CreateMode => validModes.has(flags);
 
 export const isEphemeral = (mode: CreateMode): boolean =>
   mode === CreateMode.ephemeral || mode === CreateMode.ephemeralSequential;

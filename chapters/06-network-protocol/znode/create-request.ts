@@ -19,9 +19,9 @@ function readAcl(archive: BinaryInputArchive): ACL[] | null {
 /** One for all: nobody changes a list that came with a request. */
 const OPEN: ACL[] = [...OPEN_ACL_UNSAFE];
 
-const OPEN_BYTES = encoded(OPEN);
+const OPEN_BYTES = encodeAcl(OPEN);
 
-function encoded(acl: readonly ACL[]): Uint8Array {
+function encodeAcl(acl: readonly ACL[]): Uint8Array {
   const archive = new BinaryOutputArchive(64);
   archive.writeVector(acl, (to, entry) => ACL.write(to, entry));
   return Uint8Array.from(archive.bytes());

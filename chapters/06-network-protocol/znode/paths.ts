@@ -18,7 +18,7 @@ export function validatePath(path: string): string | null {
   for (let i = 1; i <= path.length; i++) {
     const unit = i < path.length ? path.charCodeAt(i) : SLASH;
     if (unit === SLASH) {
-      const reason = wrongName(path, nameStart, i);
+      const reason = validateName(path, nameStart, i);
       if (reason !== null) return reason;
       nameStart = i + 1;
     } else if (isForbidden(unit)) {
@@ -41,7 +41,7 @@ const SLASH = 0x2f;
 const DOT = 0x2e;
 
 /** The name lies between `start` and `end`. */
-function wrongName(path: string, start: number, end: number): string | null {
+function validateName(path: string, start: number, end: number): string | null {
   if (end === start) return `the name at ${start} is empty`;
   if (end - start > 2 || path.charCodeAt(start) !== DOT) return null;
   if (end - start === 1) return `the name . at ${start} is not allowed`;

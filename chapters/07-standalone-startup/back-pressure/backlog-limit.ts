@@ -6,17 +6,17 @@
 
 export const MAX_EXCESS_BYTES = 0x800_0000;
 
-export interface Backlogged {
+export interface BackloggedConnection {
   /** Discards the backlog and closes the connection. */
   closeForBacklog(excessBytes: number): void;
 }
 
 export class BacklogLimit {
-  private readonly excessBytes = new Map<Backlogged, number>();
+  private readonly excessBytes = new Map<BackloggedConnection, number>();
   private totalBytes = 0;
 
   /** These bytes were queued for a connection that was already full. This may close any connection, including that one. */
-  add(cnxn: Backlogged, bytes: number): void {
+  add(cnxn: BackloggedConnection, bytes: number): void {
     this.excessBytes.set(cnxn, (this.excessBytes.get(cnxn) ?? 0) + bytes);
     this.totalBytes += bytes;
     while (this.totalBytes > MAX_EXCESS_BYTES) {
@@ -27,7 +27,7 @@ export class BacklogLimit {
   }
 
   /** The connection has only this much left in its queue. */
-  shrink(cnxn: Backlogged, queuedBytes: number): void {
+  shrink(cnxn: BackloggedConnection, queuedBytes: number): void {
     const bytes = this.excessBytes.get(cnxn);
     if (bytes === undefined || bytes <= queuedBytes) return;
     this.totalBytes -= bytes - queuedBytes;

@@ -26,12 +26,12 @@ test.each([1, 2, 3, 4, 5])(
         const { position, lengthBytes } = archive;
         const data = Buffer.alloc(random.integer(2 ** (1 + random.integer(20))), `${flush}:${reply} `);
         archive.writeBuffer(data);
-        if (random.chance(0.2)) archive.truncate(position, lengthBytes);
+        if (random.withProbability(0.2)) archive.truncate(position, lengthBytes);
         else expected.writeBuffer(data);
       }
-      for (const piece of archive.pieces(Buffer.from(archive.bytes()))) queue.push(piece);
+      for (const piece of archive.chunks(Buffer.from(archive.bytes()))) queue.push(piece);
       archive.reset();
-      if (random.chance(0.3)) socket.unsentBytes = 0;
+      if (random.withProbability(0.3)) socket.unsentBytes = 0;
       queue.send();
       expect(socket.unsentBytes).toBeLessThan(0x8_0000);
     }

@@ -15,18 +15,18 @@ export class SendQueue {
   /** What has not been handed to the socket yet. */
   lengthBytes = 0;
   private readonly connection: Pick<Connection, 'write' | 'unsentBytes'>;
-  private pieces = new Fifo<Uint8Array>();
+  private chunks = new Fifo<Uint8Array>();
   /** How much of the first piece has been handed over. */
-  private sentOfFirstBytes = 0;
+  private headOffsetBytes = 0;
 
   constructor(connection: Pick<Connection, 'write' | 'unsentBytes'>) {
     this.connection = connection;
   }
 
-  /** @param piece must not change afterward */
-  push(piece: Uint8Array): void {
-    this.pieces.push(piece);
-    this.lengthBytes += piece.length;
+  /** @param chunk must not change afterward */
+  push(chunk: Uint8Array): void {
+    this.chunks.push(chunk);
+    this.lengthBytes += chunk.length;
   }
 
   /** Writes until the queue is empty or the socket is full. Call it again when the socket has drained. */
@@ -35,33 +35,33 @@ export class SendQueue {
   }
 
   clear(): void {
-    this.pieces = new Fifo();
-    this.sentOfFirstBytes = 0;
+    this.chunks = new Fifo();
+    this.headOffsetBytes = 0;
     this.lengthBytes = 0;
   }
 
   /** Short pieces are joined, since a system call for each would cost more than the copy. */
   private nextWrite(): Uint8Array {
-    const first = this.take(WRITE_BYTES);
+    const first = this.dequeue(WRITE_BYTES);
     if (this.lengthBytes === 0 || 4 * first.length >= WRITE_BYTES) return first;
     const parts = [first];
-    let roomBytes = WRITE_BYTES - first.length;
-    while (roomBytes > 0 && this.lengthBytes > 0) {
-      const part = this.take(roomBytes);
+    let remainingBytes = WRITE_BYTES - first.length;
+    while (remainingBytes > 0 && this.lengthBytes > 0) {
+      const part = this.dequeue(remainingBytes);
       parts.push(part);
-      roomBytes -= part.length;
+      remainingBytes -= part.length;
     }
     return Buffer.concat(parts);
   }
 
-  private take(maxBytes: number): Uint8Array {
-    const piece = this.pieces.peek() as Uint8Array;
-    const part = piece.subarray(this.sentOfFirstBytes, this.sentOfFirstBytes + maxBytes);
+  private dequeue(maxBytes: number): Uint8Array {
+    const chunk = this.chunks.peek() as Uint8Array;
+    const part = chunk.subarray(this.headOffsetBytes, this.headOffsetBytes + maxBytes);
     this.lengthBytes -= part.length;
-    this.sentOfFirstBytes += part.length;
-    if (this.sentOfFirstBytes === piece.length) {
-      this.pieces.shift();
-      this.sentOfFirstBytes = 0;
+    this.headOffsetBytes += part.length;
+    if (this.headOffsetBytes === chunk.length) {
+      this.chunks.shift();
+      this.headOffsetBytes = 0;
     }
     return part;
   }

@@ -1,7 +1,7 @@
 /** One thing that somebody has configured, and the error that says what is wrong with it. */
 import { printable } from '#runtime/printable.js';
 
-export interface Entry {
+export interface ConfigEntry {
   readonly key: string;
   /** Without the white space around it. */
   readonly value: string;
@@ -15,14 +15,14 @@ export class ConfigError extends Error {
 }
 
 /** @param allowed what would be right, in words: `a whole number from 1 to 9` */
-export function wrongValue(entry: Entry, allowed: string): ConfigError {
-  return new ConfigError(`${entry.label} is ${quoted(entry.value)}, but must be ${allowed}`);
+export function invalidValueError(entry: ConfigEntry, allowed: string): ConfigError {
+  return new ConfigError(`${entry.label} is ${quoteValue(entry.value)}, but must be ${allowed}`);
 }
 
-const LONGEST_QUOTE = 80;
+const MAX_QUOTED_LENGTH = 80;
 
 /** A value as errors show it: on one line, harmless to a terminal, and not endless. */
-export function quoted(value: string): string {
-  const start = value.length > LONGEST_QUOTE ? `${value.slice(0, LONGEST_QUOTE)}…` : value;
+export function quoteValue(value: string): string {
+  const start = value.length > MAX_QUOTED_LENGTH ? `${value.slice(0, MAX_QUOTED_LENGTH)}…` : value;
   return `"${printable(start)}"`;
 }

@@ -4,7 +4,7 @@
  */
 
 /** One `key=value` line for each entry. */
-export function propertiesText(entries: Readonly<Record<string, string | number>>): string {
+export function formatProperties(entries: Readonly<Record<string, string | number>>): string {
   return Object.entries(entries)
     .map(([key, value]) => `${escapeProperty(key).replace(/[ =:#!]/g, '\\$&')}=${escapeProperty(String(value))}\n`)
     .join('');

@@ -4,7 +4,7 @@ import type { SaslSettings } from '#03-acl/sasl-login.js';
 import type { ConnectionThrottleSettings } from '#09-session-creation/connection-throttle.js';
 import type { HandshakeServer, KnownSession } from '#09-session-creation/session-handshake.js';
 import type { AuditSettings } from '#12-request-processors/audit/audit-log.js';
-import type { DecidingSettings } from '#12-request-processors/primary-chain.js';
+import type { PrimarySettings } from '#12-request-processors/primary-chain.js';
 import type { ThrottleSettings } from '#12-request-processors/request-throttler.js';
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
 import type { DatabaseSettings } from '#32-storage/database.js';
@@ -20,7 +20,7 @@ export interface ServerConfig
     AuditSettings,
     BatchSettings,
     ConnectionThrottleSettings,
-    DecidingSettings,
+    PrimarySettings,
     SaslSettings,
     ThrottleSettings,
     Required<Omit<DatabaseSettings, 'maxElementBytes' | 'isNonBlocking' | 'barrier'>>,

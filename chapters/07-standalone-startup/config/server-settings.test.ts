@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { SERVER_SETTINGS, settings, withDefaults } from '#07-standalone-startup/config/server-settings.js';
-import { listSettings } from '#07-standalone-startup/config/settings-help.js';
-import { decimal, decoded, fraction, kilobytes, limit } from '#07-standalone-startup/config/value-types.js';
+import { formatSettingsHelp } from '#07-standalone-startup/config/settings-help.js';
+import { decimal, fraction, javaInteger, kilobytes, limit } from '#07-standalone-startup/config/value-types.js';
 import { proves } from '#testing/harness/proves.js';
 
 describe('the settings', () => {
   test.each(settings())('%s: its type allows its default', (_, setting) => {
     if (setting.default === null) expect(setting.key).toMatch(/^(dataDir|clientPort)$/);
-    else expect(setting.type.read(setting.default)).toBeDefined();
+    else expect(setting.type.parse(setting.default)).toBeDefined();
   });
 
   test('no key and no property is there twice', () => {
@@ -161,7 +161,7 @@ describe('numbers as Java reads them', () => {
     ['-', undefined],
     ['abc', undefined],
   ])('decimal %j is %j', (text, value) => {
-    expect(decimal(-(2 ** 31)).read(text)).toBe(value);
+    expect(decimal(-(2 ** 31)).parse(text)).toBe(value);
   });
 
   test.each([
@@ -185,12 +185,12 @@ describe('numbers as Java reads them', () => {
     ['0x80000000', undefined],
     ['', undefined],
   ])('decoded %j is %j', (text, value) => {
-    expect(decoded(-(2 ** 31)).read(text)).toBe(value);
+    expect(javaInteger(-(2 ** 31)).parse(text)).toBe(value);
   });
 
   test('jute.maxbuffer is one of those that may be hexadecimal, and has no prefix', () => {
     const { key, property, type } = SERVER_SETTINGS.juteMaxBufferBytes;
-    expect([key, property, type.read('0x10000'), type.read('4194304')]).toEqual([
+    expect([key, property, type.parse('0x10000'), type.parse('4194304')]).toEqual([
       null,
       'jute.maxbuffer',
       65_536,
@@ -200,11 +200,11 @@ describe('numbers as Java reads them', () => {
   });
 
   test('kilobytes become bytes, and nothing below 0 remains', () => {
-    expect(kilobytes(decimal).read('65536')).toBe(67_108_864);
-    expect(kilobytes(decoded).read('0x400')).toBe(1024 ** 2);
-    expect(kilobytes(decimal).read('-1')).toBe(0);
-    expect(kilobytes(decimal).read('9007199254740991')).toBeUndefined();
-    expect(kilobytes(decimal).read('x')).toBeUndefined();
+    expect(kilobytes(decimal).parse('65536')).toBe(67_108_864);
+    expect(kilobytes(javaInteger).parse('0x400')).toBe(1024 ** 2);
+    expect(kilobytes(decimal).parse('-1')).toBe(0);
+    expect(kilobytes(decimal).parse('9007199254740991')).toBeUndefined();
+    expect(kilobytes(decimal).parse('x')).toBeUndefined();
   });
 
   test.each([
@@ -218,16 +218,16 @@ describe('numbers as Java reads them', () => {
     ['x', undefined],
     ['', undefined],
   ])('a fraction %j is %j', (text, value) => {
-    expect(fraction(0, 1).read(text)).toBe(value);
+    expect(fraction(0, 1).parse(text)).toBe(value);
   });
 
   test('a limit that is off is 0', () => {
-    expect(['-3', '0', '3'].map((text) => limit(decimal).read(text))).toEqual([0, 0, 3]);
+    expect(['-3', '0', '3'].map((text) => limit(decimal).parse(text))).toEqual([0, 0, 3]);
   });
 });
 
 describe('the list of settings', () => {
-  const list = listSettings();
+  const list = formatSettingsHelp();
 
   test('has every key with its default, what it means and what it may be', () => {
     for (const [, { key, property }] of settings()) expect(list).toMatch(`\n${key ?? `-D${property}`}`);

@@ -5,14 +5,20 @@
  * @apache common.ClientX509Util, common.QuorumX509Util
  */
 
-import { type ConfigEntries, type Found, readSettings } from '#07-standalone-startup/config/config-entries.js';
+import { type ConfigEntries, type ParsedSettings, readSettings } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { inFile, type Settable, type SettingsOf, settled, shared } from '#07-standalone-startup/config/setting.js';
+import {
+  fileKey,
+  keyOrProperty,
+  resolveSettings,
+  type SettingSpec,
+  type SettingsTable,
+} from '#07-standalone-startup/config/setting.js';
 import {
   anyText,
   commaList,
-  decoded,
-  oneOfWords,
+  enumOf,
+  javaInteger,
   trueOrFalse,
   type ValueType,
 } from '#07-standalone-startup/config/value-types.js';
@@ -45,19 +51,24 @@ interface TlsFields {
 
 const protocolList: ValueType<readonly TlsProtocol[]> = {
   allowed: 'TLSv1.2, TLSv1.3 or both, with a comma between them; older ones are not safe',
-  read(text) {
-    const words = commaList.read(text) ?? [];
-    const known = TLS_PROTOCOLS.filter((protocol) => words.includes(protocol));
-    return known.length === words.length ? known : undefined;
+  parse(text) {
+    const names = commaList.parse(text) ?? [];
+    const supported = TLS_PROTOCOLS.filter((protocol) => names.includes(protocol));
+    return supported.length === names.length ? supported : undefined;
   },
-  otherwise: TLS_PROTOCOLS.join(),
+  fallback: TLS_PROTOCOLS.join(),
 };
 
 /** Of the connections of clients. */
-export const CLIENT_TLS_SETTINGS = tlsSettings(
+export const CLIENT_TLS_SETTINGS = createTlsSettings(
   'ssl.',
-  shared('client.certReload', trueOrFalse, 'false', 'Whether new files of ssl.… count as soon as they are there.'),
-  shared(
+  keyOrProperty(
+    'client.certReload',
+    trueOrFalse,
+    'false',
+    'Whether new files of ssl.… count as soon as they are there.',
+  ),
+  keyOrProperty(
     'ssl.clientHostnameVerification',
     trueOrFalse,
     'false',
@@ -66,15 +77,15 @@ export const CLIENT_TLS_SETTINGS = tlsSettings(
 );
 
 /** Of those between servers. */
-export const QUORUM_TLS_SETTINGS = tlsSettings(
+export const QUORUM_TLS_SETTINGS = createTlsSettings(
   'ssl.quorum.',
-  inFile(
+  fileKey(
     'sslQuorumReloadCertFiles',
     trueOrFalse,
     'false',
     'Whether new files of ssl.quorum.… count as soon as they are there.',
   ),
-  shared(
+  keyOrProperty(
     'ssl.quorum.clientHostnameVerification',
     trueOrFalse,
     'true',
@@ -82,12 +93,12 @@ export const QUORUM_TLS_SETTINGS = tlsSettings(
   ),
 );
 
-function tlsSettings(
+function createTlsSettings(
   prefix: string,
-  isReloaded: Settable<boolean>,
-  verifiesClientHost: Settable<boolean>,
-): SettingsOf<TlsFields> {
-  const text = (key: string, doc: string): Settable<string> => shared(`${prefix}${key}`, anyText, '', doc);
+  isReloaded: SettingSpec<boolean>,
+  verifiesClientHost: SettingSpec<boolean>,
+): SettingsTable<TlsFields> {
+  const text = (key: string, doc: string): SettingSpec<string> => keyOrProperty(`${prefix}${key}`, anyText, '', doc);
   return {
     keyStorePath: text(
       'keyStore.location',
@@ -101,28 +112,33 @@ function tlsSettings(
     ),
     trustStorePassword: text('trustStore.password', 'The password of that file.'),
     trustStorePasswordPath: text('trustStore.passwordPath', 'A file that has the password in it.'),
-    highestProtocol: shared(`${prefix}protocol`, oneOfWords(TLS_PROTOCOLS), 'TLSv1.3', 'The newest version of TLS.'),
+    highestProtocol: keyOrProperty(`${prefix}protocol`, enumOf(TLS_PROTOCOLS), 'TLSv1.3', 'The newest version of TLS.'),
     protocols: {
-      ...shared(`${prefix}enabledProtocols`, protocolList, '', 'The versions of TLS. Default: TLSv1.2 up to protocol.'),
-      settle: (value, config) =>
+      ...keyOrProperty(
+        `${prefix}enabledProtocols`,
+        protocolList,
+        '',
+        'The versions of TLS. Default: TLSv1.2 up to protocol.',
+      ),
+      resolve: (value, config) =>
         value.length > 0 ? value : TLS_PROTOCOLS.slice(0, TLS_PROTOCOLS.indexOf(config.highestProtocol) + 1),
     },
-    cipherSuites: shared(
+    cipherSuites: keyOrProperty(
       `${prefix}ciphersuites`,
       commaList,
       '',
       'The cipher suites, by their names in the standards, with commas between them. Default: those that are safe.',
     ),
     clientAuth: {
-      ...shared(
+      ...keyOrProperty(
         `${prefix}clientAuth`,
-        oneOfWords(CLIENT_AUTH),
+        enumOf(CLIENT_AUTH),
         'need',
         'Whether who connects must show a certificate (need), may (want), or is not asked (none).',
       ),
-      otherwise: null,
+      fallback: null,
     },
-    verifiesServerHost: shared(
+    verifiesServerHost: keyOrProperty(
       `${prefix}hostnameVerification`,
       trueOrFalse,
       'true',
@@ -130,27 +146,27 @@ function tlsSettings(
     ),
     verifiesClientHost,
     isReloaded,
-    handshakeTimeoutMs: shared(
+    handshakeTimeoutMs: keyOrProperty(
       `${prefix}handshakeDetectionTimeoutMillis`,
-      decoded(1),
+      javaInteger(1),
       '5000',
       'Milliseconds after which somebody is disconnected who has not got through with TLS.',
     ),
   };
 }
 
-export function tlsSettingsList(): readonly Settable<unknown>[] {
+export function allTlsSettings(): readonly SettingSpec<unknown>[] {
   return [...Object.values(CLIENT_TLS_SETTINGS), ...Object.values(QUORUM_TLS_SETTINGS)];
 }
 
 /** What the entries say of TLS. Files are looked at by who uses it. */
-export function readTls(
-  table: SettingsOf<TlsFields>,
+export function readTlsConfig(
+  table: SettingsTable<TlsFields>,
   entries: ConfigEntries,
   absolutePath: (path: string) => string,
-): { readonly tls: TlsConfig; readonly found: Found<TlsFields> } {
-  const found = readSettings(table, entries);
-  const fields = settled(table, found.given);
+): { readonly tls: TlsConfig; readonly parsed: ParsedSettings<TlsFields> } {
+  const parsed = readSettings(table, entries);
+  const fields = resolveSettings(table, parsed.values);
   const { protocols, cipherSuites, clientAuth, verifiesServerHost, verifiesClientHost } = fields;
   const pathOf = (path: string): string => (path === '' ? '' : absolutePath(path));
   const store = (path: string, password: string, passwordPath: string): StoreFile => ({
@@ -163,12 +179,12 @@ export function readTls(
     isReloaded: fields.isReloaded,
     handshakeTimeoutMs: fields.handshakeTimeoutMs,
   };
-  return { tls, found };
+  return { tls, parsed };
 }
 
 /** @throws {ConfigError} nobody could connect by TLS, which `label` asks for */
-export function requireKeys(
-  table: SettingsOf<TlsFields>,
+export function requireKeyStores(
+  table: SettingsTable<TlsFields>,
   { keyStore, trustStore, clientAuth }: TlsConfig,
   label: string,
 ): void {

@@ -3,14 +3,14 @@ import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
 import { createNode, createRequest, setDataRequest } from '#testing/clients/requests.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const NO_AUTH = -102;
 const UNIMPLEMENTED = -6;
 
 describeServers('values that are none', (server) => {
-  const running = startedOnce(server, {
+  const running = useSharedServer(server, {
     properties: {
       'zookeeper.skipACL': 'true',
       'zookeeper.extendedTypesEnabled': 'yes',

@@ -1,15 +1,19 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
-import { type ConfigSources, readEntries, textOfFile } from '#07-standalone-startup/config/config-entries.js';
+import {
+  type ConfigSources,
+  decodeConfigFile,
+  readConfigEntries,
+} from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { propertiesText } from '#07-standalone-startup/config/properties-writer.js';
+import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { readServerConfig } from '#07-standalone-startup/config/zoo-cfg.js';
 import { proves } from '#testing/harness/proves.js';
 
 type Properties = Readonly<Record<string, string>>;
 
-const readConfig = (sources: ConfigSources) => readServerConfig(readEntries(sources));
+const readConfig = (sources: ConfigSources) => readServerConfig(readConfigEntries(sources));
 const BASE = 'dataDir=/data\nclientPort=2181\n';
 const read = (text: string, properties: Properties = {}) => readConfig({ file: { name: 'zoo.cfg', text }, properties });
 /** The configuration that lines after `dataDir` and `clientPort` (lines 1 and 2) make. */
@@ -32,13 +36,13 @@ describe('a zoo.cfg', () => {
   test.each(['/home/Jürgen M/测试 🦓', 'C:\\users\\new\\temp\\', '/a#b/c=d:e\nf'])(
     'that we write keeps the path %j',
     (dataDir) => {
-      const text = textOfFile(Buffer.from(propertiesText({ dataDir, clientPort: 2181 })));
+      const text = decodeConfigFile(Buffer.from(formatProperties({ dataDir, clientPort: 2181 })));
       expect(read(text)).toMatchObject({ config: { dataDir, clientPort: 2181 }, warnings: [] });
     },
   );
 
   test('saved as UTF-8 gets a warning for each value that is misread', () => {
-    expect(warningsOf(textOfFile(Buffer.from('# für uns\ndataLogDir=/home/Jürgen\n')))).toEqual([
+    expect(warningsOf(decodeConfigFile(Buffer.from('# für uns\ndataLogDir=/home/Jürgen\n')))).toEqual([
       'zoo.cfg, line 4: dataLogDir looks like UTF-8, but is read as ISO 8859-1; write non-ASCII characters as \\uXXXX',
     ]);
   });
@@ -261,11 +265,11 @@ describe('the bytes of a zoo.cfg', () => {
     ['the same from the other end', Buffer.from(utf16).swap16()],
     ['UTF-16 with half a character at the end', Buffer.concat([Buffer.from(utf16).swap16(), Buffer.of(0)])],
   ])('may be %s', (_, bytes) => {
-    expect(textOfFile(bytes)).toBe(text);
+    expect(decodeConfigFile(bytes)).toBe(text);
   });
 
   test('may be none', () => {
-    expect(textOfFile(Buffer.alloc(0))).toBe('');
+    expect(decodeConfigFile(Buffer.alloc(0))).toBe('');
   });
 });
 

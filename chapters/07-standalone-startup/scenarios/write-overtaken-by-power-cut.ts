@@ -5,11 +5,11 @@ import type { Scenario } from '#simulator/player/scenario.js';
 
 export const writeOvertakenByPowerCut: Scenario = {
   title: 'A write that is overtaken by a power cut',
-  about:
+  description:
     'w1 sets /payout/config from batch=100 to batch=200. The power fails while the log is being synced. After the restart w3 reads.',
   clients: ['w1', 'w3'],
   shows: { disk: true },
-  async play({ zoo, connect, say }) {
+  async run({ zoo, connect, narrate }) {
     await zoo.start();
     const w1 = await connect('w1');
     await w1.create('/payout');
@@ -17,7 +17,7 @@ export const writeOvertakenByPowerCut: Scenario = {
     // After a read the server does not stop for a sync, but goes on beside it: the power can fail meanwhile.
     await w1.getData('/payout/config');
     const crashed = crashDuringNextSync(zoo);
-    const told = w1.setData('/payout/config', 'batch=200').then(
+    const writeResult = w1.setData('/payout/config', 'batch=200').then(
       () => 'ok',
       () => 'ConnectionLoss',
     );
@@ -25,8 +25,8 @@ export const writeOvertakenByPowerCut: Scenario = {
     await zoo.restart();
     const w3 = await connect('w3');
     const { data } = await w3.getData('/payout/config');
-    say('w3', `reads ${data?.toString()}`);
-    return `w1: ${await told}; w3 reads ${data?.toString()}`;
+    narrate('w3', `reads ${data?.toString()}`);
+    return `w1: ${await writeResult}; w3 reads ${data?.toString()}`;
   },
 };
 

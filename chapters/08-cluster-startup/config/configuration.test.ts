@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import type { Disk } from '#00-introduction/world.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { listSettings } from '#07-standalone-startup/config/settings-help.js';
+import { formatSettingsHelp } from '#07-standalone-startup/config/settings-help.js';
 import {
   type Configuration,
   type PeerConfiguration,
@@ -435,11 +435,11 @@ describe('an ensemble is warned', () => {
 
 describe('the settings of a peer', () => {
   test.each(Object.entries(PEER_SETTINGS))('%s: its type allows its default', (_, setting) => {
-    expect(setting.type.read(setting.default ?? '')).toBeDefined();
+    expect(setting.type.parse(setting.default ?? '')).toBeDefined();
   });
 
   test('are in the list of keys, which fits 80 columns', () => {
-    const list = listSettings(peerSettings());
+    const list = formatSettingsHelp(peerSettings());
     expect(list).toContain('\ninitLimit=0\n    Ticks that followers may take');
     expect(list.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });

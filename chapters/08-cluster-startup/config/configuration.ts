@@ -12,23 +12,28 @@ import type { AuthProvider } from '#03-acl/auth-providers.js';
 import {
   type ConfigEntries,
   type ConfigSources,
-  entriesOfFile,
-  type Found,
-  readEntries,
+  decodeConfigFile,
+  type ParsedSettings,
+  parseConfigFile,
+  readConfigEntries,
   readSettings,
-  textOfFile,
 } from '#07-standalone-startup/config/config-entries.js';
-import { ConfigError, type Entry, quoted, wrongValue } from '#07-standalone-startup/config/config-entry.js';
+import {
+  type ConfigEntry,
+  ConfigError,
+  invalidValueError,
+  quoteValue,
+} from '#07-standalone-startup/config/config-entry.js';
 import { readJaasFile, readSaslUsers } from '#07-standalone-startup/config/sasl-users.js';
 import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
+  allTlsSettings,
   CLIENT_TLS_SETTINGS,
   QUORUM_TLS_SETTINGS,
-  readTls,
-  requireKeys,
-  tlsSettingsList,
+  readTlsConfig,
+  requireKeyStores,
 } from '#07-standalone-startup/config/tls-settings.js';
-import { readServerConfig, requiredDataDir } from '#07-standalone-startup/config/zoo-cfg.js';
+import { readServerConfig, requireDataDir } from '#07-standalone-startup/config/zoo-cfg.js';
 import { readMyId } from '#08-cluster-startup/config/my-id.js';
 import { PEER_SETTINGS, type PeerConfig, peerConfig, peerSettings } from '#08-cluster-startup/config/peer-config.js';
 import { readQuorumSasl } from '#08-cluster-startup/config/quorum-sasl.js';
@@ -38,7 +43,7 @@ import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { nextFile } from '#25-production-ensemble/configuration-files.js';
+import { nextConfigPath } from '#25-production-ensemble/configuration-files.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 
 export type Configuration = StandaloneConfiguration | PeerConfiguration;
@@ -79,7 +84,7 @@ export interface PeerConfiguration {
 }
 
 /** What a configuration may point to. */
-export interface ConfigSurroundings {
+export interface ConfigDependencies {
   readonly disk: Disk;
   /** Makes a path of the configuration an absolute one. */
   absolutePath(path: string): string;
@@ -88,35 +93,35 @@ export interface ConfigSurroundings {
 }
 
 /** @throws {ConfigError | DiskError} says in one line what is wrong, where, and what would be right */
-export function readConfiguration(sources: ConfigSources, surroundings: ConfigSurroundings): Configuration {
-  const entries = readEntries(sources);
-  const found = readSettings(PEER_SETTINGS, entries);
-  const peer = peerConfig(found.given);
+export function readConfiguration(sources: ConfigSources, deps: ConfigDependencies): Configuration {
+  const entries = readConfigEntries(sources);
+  const parsed = readSettings(PEER_SETTINGS, entries);
+  const peer = peerConfig(parsed.values);
   const options: QuorumOptions = {
     multiAddressEnabled: peer.multiAddressEnabled,
-    askOracle: peer.oraclePath === '' ? null : () => oracleSaysYes(peer.oraclePath, surroundings),
+    askOracle: peer.oraclePath === '' ? null : () => readOracle(peer.oraclePath, deps),
   };
-  const configFile = sources.file === undefined ? null : surroundings.absolutePath(sources.file.name);
-  const list = findServers(entries, found, options, surroundings, configFile);
-  const isMember = isDistributed(list, peer, found);
+  const configFile = sources.file === undefined ? null : deps.absolutePath(sources.file.name);
+  const list = readServerList(entries, parsed, options, deps, configFile);
+  const isMember = isDistributed(list, peer, parsed);
 
-  const ofClients = readTls(CLIENT_TLS_SETTINGS, entries, surroundings.absolutePath);
-  const ofQuorum = readTls(QUORUM_TLS_SETTINGS, entries, surroundings.absolutePath);
-  const jaasFile = readJaasFile(entries, surroundings);
+  const clientTlsSettings = readTlsConfig(CLIENT_TLS_SETTINGS, entries, deps.absolutePath);
+  const quorumTlsSettings = readTlsConfig(QUORUM_TLS_SETTINGS, entries, deps.absolutePath);
+  const jaasFile = readJaasFile(entries, deps);
   const readServer = (self: QuorumServer | undefined): ReturnType<typeof readServerConfig> => {
     const known = {
-      settings: [...peerSettings(), ...tlsSettingsList()],
-      winners: new Set([
-        ...found.entries.values(),
-        ...ofClients.found.entries.values(),
-        ...ofQuorum.found.entries.values(),
+      settings: [...peerSettings(), ...allTlsSettings()],
+      effectiveEntries: new Set([
+        ...parsed.entries.values(),
+        ...clientTlsSettings.parsed.entries.values(),
+        ...quorumTlsSettings.parsed.entries.values(),
         ...list.entries,
         ...(jaasFile?.usedEntries ?? []),
       ]),
     };
     const { config, warnings } = readServerConfig(entries, {
       clientAddress: self?.clientAddress ?? null,
-      ownProviders: surroundings.authProviders ?? [],
+      ownProviders: deps.authProviders ?? [],
       known,
       isMember,
     });
@@ -124,7 +129,7 @@ export function readConfiguration(sources: ConfigSources, surroundings: ConfigSu
     return {
       config: { ...config, saslUsers: sasl.users },
       warnings: [
-        ...[...found.warnings, ...ofClients.found.warnings, ...ofQuorum.found.warnings],
+        ...[...parsed.warnings, ...clientTlsSettings.parsed.warnings, ...quorumTlsSettings.parsed.warnings],
         ...[...warnings, ...sasl.warnings],
       ],
     };
@@ -132,55 +137,59 @@ export function readConfiguration(sources: ConfigSources, surroundings: ConfigSu
   const clientTls = (config: ServerConfig): TlsConfig | null => {
     const isSecure = config.secureClientPort !== NO_PORT;
     if (!isSecure && !config.clientPortUnification) return null;
-    const asked = isSecure ? 'secureClientPort' : 'client.portUnification';
-    const entry = [...entries.all.values()].find(({ key }) => key.replace(/^zookeeper\./, '') === asked);
-    requireKeys(CLIENT_TLS_SETTINGS, ofClients.tls, entry?.label ?? asked);
-    return ofClients.tls;
+    const enablingKey = isSecure ? 'secureClientPort' : 'client.portUnification';
+    const entry = [...entries.all.values()].find(({ key }) => key.replace(/^zookeeper\./, '') === enablingKey);
+    requireKeyStores(CLIENT_TLS_SETTINGS, clientTlsSettings.tls, entry?.label ?? enablingKey);
+    return clientTlsSettings.tls;
   };
   // Apache's server has one pair of stores for both.
   const adminTls = ({ adminForceHttps, adminPortUnification }: ServerConfig): TlsConfig | null =>
-    adminForceHttps || adminPortUnification ? ofQuorum.tls : null;
+    adminForceHttps || adminPortUnification ? quorumTlsSettings.tls : null;
   if (!isMember) {
-    const [only] = list.quorum.votingMembers.values();
-    const { config, warnings } = readServer(only);
-    const ofServer = {
-      server: absolute(config, surroundings),
+    const [onlyServer] = list.quorum.votingMembers.values();
+    const { config, warnings } = readServer(onlyServer);
+    const serverFields = {
+      server: withAbsolutePaths(config, deps),
       clientTls: clientTls(config),
       adminTls: adminTls(config),
     };
-    return { kind: 'standalone', ...ofServer, warnings };
+    return { kind: 'standalone', ...serverFields, warnings };
   }
-  requireLimits(entries, peer, found);
-  const asksForTls = found.entries.get(peer.sslQuorum ? 'sslQuorum' : 'portUnification');
-  const quorumTls = peer.sslQuorum || peer.portUnification ? ofQuorum.tls : null;
-  if (quorumTls !== null) requireKeys(QUORUM_TLS_SETTINGS, quorumTls, asksForTls?.label ?? 'sslQuorum');
-  const dataDir = surroundings.absolutePath(requiredDataDir(entries));
-  const myId = readMyId(surroundings.disk, dataDir, list.quorum, list.name);
+  requireTickLimits(entries, peer, parsed);
+  const tlsEntry = parsed.entries.get(peer.sslQuorum ? 'sslQuorum' : 'portUnification');
+  const quorumTls = peer.sslQuorum || peer.portUnification ? quorumTlsSettings.tls : null;
+  if (quorumTls !== null) requireKeyStores(QUORUM_TLS_SETTINGS, quorumTls, tlsEntry?.label ?? 'sslQuorum');
+  const dataDir = deps.absolutePath(requireDataDir(entries));
+  const myId = readMyId(deps.disk, dataDir, list.quorum, list.name);
   const { config, warnings } = readServer(list.quorum.allMembers.get(myId));
-  if (config.extendedTypesEnabled && myId > LAST_ID_WITH_EXTENDED_TYPES) {
+  if (config.extendedTypesEnabled && myId > MAX_ID_WITH_EXTENDED_TYPES) {
     throw new ConfigError(
-      `${dataDir}/myid, line 1 is ${myId}, but must be at most ${LAST_ID_WITH_EXTENDED_TYPES} with extendedTypesEnabled=true`,
+      `${dataDir}/myid, line 1 is ${myId}, but must be at most ${MAX_ID_WITH_EXTENDED_TYPES} with extendedTypesEnabled=true`,
     );
   }
   return {
     kind: 'peer',
-    server: absolute(config, surroundings),
+    server: withAbsolutePaths(config, deps),
     clientTls: clientTls(config),
     adminTls: adminTls(config),
     peer,
     quorumTls,
-    quorumSasl: readQuorumSasl({ peer, found }, jaasFile, config),
+    quorumSasl: readQuorumSasl({ peer, parsed }, jaasFile, config),
     myId,
     quorum: list.quorum,
     lastSeenQuorum: list.lastSeenQuorum,
     configFile,
     quorumOptions: options,
-    warnings: [...warnings, ...doubts(list, peer, found, myId), ...(configFile === null ? forgetful(peer) : [])],
+    warnings: [
+      ...warnings,
+      ...ensembleWarnings(list, peer, parsed, myId),
+      ...(configFile === null ? reconfigWarnings(peer) : []),
+    ],
   };
 }
 
 /** The owner of a node with a time to live begins with 0xff, and the id of a session with the number of its server. */
-const LAST_ID_WITH_EXTENDED_TYPES = 254n;
+const MAX_ID_WITH_EXTENDED_TYPES = 254n;
 
 // ---------------------------------------------------------------------------------------- the servers
 
@@ -188,34 +197,37 @@ const LAST_ID_WITH_EXTENDED_TYPES = 254n;
 interface ServerList {
   /** What errors call it. */
   readonly name: string;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly ConfigEntry[];
   readonly quorum: QuorumVerifier;
   readonly lastSeenQuorum: QuorumVerifier | null;
 }
 
-function findServers(
+function readServerList(
   { all, name }: ConfigEntries,
-  found: Found<PeerConfig>,
+  parsed: ParsedSettings<PeerConfig>,
   options: QuorumOptions,
-  surroundings: ConfigSurroundings,
+  deps: ConfigDependencies,
   configFile: string | null,
 ): ServerList {
   const entries = [...all.values()].filter(({ key }) => isQuorumKey(key));
-  const lastSeenQuorum = configFile === null ? null : readNext(configFile, options, surroundings);
-  const pointer = found.entries.get('dynamicConfigFile');
-  if (pointer === undefined || pointer.value === '') {
+  const lastSeenQuorum = configFile === null ? null : readNextConfig(configFile, options, deps);
+  const dynamicFileEntry = parsed.entries.get('dynamicConfigFile');
+  if (dynamicFileEntry === undefined || dynamicFileEntry.value === '') {
     return { name, entries, quorum: readQuorum(entries, options), lastSeenQuorum };
   }
   const [misplaced] = entries;
   if (misplaced) {
     throw new ConfigError(
-      `${misplaced.label} must not stand here: dynamicConfigFile says that the servers are in ${quoted(pointer.value)}`,
+      `${misplaced.label} must not stand here: dynamicConfigFile says that the servers are in ${quoteValue(dynamicFileEntry.value)}`,
     );
   }
-  const path = surroundings.absolutePath(pointer.value);
-  const text = readText(path, surroundings.disk);
-  if (text === null) throw new ConfigError(`${pointer.label} is ${quoted(pointer.value)}, but there is no such file`);
-  const version = [...entriesOfFile({ name: path, text }).values()].find(({ key }) => key === 'version');
+  const path = deps.absolutePath(dynamicFileEntry.value);
+  const text = readText(path, deps.disk);
+  if (text === null)
+    throw new ConfigError(
+      `${dynamicFileEntry.label} is ${quoteValue(dynamicFileEntry.value)}, but there is no such file`,
+    );
+  const version = [...parseConfigFile({ name: path, text }).values()].find(({ key }) => key === 'version');
   if (version) {
     throw new ConfigError(`${version.label} must not stand here: the version is the end of the file's name`);
   }
@@ -229,8 +241,12 @@ function versionOfFile(path: string): string {
 }
 
 /** A configuration that was proposed, and not known to be agreed to when the server went down. */
-function readNext(configFile: string, options: QuorumOptions, { disk }: ConfigSurroundings): QuorumVerifier | null {
-  const path = nextFile(configFile);
+function readNextConfig(
+  configFile: string,
+  options: QuorumOptions,
+  { disk }: ConfigDependencies,
+): QuorumVerifier | null {
+  const path = nextConfigPath(configFile);
   const text = readText(path, disk);
   return text === null ? null : parseQuorum(text, path, options);
 }
@@ -239,7 +255,11 @@ function readNext(configFile: string, options: QuorumOptions, { disk }: ConfigSu
  * Whether the servers make an ensemble; otherwise this one runs alone.
  * @throws {ConfigError} they make neither
  */
-function isDistributed({ quorum, entries, name }: ServerList, peer: PeerConfig, found: Found<PeerConfig>): boolean {
+function isDistributed(
+  { quorum, entries, name }: ServerList,
+  peer: PeerConfig,
+  parsed: ParsedSettings<PeerConfig>,
+): boolean {
   const { votingMembers, observingMembers } = quorum;
   const [observer] = observingMembers.keys();
   const observerLabel = entries.find(({ key }) => key === `server.${observer}`)?.label ?? `${name}: server.${observer}`;
@@ -248,7 +268,7 @@ function isDistributed({ quorum, entries, name }: ServerList, peer: PeerConfig, 
       throw new ConfigError(`${observerLabel} is an observer, but there is no participant to observe`);
     }
     if (peer.standaloneEnabled) return false;
-    const label = found.entries.get('standaloneEnabled')?.label;
+    const label = parsed.entries.get('standaloneEnabled')?.label;
     throw new ConfigError(`${label} is false, but no server.N is a participant; without an ensemble leave it out`);
   }
   if (votingMembers.size > 1 || !peer.standaloneEnabled) return true;
@@ -261,40 +281,45 @@ function isDistributed({ quorum, entries, name }: ServerList, peer: PeerConfig, 
 // ------------------------------------------------------------------------------------------ other checks
 
 /** @throws {ConfigError} how long servers wait for each other is not said */
-function requireLimits(entries: ConfigEntries, peer: PeerConfig, found: Found<PeerConfig>): void {
+function requireTickLimits(entries: ConfigEntries, peer: PeerConfig, parsed: ParsedSettings<PeerConfig>): void {
   for (const field of ['initLimitTicks', 'syncLimitTicks'] as const) {
     if (peer[field] > 0) continue;
-    const entry = found.entries.get(field);
-    if (entry) throw wrongValue(entry, 'at least 1 in an ensemble');
+    const entry = parsed.entries.get(field);
+    if (entry) throw invalidValueError(entry, 'at least 1 in an ensemble');
     const { key, doc } = PEER_SETTINGS[field];
     throw new ConfigError(`${entries.name}: ${key} is not set, but must be in an ensemble (${doc.split('.')[0]})`);
   }
 }
 
 /** A server that votes by an old list after a restart can split the ensemble. */
-const forgetful = ({ reconfigEnabled }: PeerConfig): string[] =>
+const reconfigWarnings = ({ reconfigEnabled }: PeerConfig): string[] =>
   reconfigEnabled
     ? ['reconfigEnabled is true, but without a zoo.cfg this server forgets how its ensemble was changed']
     : [];
 
 /** What works, and may not be meant. */
-function doubts({ quorum, name }: ServerList, peer: PeerConfig, found: Found<PeerConfig>, myId: ServerId): string[] {
-  const texts: string[] = [];
+function ensembleWarnings(
+  { quorum, name }: ServerList,
+  peer: PeerConfig,
+  parsed: ParsedSettings<PeerConfig>,
+  myId: ServerId,
+): string[] {
+  const warnings: string[] = [];
   const voters = quorum.votingMembers.size;
   if (quorum.failuresTolerated === 0) {
-    const mend = quorum instanceof QuorumMaj ? '; for one it takes 3' : '';
-    texts.push(`${name}: with these ${voters} voting servers no failure is tolerated${mend}`);
+    const advice = quorum instanceof QuorumMaj ? '; for one it takes 3' : '';
+    warnings.push(`${name}: with these ${voters} voting servers no failure is tolerated${advice}`);
   } else if (quorum instanceof QuorumMaj && voters % 2 === 0) {
-    texts.push(`${name}: ${voters} voting servers tolerate no more failures than ${voters - 1}`);
+    warnings.push(`${name}: ${voters} voting servers tolerate no more failures than ${voters - 1}`);
   }
   const role = quorum.allMembers.get(myId)?.role ?? 'participant';
-  const peerType = found.entries.get('peerType');
-  const isOwnFile = found.entries.get('dynamicConfigFile') !== undefined;
+  const peerType = parsed.entries.get('peerType');
+  const hasDynamicFile = parsed.entries.get('dynamicConfigFile') !== undefined;
   // Where the list has a file of its own, nothing else says what a server is.
-  if (peerType ? peer.peerType !== role : role === 'observer' && !isOwnFile) {
-    const said = peerType ? `${peerType.label} is ${peer.peerType}` : `${name}: peerType is not set`;
-    texts.push(
-      `${said}, but server.${myId} is a line of ${role === 'observer' ? 'an observer' : 'a participant'}, which counts`,
+  if (peerType ? peer.peerType !== role : role === 'observer' && !hasDynamicFile) {
+    const prefix = peerType ? `${peerType.label} is ${peer.peerType}` : `${name}: peerType is not set`;
+    warnings.push(
+      `${prefix}, but server.${myId} is a line of ${role === 'observer' ? 'an observer' : 'a participant'}, which counts`,
     );
   }
   const owners = new Map<string, ServerId>();
@@ -302,23 +327,23 @@ function doubts({ quorum, name }: ServerList, peer: PeerConfig, found: Found<Pee
     for (const address of addresses.flatMap(({ quorum, election }) => [quorum, election])) {
       const text = formatAddress(address);
       const owner = owners.get(text);
-      if (owner !== undefined) texts.push(`${name}: server.${owner} and server.${id} both have the address ${text}`);
+      if (owner !== undefined) warnings.push(`${name}: server.${owner} and server.${id} both have the address ${text}`);
       owners.set(text, id);
     }
   }
-  return texts;
+  return warnings;
 }
 
 // ------------------------------------------------------------------------------------------------- files
 
-function absolute(config: ServerConfig, { absolutePath }: ConfigSurroundings): ServerConfig {
+function withAbsolutePaths(config: ServerConfig, { absolutePath }: ConfigDependencies): ServerConfig {
   return { ...config, dataDir: absolutePath(config.dataDir), dataLogDir: absolutePath(config.dataLogDir) };
 }
 
 /** @returns null when there is no such file */
 function readText(path: string, disk: Disk): string | null {
   try {
-    return textOfFile(disk.readFile(path));
+    return decodeConfigFile(disk.readFile(path));
   } catch (error) {
     if (error instanceof DiskError && error.code === 'ENOENT') return null;
     throw error;
@@ -326,7 +351,7 @@ function readText(path: string, disk: Disk): string | null {
 }
 
 /** @apache server.quorum.flexible.QuorumOracleMaj#askOracle */
-function oracleSaysYes(path: string, { disk, absolutePath }: ConfigSurroundings): boolean {
+function readOracle(path: string, { disk, absolutePath }: ConfigDependencies): boolean {
   try {
     return disk.readFile(absolutePath(path)).toString('latin1', 0, 1) === '1';
   } catch (error) {

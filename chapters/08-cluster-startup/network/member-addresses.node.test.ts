@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { keepMembersResolved, REFRESH_INTERVAL_MS } from '#08-cluster-startup/network/member-addresses.node.js';
+import { REFRESH_INTERVAL_MS, startMemberDnsRefresh } from '#08-cluster-startup/network/member-addresses.node.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { HostResolver } from '#runtime/dns/host-resolver.js';
 import { Simulation } from '#simulator/world/simulation.js';
@@ -15,7 +15,7 @@ test('the names of the current members are refreshed in the background, and miss
     if (host === 'missing') throw new Error('ENOTFOUND');
     return [{ address: '10.0.0.1', family: 4 }];
   });
-  keepMembersResolved(world, resolver, () => {
+  startMemberDnsRefresh(world, resolver, () => {
     const lines = hosts.map((host, index) => `server.${index + 1}=${host}:2888:3888`);
     return [...parseQuorum(lines.join('\n'), 'a test').allMembers.values()];
   });

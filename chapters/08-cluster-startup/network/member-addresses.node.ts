@@ -4,7 +4,7 @@
  */
 import { isIP } from 'node:net';
 import type { World } from '#00-introduction/world.js';
-import { hostsOf, type Members } from '#08-cluster-startup/network/members-only-network.node.js';
+import { hostsOf, type MemberSupplier } from '#08-cluster-startup/network/members-only-network.node.js';
 import type { HostResolver } from '#runtime/dns/host-resolver.js';
 
 /** How soon a new member, or one whose name does not exist yet, is looked up. */
@@ -12,24 +12,24 @@ const CHECK_INTERVAL_MS = 1000;
 export const REFRESH_INTERVAL_MS = 10_000;
 
 /** Runs for the rest of the process's life, but does not prolong it. */
-export function keepMembersResolved(
+export function startMemberDnsRefresh(
   { clock, log }: Pick<World, 'clock' | 'log'>,
   resolver: HostResolver,
-  members: Members,
+  members: MemberSupplier,
 ): void {
-  let dueMs = new Map<string, number>();
+  let nextRefreshMs = new Map<string, number>();
   const refresh = async (host: string): Promise<void> => {
-    dueMs.set(host, Number.POSITIVE_INFINITY);
+    nextRefreshMs.set(host, Number.POSITIVE_INFINITY);
     // An attempt to connect reports a name that has never been resolved.
     const resolution = await resolver.resolve(host, log).catch(() => null);
     const isFresh =
       resolution !== null && (resolution.refreshed === undefined || (await resolution.refreshed) !== null);
-    dueMs.set(host, isFresh ? clock.monotonicMs() + REFRESH_INTERVAL_MS : 0);
+    nextRefreshMs.set(host, isFresh ? clock.monotonicMs() + REFRESH_INTERVAL_MS : 0);
   };
   const check = (): void => {
     const names = hostsOf(members()).filter((host) => isIP(host) === 0);
-    dueMs = new Map(names.map((host) => [host, dueMs.get(host) ?? 0]));
-    for (const [host, atMs] of dueMs) if (atMs <= clock.monotonicMs()) void refresh(host);
+    nextRefreshMs = new Map(names.map((host) => [host, nextRefreshMs.get(host) ?? 0]));
+    for (const [host, atMs] of nextRefreshMs) if (atMs <= clock.monotonicMs()) void refresh(host);
     clock.schedule(CHECK_INTERVAL_MS, check, true);
   };
   check();

@@ -6,17 +6,17 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { Connection, Network } from '#00-introduction/world.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { serversOf } from '#08-cluster-startup/network/members-only-network.node.js';
-import { quorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
+import { createQuorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 
-const folder = makeThrowawayFolder();
-afterAll(() => removeThrowawayFolder(folder));
+const folder = createTempDirectory();
+afterAll(() => removeTempDirectory(folder));
 const authority = new CertificateAuthority();
 writeFileSync(join(folder, 'ca.pem'), authority.cert);
 writeFileSync(join(folder, 'myid'), '1');
@@ -28,7 +28,7 @@ const quorumOf = (...lines: string[]): QuorumVerifier => parseQuorum(lines.join(
 class Peer {
   readonly warnings: string[] = [];
   readonly network: Network;
-  inForce = quorumOf(...LINES);
+  committed = quorumOf(...LINES);
   proposed: QuorumVerifier | null = null;
 
   constructor(host: string, ...settings: string[]) {
@@ -44,7 +44,7 @@ class Peer {
     const sources = { file: { name: 'zoo.cfg', text }, properties: {} };
     const configuration = readConfiguration(sources, { disk: world.disk, absolutePath: (path) => path });
     if (configuration.kind !== 'peer') throw new Error('expected the configuration of a peer');
-    this.network = quorumNetwork(world, configuration, () => serversOf(this));
+    this.network = createQuorumNetwork(world, configuration, () => serversOf(this));
   }
 }
 
@@ -137,8 +137,8 @@ test('a removed server loses its connections, in both directions', async () => {
   const [other, removed] = [new Peer('10.0.0.3'), new Peer('127.0.0.1')];
   const attempts = [await attempt(two, one, 2), await attempt(other, removed, 3)];
   expect(attempts.map(({ isAdmitted }) => isAdmitted)).toEqual([true, true]);
-  one.inForce = quorumOf(ONE);
-  other.inForce = quorumOf(...LINES.slice(1));
+  one.committed = quorumOf(ONE);
+  other.committed = quorumOf(...LINES.slice(1));
   await Promise.all(attempts.map(({ closed }) => closed));
   expect([await admits(one, 'zoo2.example', 2), (await attempt(other, removed, 3)).isAdmitted]).toEqual([false, false]);
 });

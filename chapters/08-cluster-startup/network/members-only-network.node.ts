@@ -27,11 +27,11 @@ import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { AuthenticatedConnection } from '#15-fast-leader-election/connections/peer-identity.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 import { CertificateNames } from '#security/tls/certificate-names.node.js';
 
 /** The servers of the current configuration, and those of a proposed one. An id can occur in both. */
-export type Members = () => readonly QuorumServer[];
+export type MemberSupplier = () => readonly QuorumServer[];
 
 type Dependencies = Pick<World, 'network' | 'clock' | 'log'>;
 
@@ -39,9 +39,9 @@ const RECHECK_INTERVAL_MS = 1000;
 
 export class MembersOnlyNetwork implements Network {
   private readonly world: Dependencies;
-  private readonly members: Members;
+  private readonly members: MemberSupplier;
 
-  constructor(world: Dependencies, members: Members) {
+  constructor(world: Dependencies, members: MemberSupplier) {
     this.world = world;
     this.members = members;
   }
@@ -60,13 +60,18 @@ export class MembersOnlyNetwork implements Network {
   }
 
   connect(address: Address, handler: ConnectionHandler): Connection {
-    return new MemberConnection(this.world, this.members, (own) => this.world.network.connect(address, own), handler);
+    return new MemberConnection(
+      this.world,
+      this.members,
+      (wrapper) => this.world.network.connect(address, wrapper),
+      handler,
+    );
   }
 }
 
 class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
   private readonly world: Dependencies;
-  private readonly members: Members;
+  private readonly members: MemberSupplier;
   private readonly connection: Connection;
   private handler: ConnectionHandler | null;
   private names: CertificateNames | null = null;
@@ -76,7 +81,7 @@ class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
   /** @param handler of an outgoing connection; an accepted one gets its handler by `setHandler` */
   constructor(
     world: Dependencies,
-    members: Members,
+    members: MemberSupplier,
     open: (handler: ConnectionHandler) => Connection,
     handler: ConnectionHandler | null = null,
   ) {
@@ -117,7 +122,7 @@ class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
     if (hosts.some((host) => names.includes(host))) return true;
     const expected = claimed.length > 0 ? `server.${claimedId}, which it claims to be` : 'any server line';
     this.world.log.warn(
-      `refusing the quorum peer at ${addressText(this.remote)}: its certificate names ${names}, not the host of ${expected} ` +
+      `refusing the quorum peer at ${formatAddress(this.remote)}: its certificate names ${names}, not the host of ${expected} ` +
         `(${hosts.join(', ')}). Issue a certificate for that host, or add a new server to the configuration first; ` +
         'ssl.quorum.clientHostnameVerification=false turns this check off',
     );
@@ -188,8 +193,8 @@ class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
   }
 }
 
-export function serversOf({ inForce, proposed }: Pick<Membership, 'inForce' | 'proposed'>): QuorumServer[] {
-  return [...inForce.allMembers.values(), ...(proposed?.allMembers.values() ?? [])];
+export function serversOf({ committed, proposed }: Pick<Membership, 'committed' | 'proposed'>): QuorumServer[] {
+  return [...committed.allMembers.values(), ...(proposed?.allMembers.values() ?? [])];
 }
 
 /** Each host once. The quorum port and the election port of an address share their host. */

@@ -23,7 +23,7 @@ import {
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumAuthPacket } from '#05-jute/records/quorum.js';
 import { decodeInitialMessage, InitialMessageError } from '#15-fast-leader-election/connections/initial-message.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 import {
   type Credentials,
   DigestMd5Client,
@@ -44,27 +44,28 @@ export interface QuorumSasl {
   readonly timeoutMs: number;
 }
 
-type Surroundings = Pick<World, 'network' | 'clock' | 'random' | 'log'>;
+type Dependencies = Pick<World, 'network' | 'clock' | 'random' | 'log'>;
 
 export class SaslNetwork implements Network {
-  private readonly world: Surroundings;
+  private readonly world: Dependencies;
   private readonly sasl: QuorumSasl;
 
-  constructor(world: Surroundings, sasl: QuorumSasl) {
+  constructor(world: Dependencies, sasl: QuorumSasl) {
     this.world = world;
     this.sasl = sasl;
   }
 
   listen(address: Address, accept: (connection: Connection) => void, backlog?: number): Promise<Listener> {
-    const take = (connection: Connection): void => accept(new AcceptedConnection(this.world, this.sasl, connection));
-    return this.world.network.listen(address, take, backlog);
+    const onConnection = (connection: Connection): void =>
+      accept(new SaslServerConnection(this.world, this.sasl, connection));
+    return this.world.network.listen(address, onConnection, backlog);
   }
 
   connect(address: Address, handler: ConnectionHandler): Connection {
     const { credentials } = this.sasl;
     if (credentials === null) return this.world.network.connect(address, handler);
     const login = new DigestMd5Client(QUORUM_SERVICE, credentials, this.world.random);
-    return new OpenedConnection(this.world, this.sasl, { address, handler, login });
+    return new SaslClientConnection(this.world, this.sasl, { address, handler, login });
   }
 }
 
@@ -73,8 +74,8 @@ export class SaslNetwork implements Network {
 const MAGIC = BigInt.asIntN(64, -0xa0dbcafecafe1234n);
 const MAGIC_BYTES = 8;
 /** Where the length of the token stands, behind the magic number and the status. */
-const LENGTH_POSITION = 12;
-const TOKEN_POSITION = 16;
+const LENGTH_OFFSET = 12;
+const TOKEN_OFFSET = 16;
 /** The length where there is none. */
 const NO_TOKEN = -1;
 
@@ -89,27 +90,27 @@ const isInitialMessage = (bytes: Uint8Array): boolean =>
 // ------------------------------------------------------------------------------------------- connections
 
 /** A connection on which nothing is passed on before the log-in is over. */
-abstract class LoginConnection implements Connection, ConnectionHandler {
+abstract class SaslConnection implements Connection, ConnectionHandler {
   protected abstract readonly connection: Connection;
   protected handler: ConnectionHandler | null = null;
   /** What has come, and is not understood yet. */
   protected received: Buffer = NO_BYTES;
   private readonly log: World['log'];
   private readonly timer: Timer;
-  private held: Buffer[] = [];
-  protected isLoggedIn = false;
+  private pendingWrites: Buffer[] = [];
+  protected isAuthenticated = false;
   /** Whether its user has done with it. */
   protected isEnded = false;
   private failure: NetworkError | null = null;
 
-  constructor({ clock, log }: Surroundings, { timeoutMs }: QuorumSasl) {
+  constructor({ clock, log }: Dependencies, { timeoutMs }: QuorumSasl) {
     this.log = log;
-    this.timer = clock.schedule(timeoutMs, () => this.tookTooLong());
+    this.timer = clock.schedule(timeoutMs, () => this.onTimeout());
   }
 
   /** Makes what it can of the bytes that have come. @throws {SaslError | InitialMessageError} */
   protected abstract read(): void;
-  protected abstract tookTooLong(): void;
+  protected abstract onTimeout(): void;
 
   // ------------------------------------------------------------------------------- for who uses the connection
 
@@ -126,7 +127,7 @@ abstract class LoginConnection implements Connection, ConnectionHandler {
   }
 
   get unsentBytes(): number {
-    return this.connection.unsentBytes + this.held.reduce((sum, { length }) => sum + length, 0);
+    return this.connection.unsentBytes + this.pendingWrites.reduce((sum, { length }) => sum + length, 0);
   }
 
   setHandler(handler: ConnectionHandler): void {
@@ -135,8 +136,8 @@ abstract class LoginConnection implements Connection, ConnectionHandler {
   }
 
   write(bytes: Uint8Array): boolean {
-    if (this.isLoggedIn) return this.connection.write(bytes);
-    if (!this.isEnded) this.held.push(Buffer.from(bytes));
+    if (this.isAuthenticated) return this.connection.write(bytes);
+    if (!this.isEnded) this.pendingWrites.push(Buffer.from(bytes));
     return true;
   }
 
@@ -166,7 +167,7 @@ abstract class LoginConnection implements Connection, ConnectionHandler {
   }
 
   data(chunk: Buffer): void {
-    if (this.isLoggedIn) {
+    if (this.isAuthenticated) {
       this.handler?.data(chunk);
       return;
     }
@@ -180,7 +181,7 @@ abstract class LoginConnection implements Connection, ConnectionHandler {
   }
 
   drained(): void {
-    if (this.isLoggedIn) this.handler?.drained?.();
+    if (this.isAuthenticated) this.handler?.drained?.();
   }
 
   protected get hasFailed(): boolean {
@@ -194,21 +195,21 @@ abstract class LoginConnection implements Connection, ConnectionHandler {
 
   // -------------------------------------------------------------------------------------------- the log-in
 
-  protected say(status: number, token: Buffer): void {
+  protected writeAuthPacket(status: number, token: Buffer): void {
     const archive = new BinaryOutputArchive();
     QuorumAuthPacket.write(archive, { magic: MAGIC, status, token });
     this.connection.write(archive.bytes());
   }
 
   /** @returns what the other side has said; null when more has to come */
-  protected hear(): { readonly status: number; readonly token: Buffer } | null {
+  protected readAuthPacket(): { readonly status: number; readonly token: Buffer } | null {
     const { received } = this;
-    if (received.length < TOKEN_POSITION) return null;
-    const tokenBytes = received.readInt32BE(LENGTH_POSITION);
+    if (received.length < TOKEN_OFFSET) return null;
+    const tokenBytes = received.readInt32BE(LENGTH_OFFSET);
     if (tokenBytes < NO_TOKEN || tokenBytes > MAX_TOKEN_BYTES) {
       throw new SaslError(`a step has ${tokenBytes} bytes; ${MAX_TOKEN_BYTES} may be`);
     }
-    const end = TOKEN_POSITION + Math.max(0, tokenBytes);
+    const end = TOKEN_OFFSET + Math.max(0, tokenBytes);
     if (received.length < end) return null;
     const { magic, status, token } = QuorumAuthPacket.read(new BinaryInputArchive(received, 0, end));
     if (magic !== MAGIC) throw new SaslError('it has answered something else');
@@ -217,23 +218,23 @@ abstract class LoginConnection implements Connection, ConnectionHandler {
   }
 
   /** From here on the connection is like any other. */
-  protected goOn(): void {
-    const { held, received, connection, handler } = this;
+  protected completeHandshake(): void {
+    const { pendingWrites, received, connection, handler } = this;
     this.timer.cancel();
-    this.isLoggedIn = true;
-    this.held = [];
+    this.isAuthenticated = true;
+    this.pendingWrites = [];
     this.received = NO_BYTES;
-    for (const bytes of held) connection.write(bytes);
+    for (const bytes of pendingWrites) connection.write(bytes);
     if (this.isEnded) {
       connection.end();
       return;
     }
     if (received.length > 0) handler?.data(received);
-    if (held.length > 0 && connection.unsentBytes === 0) handler?.drained?.();
+    if (pendingWrites.length > 0 && connection.unsentBytes === 0) handler?.drained?.();
   }
 
-  protected fail(why: string): void {
-    this.failure = new NetworkError('ESASL', `${addressText(this.remote)}: the log-in by SASL has failed: ${why}`);
+  protected fail(reason: string): void {
+    this.failure = new NetworkError('ESASL', `${formatAddress(this.remote)}: the log-in by SASL has failed: ${reason}`);
     // Who has ended it does not hear of the reason.
     if (this.isEnded) this.log.warn(this.failure.message);
     this.timer.cancel();
@@ -243,56 +244,58 @@ abstract class LoginConnection implements Connection, ConnectionHandler {
 }
 
 /** This server logs in. */
-class OpenedConnection extends LoginConnection {
+class SaslClientConnection extends SaslConnection {
   protected override readonly connection: Connection;
   private readonly login: DigestMd5Client;
-  private hasBegun = false;
+  private hasStarted = false;
 
   constructor(
-    world: Surroundings,
+    world: Dependencies,
     sasl: QuorumSasl,
-    to: { readonly address: Address; readonly handler: ConnectionHandler; readonly login: DigestMd5Client },
+    target: { readonly address: Address; readonly handler: ConnectionHandler; readonly login: DigestMd5Client },
   ) {
     super(world, sasl);
-    this.handler = to.handler;
-    this.login = to.login;
-    this.connection = world.network.connect(to.address, this);
+    this.handler = target.handler;
+    this.login = target.login;
+    this.connection = world.network.connect(target.address, this);
   }
 
   override write(bytes: Uint8Array): boolean {
-    if (this.hasBegun) return super.write(bytes);
-    this.hasBegun = true;
+    if (this.hasStarted) return super.write(bytes);
+    this.hasStarted = true;
     if (isInitialMessage(bytes)) this.connection.write(Buffer.from(bytes));
     else super.write(bytes);
-    this.say(Status.inProgress, NO_BYTES);
+    this.writeAuthPacket(Status.inProgress, NO_BYTES);
     return true;
   }
 
   /** A server that says only who it is, so that it is called back, has to log in all the same. */
   override end(): void {
-    if (this.isLoggedIn || !this.hasBegun) super.end();
+    if (this.isAuthenticated || !this.hasStarted) super.end();
     else this.isEnded = true;
   }
 
   override closed(error: Error | null): void {
-    const isRefusal = error === null && this.hasBegun && !this.isLoggedIn && !this.hasFailed;
-    super.closed(isRefusal ? new NetworkError('ESASL', `${addressText(this.remote)} has hung up on ${HINT}`) : error);
+    const isRejected = error === null && this.hasStarted && !this.isAuthenticated && !this.hasFailed;
+    super.closed(
+      isRejected ? new NetworkError('ESASL', `${formatAddress(this.remote)} has hung up on ${HINT}`) : error,
+    );
   }
 
   protected override read(): void {
-    for (let heard = this.hear(); heard !== null; heard = this.hear()) {
-      if (heard.status === Status.error)
+    for (let packet = this.readAuthPacket(); packet !== null; packet = this.readAuthPacket()) {
+      if (packet.status === Status.error)
         throw new SaslError('it does not know the user, or the password is another one');
-      const step = this.login.next(heard.token);
-      if (step !== null) this.say(Status.inProgress, step);
-      else if (heard.status === Status.success) {
-        this.goOn();
+      const response = this.login.next(packet.token);
+      if (response !== null) this.writeAuthPacket(Status.inProgress, response);
+      else if (packet.status === Status.success) {
+        this.completeHandshake();
         return;
       }
     }
   }
 
-  protected override tookTooLong(): void {
+  protected override onTimeout(): void {
     this.fail(`there was no answer in time to ${HINT}`);
     // It may not even be open.
     this.connection.destroy();
@@ -302,15 +305,15 @@ class OpenedConnection extends LoginConnection {
 const HINT = 'a log-in by SASL; does that server have quorum.auth.enableSasl=true?';
 
 /** Another server logs in here. */
-class AcceptedConnection extends LoginConnection {
+class SaslServerConnection extends SaslConnection {
   protected override readonly connection: Connection;
-  private readonly world: Surroundings;
+  private readonly world: Dependencies;
   private readonly sasl: QuorumSasl;
   /** Who the other one says that he is; null as long as that may still come. */
-  private introduction: Buffer | null = null;
+  private initialMessage: Buffer | null = null;
   private login: DigestMd5Server | null = null;
 
-  constructor(world: Surroundings, sasl: QuorumSasl, connection: Connection) {
+  constructor(world: Dependencies, sasl: QuorumSasl, connection: Connection) {
     super(world, sasl);
     this.world = world;
     this.sasl = sasl;
@@ -318,54 +321,54 @@ class AcceptedConnection extends LoginConnection {
   }
 
   protected override read(): void {
-    this.introduction ??= this.readIntroduction();
-    if (this.introduction === null || this.isEnded) return;
+    this.initialMessage ??= this.readInitialMessage();
+    if (this.initialMessage === null || this.isEnded) return;
     if (this.login === null) {
       if (this.received.length < MAGIC_BYTES) return;
       if (this.received.readBigInt64BE(0) !== MAGIC) {
         if (this.sasl.isRequired) throw new SaslError('it does not log in');
-        this.goOn();
+        this.completeHandshake();
         return;
       }
       this.login = new DigestMd5Server(QUORUM_SERVICE, (name) => this.sasl.users.get(name) ?? null, this.world.random);
     }
-    for (let heard = this.hear(); heard !== null; heard = this.hear()) {
-      const answer = this.answerTo(heard.token, this.login);
-      const isKnown = this.login.user !== null;
-      this.say(isKnown ? Status.success : Status.inProgress, answer);
-      if (!isKnown) continue;
-      this.received = Buffer.concat([this.introduction, this.received]);
-      this.goOn();
+    for (let packet = this.readAuthPacket(); packet !== null; packet = this.readAuthPacket()) {
+      const challenge = this.evaluateResponse(packet.token, this.login);
+      const isComplete = this.login.user !== null;
+      this.writeAuthPacket(isComplete ? Status.success : Status.inProgress, challenge);
+      if (!isComplete) continue;
+      this.received = Buffer.concat([this.initialMessage, this.received]);
+      this.completeHandshake();
       return;
     }
   }
 
   /** @returns null when more has to come; no bytes where nobody says who he is */
-  private readIntroduction(): Buffer | null {
+  private readInitialMessage(): Buffer | null {
     const { received } = this;
     if (received.length < MAGIC_BYTES) return null;
     if (!isInitialMessage(received)) return NO_BYTES;
     const decoded = decodeInitialMessage(received);
     if (decoded === null) return null;
-    const introduction = received.subarray(0, decoded.sizeBytes);
+    const initialMessage = received.subarray(0, decoded.sizeBytes);
     this.received = received.subarray(decoded.sizeBytes);
-    if (this.sasl.isRequired) return introduction;
+    if (this.sasl.isRequired) return initialMessage;
     // He may say no more than that, and wait to be called back.
-    this.handler?.data(introduction);
+    this.handler?.data(initialMessage);
     return NO_BYTES;
   }
 
-  private answerTo(token: Buffer, login: DigestMd5Server): Buffer {
+  private evaluateResponse(token: Buffer, login: DigestMd5Server): Buffer {
     try {
       return login.next(token);
     } catch (error) {
-      if (error instanceof SaslError) this.say(Status.error, NO_BYTES);
+      if (error instanceof SaslError) this.writeAuthPacket(Status.error, NO_BYTES);
       throw error;
     }
   }
 
-  protected override tookTooLong(): void {
+  protected override onTimeout(): void {
     if (this.sasl.isRequired || this.login !== null) this.fail('it took too long');
-    else this.goOn();
+    else this.completeHandshake();
   }
 }

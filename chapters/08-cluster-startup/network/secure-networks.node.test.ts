@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Network } from '#00-introduction/world.js';
 import { peerConfig } from '#08-cluster-startup/config/peer-config.js';
-import { quorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
+import { createQuorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
@@ -27,7 +27,7 @@ const quorumTls: TlsConfig = {
   ...{ verifiesServerHost: true, verifiesClientHost: true, isReloaded: false, handshakeTimeoutMs: 60_000 },
 };
 const server = (sslQuorum: boolean, portUnification: boolean): Network =>
-  quorumNetwork(realWorld({ log }), {
+  createQuorumNetwork(realWorld({ log }), {
     peer: peerConfig({ sslQuorum, portUnification }),
     quorum: parseQuorum('server.1=127.0.0.1:2888:3888', 'a test'),
     quorumTls: sslQuorum || portUnification ? quorumTls : null,

@@ -4,32 +4,32 @@ import { type Log, type Network, NetworkError, type World } from '#00-introducti
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import type { ClientNetworks } from '#07-standalone-startup/server-cnxn-factory.js';
 import type { Configuration, PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
-import { type Members, MembersOnlyNetwork } from '#08-cluster-startup/network/members-only-network.node.js';
+import { type MemberSupplier, MembersOnlyNetwork } from '#08-cluster-startup/network/members-only-network.node.js';
 import { SaslNetwork } from '#08-cluster-startup/network/sasl-network.js';
 import { CertificateNames } from '#security/tls/certificate-names.node.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
-import type { TlsRules } from '#security/tls/tls-acceptor.node.js';
+import type { TlsPolicy } from '#security/tls/tls-acceptor.node.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 
-type Surroundings = Pick<World, 'network' | 'log'>;
+type Dependencies = Pick<World, 'network' | 'log'>;
 
 /** For its clients. @throws {ConfigError} a file with keys or certificates can't be used */
-export function clientNetworks(
-  { network, log }: Surroundings,
+export function createClientNetworks(
+  { network, log }: Dependencies,
   { server, clientTls }: Pick<Configuration, 'server' | 'clientTls'>,
 ): ClientNetworks {
   if (!clientTls) return { plain: network, secure: network };
   const keys = readKeys(clientTls, log);
   const { maxHandshakes, earlyDropsHandshakes } = server;
-  const taking = (own: Pick<TlsRules, 'takesPlain' | 'isOpen'>): Network =>
-    new TlsNetwork(log, { keys, rules: { ...clientTls, maxHandshakes, ...own } });
-  const door = { isOpen: false };
+  const withRules = (overrides: Pick<TlsPolicy, 'allowsPlaintext' | 'isOpen'>): Network =>
+    new TlsNetwork(log, { keys, rules: { ...clientTls, maxHandshakes, ...overrides } });
+  const gate = { isOpen: false };
   return {
-    plain: server.clientPortUnification ? taking({ takesPlain: true }) : network,
-    secure: taking({ takesPlain: false, isOpen: () => door.isOpen || !earlyDropsHandshakes }),
-    door,
+    plain: server.clientPortUnification ? withRules({ allowsPlaintext: true }) : network,
+    secure: withRules({ allowsPlaintext: false, isOpen: () => gate.isOpen || !earlyDropsHandshakes }),
+    gate,
   };
 }
 
@@ -38,23 +38,23 @@ export function clientNetworks(
  * @param members asked at every check of a certificate. Default: the servers in the configuration file
  * @throws {ConfigError} a file with keys or certificates can't be used
  */
-export function quorumNetwork(
+export function createQuorumNetwork(
   world: Omit<World, 'disk'>,
   configuration: Pick<PeerConfiguration, 'peer' | 'quorum' | 'quorumTls' | 'quorumSasl'>,
-  members: Members = () => [...configuration.quorum.allMembers.values()],
+  members: MemberSupplier = () => [...configuration.quorum.allMembers.values()],
 ): Network {
   const { peer, quorumTls, quorumSasl } = configuration;
-  const transport = tlsNetwork(world, configuration);
+  const transport = createTlsNetwork(world, configuration);
   const network = quorumSasl ? new SaslNetwork({ ...world, network: transport }, quorumSasl) : transport;
   if (!quorumTls) return network;
-  const exemption = quorumSasl?.isRequired ? null : exemptionOf(peer, quorumTls);
+  const exemption = quorumSasl?.isRequired ? null : describeExemption(peer, quorumTls);
   if (exemption !== null) world.log.warn(`the quorum and election ports admit ${exemption}`);
   const checksMembers = quorumTls.verifiesServerHost && quorumTls.verifiesClientHost;
   return checksMembers ? new MembersOnlyNetwork({ ...world, network }, members) : network;
 }
 
 /** @returns which peers can connect without being members, and the setting that allows it; null if there are none */
-function exemptionOf({ portUnification }: PeerConfiguration['peer'], tls: TlsConfig): string | null {
+function describeExemption({ portUnification }: PeerConfiguration['peer'], tls: TlsConfig): string | null {
   if (portUnification) return 'peers without TLS: remove portUnification=true once every server has sslQuorum=true';
   if (tls.clientAuth !== 'need') return `peers without a certificate, because ssl.quorum.clientAuth=${tls.clientAuth}`;
   if (tls.verifiesServerHost && tls.verifiesClientHost) return null;
@@ -66,15 +66,15 @@ function exemptionOf({ portUnification }: PeerConfiguration['peer'], tls: TlsCon
  * While an ensemble goes over to TLS, server by server, each takes both kinds of connections.
  * @apache server.quorum.UnifiedServerSocket
  */
-function tlsNetwork(
-  { network, log }: Surroundings,
+function createTlsNetwork(
+  { network, log }: Dependencies,
   { peer, quorumTls }: Pick<PeerConfiguration, 'peer' | 'quorumTls'>,
 ): Network {
   if (!quorumTls) return network;
   const secure = new TlsNetwork(log, {
     keys: readKeys(quorumTls, log),
     // `MembersOnlyNetwork` compares an accepted certificate with the server lines, not with the source address.
-    rules: { ...quorumTls, verifiesClientHost: false, takesPlain: peer.portUnification },
+    rules: { ...quorumTls, verifiesClientHost: false, allowsPlaintext: peer.portUnification },
     options: { checkServerIdentity: quorumTls.verifiesServerHost ? checkDialedHost : () => undefined },
   });
   if (peer.sslQuorum) return secure;

@@ -4,12 +4,12 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { AbortError } from '#10-client-cnxn/client-errors.js';
 import { connect } from '#10-client-cnxn/connect.js';
-import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 
 describe('a signal', () => {
   test('that is aborted already: nothing is sent', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const reason = new Error('the user has gone');
     const call = zk.setData('/a', '', -1, { signal: AbortSignal.abort(reason) });
     await expect(call).rejects.toThrow(AbortError);
@@ -20,40 +20,44 @@ describe('a signal', () => {
   });
 
   test('takes back what waits for a connection', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
+    });
     server.last.connection.destroy();
     await stage.until(() => zk.state === 'Disconnected');
     const controller = new AbortController();
-    stage.note('a', zk.create('/a', '', { signal: controller.signal }));
-    stage.note('b', zk.getData('/b'));
+    stage.recordOutcome('a', zk.create('/a', '', { signal: controller.signal }));
+    stage.recordOutcome('b', zk.getData('/b'));
     await stage.runFor(1);
     controller.abort();
     await stage.runFor(0);
-    expect(stage.seen.at(-1)).toBe('a aborted, notDone');
-    await stage.until(() => stage.seen.includes('b ok'));
+    expect(stage.observed.at(-1)).toBe('a aborted, notDone');
+    await stage.until(() => stage.observed.includes('b ok'));
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.getData]);
   });
 
   test('gives up what was sent: its reply finds nobody, and the next one its request', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const controller = new AbortController();
-    stage.note('a', zk.getData('/a', { signal: controller.signal, watch: stage.watcher }));
-    stage.note('b', zk.getData('/b'));
+    stage.recordOutcome('a', zk.getData('/a', { signal: controller.signal, watch: stage.watcher }));
+    stage.recordOutcome('b', zk.getData('/b'));
     await stage.runFor(10);
     controller.abort();
     await stage.runFor(0);
-    dataReply(server.last, 1, '');
-    dataReply(server.last, 2, '');
-    server.last.event('NodeDataChanged', '/a');
+    replyWithData(server.last, 1, '');
+    replyWithData(server.last, 2, '');
+    server.last.sendEvent('NodeDataChanged', '/a');
     await stage.runFor(10);
-    expect(stage.seen).toEqual(['SyncConnected', 'a aborted, unknown', 'b ok']);
+    expect(stage.observed).toEqual(['SyncConnected', 'a aborted, unknown', 'b ok']);
   });
 
   test('is let go when the answer is there', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
+    });
     const { signal } = new AbortController();
     const listeners = new Set<unknown>();
     signal.addEventListener = (_: string, listener: unknown) => void listeners.add(listener);
@@ -67,33 +71,35 @@ describe('a signal', () => {
 
 describe('a time limit', () => {
   test('ends a call, and leaves the connection alone', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const startMs = stage.simulation.nowMs;
     const read = stage.simulation.settle(zk.getChildren('/a', { timeoutMs: 700 }));
     await expect(read).rejects.toThrow('RequestTimeout for /a: no answer to getChildren within 700 ms');
     await expect(read).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'unknown' });
     expect(stage.simulation.nowMs - startMs).toBe(700);
     await stage.runFor(60_000);
-    expect(stage.seen).toEqual(['SyncConnected']);
+    expect(stage.observed).toEqual(['SyncConnected']);
     expect(server.connections).toHaveLength(1);
   });
 
   test('for all calls is given to connect; one call may have another', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     await stage.server();
     const zk = await stage.connect('server', { requestTimeoutMs: 1000 });
-    stage.note('all', zk.sync());
-    stage.note('one', zk.sync('/', { timeoutMs: 2000 }));
+    stage.recordOutcome('all', zk.sync());
+    stage.recordOutcome('one', zk.sync('/', { timeoutMs: 2000 }));
     await stage.runFor(1500);
-    expect(stage.seen).toEqual(['SyncConnected', 'all RequestTimeout for /, unknown']);
+    expect(stage.observed).toEqual(['SyncConnected', 'all RequestTimeout for /, unknown']);
     await stage.runFor(1000);
-    expect(stage.seen.at(-1)).toBe('one RequestTimeout for /, unknown');
+    expect(stage.observed.at(-1)).toBe('one RequestTimeout for /, unknown');
   });
 
   test('is over with the answer', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
+    });
     await stage.simulation.settle(zk.getData('/a', { timeoutMs: 500 }));
     await stage.runFor(10);
     const { eventCount } = stage.simulation;
@@ -104,21 +110,21 @@ describe('a time limit', () => {
 
 describe('connect', () => {
   test.each([[0], [500]])('is given up by its signal, after %i ms, and so is its session', async (delayMs) => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     const server = await stage.server({ onConnect: () => {} });
     const controller = new AbortController();
     if (delayMs === 0) controller.abort();
-    stage.note('connect', connect(stage.world, 'server', { signal: controller.signal }));
+    stage.recordOutcome('connect', connect(stage.world, 'server', { signal: controller.signal }));
     await stage.runFor(delayMs);
     controller.abort();
     await stage.runFor(0);
-    expect(stage.seen).toEqual(['connect aborted, notDone']);
+    expect(stage.observed).toEqual(['connect aborted, notDone']);
     await stage.runFor(60_000);
     expect(server.connections.every(({ isOpen }) => !isOpen)).toBe(true);
   });
 
   test('lets its signal go when it is connected', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     await stage.server();
     const controller = new AbortController();
     const zk = await stage.connect('server', { signal: controller.signal });

@@ -3,7 +3,7 @@
 import type { Clock } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
-import { type OptionKind, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
+import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
 /** What every operation takes, as its last argument. */
 export interface CallOptions {
@@ -17,14 +17,14 @@ export interface CallOptions {
 }
 
 /** The longest that a timer can wait. */
-const MAX_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
-export function milliseconds(least: number): OptionKind {
-  return { ...wholeNumber(least, MAX_MS), allowed: `a whole number of milliseconds from ${least} on` };
+export function milliseconds(minMs: number): OptionValidator {
+  return { ...integerInRange(minMs, MAX_TIMER_MS), expected: `a whole number of milliseconds from ${minMs} on` };
 }
 
-export const CALL_OPTIONS: OptionTable<CallOptions> = {
-  signal: { allowed: 'an AbortSignal', matches: isSignal },
+export const CALL_OPTIONS: OptionSchema<CallOptions> = {
+  signal: { expected: 'an AbortSignal', matches: isSignal },
   timeoutMs: milliseconds(1),
 };
 
@@ -35,28 +35,28 @@ function isSignal(value: unknown): value is AbortSignal {
 }
 
 /** What can be given up. */
-export interface Limited {
+export interface CancelableCall {
   /** What is known of it now. */
   readonly status: FailedOperation;
   /** Ends what watches over it. */
-  release: (() => void) | null;
-  giveUp(error: Error): void;
+  cleanup: (() => void) | null;
+  cancel(error: Error): void;
 }
 
 /** Watches over a call until it is settled. */
-export function limitCall(call: Limited, { signal, timeoutMs }: CallOptions, clock: Clock): void {
-  const abort = (): void => call.giveUp(new AbortError(call.status, signal?.reason));
+export function applyCallLimits(call: CancelableCall, { signal, timeoutMs }: CallOptions, clock: Clock): void {
+  const abort = (): void => call.cancel(new AbortError(call.status, signal?.reason));
   if (signal?.aborted) {
     abort();
     return;
   }
   const expire = (): void => {
-    const why = `no answer to ${call.status.operation} within ${timeoutMs} ms`;
-    call.giveUp(new OperationError(ErrorCode.RequestTimeout, call.status, why));
+    const reason = `no answer to ${call.status.operation} within ${timeoutMs} ms`;
+    call.cancel(new OperationError(ErrorCode.RequestTimeout, call.status, reason));
   };
   const timer = timeoutMs === undefined ? null : clock.schedule(timeoutMs, expire);
   signal?.addEventListener('abort', abort);
-  call.release = () => {
+  call.cleanup = () => {
     timer?.cancel();
     signal?.removeEventListener('abort', abort);
   };

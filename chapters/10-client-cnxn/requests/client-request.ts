@@ -12,7 +12,7 @@ import {
 import { ErrorCode as Code, type ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { OpCode } from '#06-network-protocol/opcodes.js';
 import { type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
-import type { Limited } from '#10-client-cnxn/requests/call-limits.js';
+import type { CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import type { ClientWatchRegistry, WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
@@ -35,14 +35,14 @@ export interface ClientRequest<T> {
   readonly watch?: { readonly kind: WatchKind; readonly path: string; readonly watcher: Watcher } | undefined;
 }
 
-export class Packet<T = unknown> implements Limited {
+export class Packet<T = unknown> implements CancelableCall {
   /** The number that the reply will have; 0 until the request is sent. */
   xid = 0;
   /** The caller has its error already, and takes no reply any more. */
-  isGivenUp = false;
-  release: (() => void) | null = null;
+  isCanceled = false;
+  cleanup: (() => void) | null = null;
   /** Tells the registry that its watch is set by now, or never will be. */
-  watchSettled: (() => void) | null = null;
+  onWatchSettled: (() => void) | null = null;
   readonly request: ClientRequest<T>;
   private readonly resolve: (value: T) => void;
   private readonly reject: (error: unknown) => void;
@@ -83,18 +83,18 @@ export class Packet<T = unknown> implements Limited {
     if (err === Code.OK) this.result = request.readReply(archive);
     else if (isAbsent) this.result = request.whenNoNode as T;
     else this.error = new OperationError(err as ErrorCode, { ...this.status, outcome: 'notDone' });
-    if (this.error || this.isGivenUp || !request.watch) return;
+    if (this.error || this.isCanceled || !request.watch) return;
     const { kind, path, watcher } = request.watch;
     watches.register(isAbsent ? 'exist' : kind, path, watcher);
   }
 
   /**
    * There will be no reply.
-   * @param why that its answer is too long, if the client knows that
+   * @param detail that its answer is too long, if the client knows that
    */
-  fail(code: ErrorCode, why = this.whyTooLong(code)): void {
-    const failed = { ...this.status, isTooLong: why !== undefined };
-    this.error = new OperationError(code, failed, why ?? this.whyNoReply(code));
+  fail(code: ErrorCode, detail = this.describeOversizedRequest(code)): void {
+    const failed = { ...this.status, isTooLong: detail !== undefined };
+    this.error = new OperationError(code, failed, detail ?? this.describeMissingReply(code));
   }
 
   /** The caller gave something that no request can be made of. */
@@ -104,27 +104,27 @@ export class Packet<T = unknown> implements Limited {
 
   /** Tells the caller. */
   settle(): void {
-    this.release?.();
-    this.watchSettled?.();
+    this.cleanup?.();
+    this.onWatchSettled?.();
     if (this.error) this.reject(this.error);
     else this.resolve(this.result as T);
   }
 
   /** Tells the caller now, and lets the reply come when it will. */
-  giveUp(error: Error): void {
-    this.isGivenUp = true;
-    this.release?.();
-    this.watchSettled?.();
+  cancel(error: Error): void {
+    this.isCanceled = true;
+    this.cleanup?.();
+    this.onWatchSettled?.();
     this.reject(error);
   }
 
   /** No server says so: it closes the connection. */
-  private whyTooLong(code: ErrorCode): string | undefined {
+  private describeOversizedRequest(code: ErrorCode): string | undefined {
     if (code !== Code.ConnectionLoss || this.frameBytes <= DEFAULT_MAX_BUFFER_BYTES) return undefined;
     return `the request has ${this.frameBytes} bytes, and a server takes ${DEFAULT_MAX_BUFFER_BYTES} unless its jute.maxbuffer is larger`;
   }
 
-  private whyNoReply(code: ErrorCode): string | undefined {
+  private describeMissingReply(code: ErrorCode): string | undefined {
     const { operation, isSent } = this.status;
     if (isSent) return `${operation} was sent, and no answer came`;
     return code === Code.ConnectionLoss ? `${operation} was not sent` : undefined;

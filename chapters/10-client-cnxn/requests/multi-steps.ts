@@ -29,10 +29,10 @@ import {
   createRecord,
   createTtlRecord,
   type Data,
-  newDataBytes,
-  VERSION,
+  toRequiredDataBuffer,
+  VERSION_OPTION,
 } from '#10-client-cnxn/requests/request-arguments.js';
-import { anything, type OptionTable, required } from '#runtime/option-validation.js';
+import { anything, type OptionSchema, required } from '#runtime/option-validation.js';
 
 export type CreateStep = { readonly op: 'create'; readonly path: string; readonly data?: Data } & CreateOptions;
 export type DeleteStep = { readonly op: 'delete'; readonly path: string; readonly version?: number };
@@ -59,11 +59,11 @@ interface ResultOfOp {
 }
 
 /** What a step may have. Its path and data are looked at where its request is made. */
-const STEPS: { readonly [Op in Step['op']]: OptionTable<Extract<Step, { op: Op }>> } = {
+const STEP_SCHEMAS: { readonly [Op in Step['op']]: OptionSchema<Extract<Step, { op: Op }>> } = {
   create: { op: anything, path: anything, data: anything, ...CREATE_OPTIONS },
-  delete: { op: anything, path: anything, version: VERSION },
-  setData: { op: anything, path: anything, data: anything, version: VERSION },
-  check: { op: anything, path: anything, version: required(VERSION) },
+  delete: { op: anything, path: anything, version: VERSION_OPTION },
+  setData: { op: anything, path: anything, data: anything, version: VERSION_OPTION },
+  check: { op: anything, path: anything, version: required(VERSION_OPTION) },
   getData: { op: anything, path: anything },
   getChildren: { op: anything, path: anything },
 };
@@ -109,11 +109,11 @@ export function toStepResults(steps: readonly Step[], results: readonly MultiRes
 const isRead = (step: Step): boolean => step.op === 'getData' || step.op === 'getChildren';
 
 function checkStep(step: Step, index: number): void {
-  const where = `step ${index} of a multi`;
-  if (!Object.hasOwn(STEPS, step?.op)) {
-    throw new InvalidArgumentError(`${where}: op must be one of ${Object.keys(STEPS).join(', ')}`);
+  const context = `step ${index} of a multi`;
+  if (!Object.hasOwn(STEP_SCHEMAS, step?.op)) {
+    throw new InvalidArgumentError(`${context}: op must be one of ${Object.keys(STEP_SCHEMAS).join(', ')}`);
   }
-  checkOptions(where, step, STEPS[step.op]);
+  checkOptions(context, step, STEP_SCHEMAS[step.op]);
 }
 
 function toMultiStep(step: Step, chroot: Chroot): MultiStep {
@@ -123,7 +123,10 @@ function toMultiStep(step: Step, chroot: Chroot): MultiStep {
     case 'delete':
       return { type: OpCode.delete, record: { path, version: step.version ?? -1 } };
     case 'setData':
-      return { type: OpCode.setData, record: { path, data: newDataBytes(step.data), version: step.version ?? -1 } };
+      return {
+        type: OpCode.setData,
+        record: { path, data: toRequiredDataBuffer(step.data), version: step.version ?? -1 },
+      };
     case 'check':
       return { type: OpCode.check, record: { path, version: step.version } };
     case 'getData':
@@ -142,14 +145,14 @@ function toCreateStep(step: CreateStep, chroot: Chroot): MultiStep {
 }
 
 function throwFirstError(steps: readonly Step[], results: readonly MultiResult[]): void {
-  const failedStep = results.findIndex((result) => errorOf(result) !== Code.OK);
+  const failedStep = results.findIndex((result) => errorCodeOf(result) !== Code.OK);
   const failed = results[failedStep];
   if (!failed) return;
-  const errors = results.map((result): StepError => ({ op: 'error', code: errorOf(result) }));
-  throw new MultiException(errorOf(failed), steps[failedStep]?.path, failedStep, errors);
+  const errors = results.map((result): StepError => ({ op: 'error', code: errorCodeOf(result) }));
+  throw new MultiException(errorCodeOf(failed), steps[failedStep]?.path, failedStep, errors);
 }
 
-function errorOf(result: MultiResult): ErrorCode {
+function errorCodeOf(result: MultiResult): ErrorCode {
   return result.type === OpCode.error ? (result.error as ErrorCode) : Code.OK;
 }
 

@@ -47,14 +47,14 @@ export function getDataRequest(
   path: string,
   watcher: Watcher | undefined,
 ): ClientRequest<GetDataResponse> {
-  return readData('getData', path, chroot.toServer(checkedPath(path)), watcher);
+  return buildGetDataRequest('getData', path, chroot.toServer(checkedPath(path)), watcher);
 }
 
 export function getConfigRequest(watcher: Watcher | undefined): ClientRequest<GetDataResponse> {
-  return readData('getConfig', CONFIG_PATH, CONFIG_PATH, watcher);
+  return buildGetDataRequest('getConfig', CONFIG_PATH, CONFIG_PATH, watcher);
 }
 
-function readData(
+function buildGetDataRequest(
   operation: string,
   path: string,
   serverPath: string,
@@ -103,7 +103,7 @@ export function getEphemeralsRequest(chroot: Chroot, path: string): ClientReques
     path: checkedPath(path),
     writeBody: (archive) => GetEphemeralsRequest.write(archive, { prefixPath: chroot.toServer(path) }),
     readReply: (archive) =>
-      (GetEphemeralsResponse.read(archive).ephemerals ?? []).map((found) => chroot.toClient(found ?? '')),
+      (GetEphemeralsResponse.read(archive).ephemerals ?? []).map((serverPath) => chroot.toClient(serverPath ?? '')),
   };
 }
 

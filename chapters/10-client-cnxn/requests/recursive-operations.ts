@@ -13,33 +13,33 @@ import { type CreateOptions, checkedPath } from '#10-client-cnxn/requests/reques
 import { createRequest, deleteRequest } from '#10-client-cnxn/requests/write-requests.js';
 
 /** So many requests are under way at once. */
-const BATCH = 1000;
+const BATCH_SIZE = 1000;
 
 export async function ensurePath(cnxn: ClientCnxn, path: string, options: CreateOptions & CallOptions): Promise<void> {
   if (await cnxn.submit(existsRequest(cnxn.chroot, path, undefined), options)) return;
   const names = path.split('/').slice(1);
-  const parts = names.map((_, last) => `/${names.slice(0, last + 1).join('/')}`);
+  const prefixes = names.map((_, last) => `/${names.slice(0, last + 1).join('/')}`);
   // In one burst: the server creates them in this order.
   const results = await Promise.allSettled(
-    parts.map((part) => cnxn.submit(createRequest(cnxn.chroot, part, undefined, options), options)),
+    prefixes.map((prefix) => cnxn.submit(createRequest(cnxn.chroot, prefix, undefined, options), options)),
   );
   const errors = results.map((result) => (result.status === 'rejected' ? result.reason : null));
-  const isThere = errors.at(-1) === null || isCode(errors.at(-1), ErrorCode.NodeExists);
+  const pathExists = errors.at(-1) === null || hasErrorCode(errors.at(-1), ErrorCode.NodeExists);
   // The first one has the reason of the others.
-  if (!isThere) throw errors.find((error) => error !== null && !isCode(error, ErrorCode.NodeExists));
+  if (!pathExists) throw errors.find((error) => error !== null && !hasErrorCode(error, ErrorCode.NodeExists));
 }
 
 export async function deleteRecursive(cnxn: ClientCnxn, path: string, limits?: CallOptions): Promise<void> {
   if (cnxn.chroot.toServer(checkedPath(path)) === '/') throw new InvalidArgumentError('the root can not be deleted');
-  const paths = await subtree(cnxn, path, limits);
+  const paths = await listSubtree(cnxn, path, limits);
   let hasNewChildren = false;
   while (paths.length > 0) {
     // From the end on, where the deepest are. The server deletes them in this order.
-    const batch = paths.splice(-BATCH).reverse();
-    const deleted = batch.map((one) => cnxn.submit(deleteRequest(cnxn.chroot, one, -1), limits));
-    for (const result of await Promise.allSettled(deleted)) {
-      if (result.status === 'fulfilled' || isCode(result.reason, ErrorCode.NoNode)) continue;
-      if (!isCode(result.reason, ErrorCode.NotEmpty)) throw result.reason;
+    const batch = paths.splice(-BATCH_SIZE).reverse();
+    const deletions = batch.map((nodePath) => cnxn.submit(deleteRequest(cnxn.chroot, nodePath, -1), limits));
+    for (const result of await Promise.allSettled(deletions)) {
+      if (result.status === 'fulfilled' || hasErrorCode(result.reason, ErrorCode.NoNode)) continue;
+      if (!hasErrorCode(result.reason, ErrorCode.NotEmpty)) throw result.reason;
       hasNewChildren = true;
     }
   }
@@ -47,25 +47,26 @@ export async function deleteRecursive(cnxn: ClientCnxn, path: string, limits?: C
 }
 
 /** A node and all below it, each behind its parent. */
-async function subtree(cnxn: ClientCnxn, path: string, limits: CallOptions | undefined): Promise<string[]> {
-  const childrenOf = async (parent: string): Promise<string[]> => {
+async function listSubtree(cnxn: ClientCnxn, path: string, limits: CallOptions | undefined): Promise<string[]> {
+  const listChildPaths = async (parent: string): Promise<string[]> => {
     const { children } = await cnxn.submit(getChildrenRequest(cnxn.chroot, parent, undefined), limits);
     return children.map((name) => (parent === '/' ? `/${name}` : `${parent}/${name}`));
   };
-  const paths = [path, ...(await childrenOf(path))];
-  for (let looked = 1; looked < paths.length; ) {
-    const batch = paths.slice(looked, looked + BATCH);
-    looked += batch.length;
-    for (const below of await Promise.all(batch.map((one) => childrenOf(one).catch(ignoreNoNode)))) {
-      for (const child of below ?? []) paths.push(child);
+  const paths = [path, ...(await listChildPaths(path))];
+  for (let visited = 1; visited < paths.length; ) {
+    const batch = paths.slice(visited, visited + BATCH_SIZE);
+    visited += batch.length;
+    for (const childPaths of await Promise.all(batch.map((nodePath) => listChildPaths(nodePath).catch(ignoreNoNode)))) {
+      for (const child of childPaths ?? []) paths.push(child);
     }
   }
   return paths;
 }
 
-const isCode = (error: unknown, code: ErrorCode): boolean => error instanceof KeeperException && error.code === code;
+const hasErrorCode = (error: unknown, code: ErrorCode): boolean =>
+  error instanceof KeeperException && error.code === code;
 
 /** Somebody else was quicker. */
 function ignoreNoNode(error: unknown): undefined {
-  if (!isCode(error, ErrorCode.NoNode)) throw error;
+  if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
 }

@@ -17,13 +17,13 @@ import {
   aFunction,
   anArray,
   anything,
-  aText,
-  findWrongOption,
-  inWords,
-  type OptionKind,
-  type OptionTable,
+  aString,
+  describeValue,
+  integerInRange,
+  type OptionSchema,
+  type OptionValidator,
   required,
-  wholeNumber,
+  validateOptions,
 } from '#runtime/option-validation.js';
 
 /** The content of a node. Text is stored as UTF-8; null is possible too, and reads as null again. */
@@ -65,60 +65,65 @@ export interface Reconfiguration extends CallOptions {
 /** The longest time to live: it must fit into 40 bits. */
 const MAX_TTL_MS = 2 ** 40 - 1;
 
-export const VERSION: OptionKind = {
-  ...wholeNumber(-(2 ** 31), 2 ** 31 - 1),
-  allowed: 'the number of a version, or -1 for any',
+export const VERSION_OPTION: OptionValidator = {
+  ...integerInRange(-(2 ** 31), 2 ** 31 - 1),
+  expected: 'the number of a version, or -1 for any',
 };
-export const WATCHER_OR_NONE: OptionKind = {
-  allowed: 'a function or null',
+export const NULLABLE_WATCHER_OPTION: OptionValidator = {
+  expected: 'a function or null',
   matches: (value) => value === null || aFunction.matches(value),
 };
-export const CREATE_OPTIONS: OptionTable<CreateOptions> = { mode: anything, acl: anything, ttlMs: anything };
-export const CREATE_CALL_OPTIONS: OptionTable<CreateOptions & CallOptions> = { ...CREATE_OPTIONS, ...CALL_OPTIONS };
-export const WATCH_OPTIONS: OptionTable<WatchOptions> = {
+export const CREATE_OPTIONS: OptionSchema<CreateOptions> = { mode: anything, acl: anything, ttlMs: anything };
+export const CREATE_CALL_OPTIONS: OptionSchema<CreateOptions & CallOptions> = { ...CREATE_OPTIONS, ...CALL_OPTIONS };
+export const WATCH_OPTIONS: OptionSchema<WatchOptions> = {
   watch: {
-    allowed: 'a function, true or false',
+    expected: 'a function, true or false',
     matches: (value) => aFunction.matches(value) || aBoolean.matches(value),
   },
   ...CALL_OPTIONS,
 };
-export const ADD_WATCH_OPTIONS: OptionTable<AddWatchOptions> = {
+export const ADD_WATCH_OPTIONS: OptionSchema<AddWatchOptions> = {
   recursive: aBoolean,
   watch: required(aFunction),
   ...CALL_OPTIONS,
 };
 
-export const RECONFIGURE_OPTIONS: OptionTable<Reconfiguration> = {
+export const RECONFIGURE_OPTIONS: OptionSchema<Reconfiguration> = {
   joining: anArray,
   leaving: anArray,
   members: anArray,
-  version: { allowed: 'a bigint', matches: (value) => typeof value === 'bigint' },
+  version: { expected: 'a bigint', matches: (value) => typeof value === 'bigint' },
   ...CALL_OPTIONS,
 };
 
-const ACL_ENTRY: OptionTable<ACL> = { perms: required(wholeNumber(0, Perms.all)), id: required(anything) };
+const ACL_FIELDS: OptionSchema<ACL> = { perms: required(integerInRange(0, Perms.all)), id: required(anything) };
 /** Of a server's own answer both may be null. */
-const textOrNull: OptionKind = { ...aText, matches: (value) => value === null || aText.matches(value) };
-const IDENTITY: OptionTable<Id> = { scheme: required(textOrNull), id: required(textOrNull) };
+const NULLABLE_STRING: OptionValidator = { ...aString, matches: (value) => value === null || aString.matches(value) };
+const ID_FIELDS: OptionSchema<Id> = { scheme: required(NULLABLE_STRING), id: required(NULLABLE_STRING) };
 
 /**
- * @param where what the caller calls them
+ * @param context what the caller calls them
  * @throws {InvalidArgumentError} when they are not as the table says
  */
-export function checkOptions(where: string, options: unknown, table: Readonly<Record<string, OptionKind>>): void {
-  const wrong = findWrongOption(options, table);
-  if (wrong !== null) throw new InvalidArgumentError(`${where}: ${wrong}`);
+export function checkOptions(
+  context: string,
+  options: unknown,
+  table: Readonly<Record<string, OptionValidator>>,
+): void {
+  const problem = validateOptions(options, table);
+  if (problem !== null) throw new InvalidArgumentError(`${context}: ${problem}`);
 }
 
 /** The same for an argument that stands alone. */
-export function checkArgument(name: string, value: unknown, kind: OptionKind): void {
-  if (!kind.matches(value)) throw new InvalidArgumentError(`${name} must be ${kind.allowed}, not ${inWords(value)}`);
+export function checkArgument(name: string, value: unknown, kind: OptionValidator): void {
+  if (!kind.matches(value))
+    throw new InvalidArgumentError(`${name} must be ${kind.expected}, not ${describeValue(value)}`);
 }
 
 /** @throws {InvalidArgumentError} when no node can have the path */
 export function checkedPath(path: string): string {
   const reason = typeof path === 'string' ? validatePath(path) : 'it is no string';
-  if (reason !== null) throw wrongPath(path, reason);
+  if (reason !== null) throw invalidPathError(path, reason);
   return path;
 }
 
@@ -129,7 +134,7 @@ export function checkedPath(path: string): string {
 export function checkCreate(path: string, { mode = CreateMode.persistent, ttlMs }: CreateOptions): CreateMode {
   if (!isCreateMode(mode)) throw new InvalidArgumentError(`${String(mode)} is no mode: take one of CreateMode`);
   const reason = typeof path === 'string' ? validateCreatePath(path, isSequential(mode)) : 'it is no string';
-  if (reason !== null) throw wrongPath(path, reason);
+  if (reason !== null) throw invalidPathError(path, reason);
   if (!isTtl(mode)) {
     if (ttlMs !== undefined) throw new InvalidArgumentError(`ttlMs for ${path} needs a mode with a TTL`);
   } else if (ttlMs === undefined || !Number.isInteger(ttlMs) || ttlMs < 1 || ttlMs > MAX_TTL_MS) {
@@ -140,15 +145,15 @@ export function checkCreate(path: string, { mode = CreateMode.persistent, ttlMs 
 
 export function createRecord(path: string, data: Data | undefined, options: CreateOptions): CreateRequest {
   const { mode = CreateMode.persistent, acl = OPEN_ACL_UNSAFE } = options;
-  return { path, data: dataBytes(data), acl: aclEntries(acl), flags: mode };
+  return { path, data: toDataBuffer(data), acl: checkedAcl(acl), flags: mode };
 }
 
 /** @throws {InvalidArgumentError} when an entry is not what it has to be: it could lock everybody out */
-export function aclEntries(acl: readonly ACL[]): ACL[] {
+export function checkedAcl(acl: readonly ACL[]): ACL[] {
   checkArgument('acl', acl, anArray);
   acl.forEach((entry: ACL, index) => {
-    checkOptions(`acl[${index}]`, entry, ACL_ENTRY);
-    checkOptions(`acl[${index}].id`, entry.id, IDENTITY);
+    checkOptions(`acl[${index}]`, entry, ACL_FIELDS);
+    checkOptions(`acl[${index}].id`, entry.id, ID_FIELDS);
   });
   return [...acl];
 }
@@ -157,11 +162,11 @@ export function createTtlRecord(path: string, data: Data | undefined, options: C
   return { ...createRecord(path, data, options), ttl: options.ttlMs ?? 0 };
 }
 
-const NOTHING = Buffer.alloc(0);
+const EMPTY_BUFFER = Buffer.alloc(0);
 
 /** Not a copy: the bytes must stay as they are until the request is answered. */
-export function dataBytes(data: Data | undefined): Buffer | null {
-  if (data === undefined) return NOTHING;
+export function toDataBuffer(data: Data | undefined): Buffer | null {
+  if (data === undefined) return EMPTY_BUFFER;
   if (data === null) return null;
   if (typeof data === 'string') return Buffer.from(data, 'utf8');
   if (!(data instanceof Uint8Array)) throw new InvalidArgumentError('data must be bytes, a string or null');
@@ -172,30 +177,30 @@ export function dataBytes(data: Data | undefined): Buffer | null {
  * What is to take the place of other data. What was left out would empty the node.
  * @throws {InvalidArgumentError}
  */
-export function newDataBytes(data: Data): Buffer | null {
+export function toRequiredDataBuffer(data: Data): Buffer | null {
   if (data === undefined) throw new InvalidArgumentError('data is undefined: give "" for no bytes');
-  return dataBytes(data);
+  return toDataBuffer(data);
 }
 
-const AUTH_INFO: OptionTable<AuthInfo> = {
-  scheme: required(aText),
+const AUTH_INFO_FIELDS: OptionSchema<AuthInfo> = {
+  scheme: required(aString),
   auth: required({
-    allowed: 'a text or bytes',
-    matches: (value) => aText.matches(value) || value instanceof Uint8Array,
+    expected: 'a text or bytes',
+    matches: (value) => aString.matches(value) || value instanceof Uint8Array,
   }),
 };
-const SESSION: OptionTable<SessionHandover> = {
-  id: required({ allowed: 'the sessionId of another client', matches: (value) => typeof value === 'bigint' }),
-  password: required({ allowed: 'its sessionPassword', matches: (value) => value instanceof Uint8Array }),
+const SESSION_FIELDS: OptionSchema<SessionHandover> = {
+  id: required({ expected: 'the sessionId of another client', matches: (value) => typeof value === 'bigint' }),
+  password: required({ expected: 'its sessionPassword', matches: (value) => value instanceof Uint8Array }),
 };
 
 /** @throws {InvalidArgumentError} */
-export const checkAuthInfo = (info: AuthInfo): void => checkOptions('auth', info, AUTH_INFO);
+export const checkAuthInfo = (info: AuthInfo): void => checkOptions('auth', info, AUTH_INFO_FIELDS);
 
 /** @throws {InvalidArgumentError} */
-export const checkSession = (session: SessionHandover): void => checkOptions('session', session, SESSION);
+export const checkSession = (session: SessionHandover): void => checkOptions('session', session, SESSION_FIELDS);
 
-function wrongPath(path: unknown, reason: string): InvalidArgumentError {
-  const shown = typeof path === 'string' ? JSON.stringify(path) : inWords(path);
-  return new InvalidArgumentError(`${shown} is no path of a node: ${reason}`);
+function invalidPathError(path: unknown, reason: string): InvalidArgumentError {
+  const formatted = typeof path === 'string' ? JSON.stringify(path) : describeValue(path);
+  return new InvalidArgumentError(`${formatted} is no path of a node: ${reason}`);
 }

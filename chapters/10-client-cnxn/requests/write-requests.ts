@@ -24,26 +24,26 @@ import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { createsEphemeral, isMultiRead, type Step, toMultiSteps } from '#10-client-cnxn/requests/multi-steps.js';
 import {
-  aclEntries,
   CREATE_CALL_OPTIONS,
   type CreateOptions,
   checkArgument,
   checkCreate,
+  checkedAcl,
   checkedPath,
   checkOptions,
   createRecord,
   createTtlRecord,
   type Data,
-  newDataBytes,
   RECONFIGURE_OPTIONS,
   type Reconfiguration,
-  VERSION,
+  toRequiredDataBuffer,
+  VERSION_OPTION,
 } from '#10-client-cnxn/requests/request-arguments.js';
 
 export function createRequest(chroot: Chroot, path: string, data: Data | undefined, options: CreateOptions) {
   // Where the server answers with a Stat too, the path stands before it.
   const readReply = (archive: BinaryInputArchive): string => chroot.toClient(CreateResponse.read(archive).path ?? '');
-  return makeCreateRequest(chroot, path, data, options, { type: OpCode.create, operation: 'create', readReply });
+  return buildCreateRequest(chroot, path, data, options, { type: OpCode.create, operation: 'create', readReply });
 }
 
 export function createWithStatRequest(chroot: Chroot, path: string, data: Data | undefined, options: CreateOptions) {
@@ -51,52 +51,52 @@ export function createWithStatRequest(chroot: Chroot, path: string, data: Data |
     const { path, stat } = Create2Response.read(archive);
     return { path: chroot.toClient(path ?? ''), stat };
   };
-  return makeCreateRequest(chroot, path, data, options, {
+  return buildCreateRequest(chroot, path, data, options, {
     type: OpCode.create2,
     operation: 'createWithStat',
     readReply,
   });
 }
 
-function makeCreateRequest<T>(
+function buildCreateRequest<T>(
   chroot: Chroot,
   path: string,
   data: Data | undefined,
   options: CreateOptions,
-  plain: ClientRequest<T>,
+  base: ClientRequest<T>,
 ): ClientRequest<T> {
   checkOptions('the options of create', options, CREATE_CALL_OPTIONS);
   const mode = checkCreate(path, options);
   const serverPath = chroot.toServerForCreate(path, mode);
   if (isTtl(mode)) {
     const record = createTtlRecord(serverPath, data, options);
-    return { ...plain, type: OpCode.createTTL, path, writeBody: (archive) => CreateTTLRequest.write(archive, record) };
+    return { ...base, type: OpCode.createTTL, path, writeBody: (archive) => CreateTTLRequest.write(archive, record) };
   }
   const record = createRecord(serverPath, data, options);
   return {
-    type: isContainer(mode) ? OpCode.createContainer : plain.type,
-    operation: plain.operation,
+    type: isContainer(mode) ? OpCode.createContainer : base.type,
+    operation: base.operation,
     path,
     writeBody: (archive) => CreateRequest.write(archive, record),
-    readReply: plain.readReply,
+    readReply: base.readReply,
     createsEphemeral: isEphemeral(mode),
   };
 }
 
 export function deleteRequest(chroot: Chroot, path: string, version: number): ClientRequest<void> {
-  checkArgument('version', version, VERSION);
+  checkArgument('version', version, VERSION_OPTION);
   return {
     type: OpCode.delete,
     operation: 'delete',
     path: checkedPath(path),
     writeBody: (archive) => DeleteRequest.write(archive, { path: chroot.toServer(path), version }),
-    readReply: nothing,
+    readReply: noop,
   };
 }
 
 export function setDataRequest(chroot: Chroot, path: string, data: Data, version: number): ClientRequest<Stat> {
-  checkArgument('version', version, VERSION);
-  const bytes = newDataBytes(data);
+  checkArgument('version', version, VERSION_OPTION);
+  const bytes = toRequiredDataBuffer(data);
   return {
     type: OpCode.setData,
     operation: 'setData',
@@ -107,8 +107,8 @@ export function setDataRequest(chroot: Chroot, path: string, data: Data, version
 }
 
 export function setAclRequest(chroot: Chroot, path: string, acl: readonly ACL[], version: number): ClientRequest<Stat> {
-  checkArgument('version', version, VERSION);
-  const entries = aclEntries(acl);
+  checkArgument('version', version, VERSION_OPTION);
+  const entries = checkedAcl(acl);
   return {
     type: OpCode.setACL,
     operation: 'setACL',
@@ -146,4 +146,4 @@ export function reconfigureRequest(change: Reconfiguration): ClientRequest<GetDa
   };
 }
 
-const nothing = (): void => {};
+const noop = (): void => {};

@@ -40,7 +40,7 @@ export interface ClientCnxnOptions {
   /** Whether it takes a server that is cut off from its ensemble, and that can only be read from. */
   readonly canBeReadOnly: boolean;
   /** Whether nobody will start the server there again. */
-  readonly isGone: (address: Address) => boolean;
+  readonly isPermanentlyClosed: (address: Address) => boolean;
   /** Is called at once when the state changes; watches hear of it later, in their order. */
   readonly onStateChange?: (state: KeeperStateName) => void;
 }

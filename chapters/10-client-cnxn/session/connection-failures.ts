@@ -6,7 +6,7 @@ import { ReplyHeader } from '#05-jute/records/proto.js';
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { FrameLengthError } from '#06-network-protocol/framing.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 const REPLY_HEADER_BYTES = 16;
 
@@ -15,14 +15,14 @@ const REPLY_HEADER_BYTES = 16;
  * from their ensemble and may not give new sessions.
  * @throws {ProtocolError}
  */
-export function throwRefusal(archive: BinaryInputArchive): void {
+export function throwIfSessionRejected(archive: BinaryInputArchive): void {
   if (archive.remainingBytes !== REPLY_HEADER_BYTES) return;
   const { err } = ReplyHeader.read(archive);
   const isReadOnly = err === ErrorCode.NotReadOnly;
-  const why = isReadOnly
+  const detail = isReadOnly
     ? ': it can only be read from, and gives sessions then if it has localSessionsEnabled=true'
     : '';
-  throw new ProtocolError(`the server gives no session, ${errorCodeName(err)}${why}`);
+  throw new ProtocolError(`the server gives no session, ${errorCodeName(err)}${detail}`);
 }
 
 export class ConnectionFailures {
@@ -35,13 +35,15 @@ export class ConnectionFailures {
     this.log = log;
   }
 
-  /** @param isFirstAnswer whether the server had not said anything before */
-  note(address: Address, reason: Error, isFirstAnswer: boolean): void {
+  /** @param isFirstResponse whether the server had not said anything before */
+  record(address: Address, reason: Error, isFirstResponse: boolean): void {
     // The first answer of a server is short: this is the beginning of HTTP, say, or of TLS.
-    const isStranger = isFirstAnswer && reason instanceof FrameLengthError;
-    const why = isStranger ? 'what answers there is no ZooKeeper without TLS; is the port right?' : reason.message;
+    const isWrongProtocol = isFirstResponse && reason instanceof FrameLengthError;
+    const detail = isWrongProtocol
+      ? 'what answers there is no ZooKeeper without TLS; is the port right?'
+      : reason.message;
     // The network's errors name the server already.
-    this.last = reason instanceof NetworkError ? reason : new Error(`${addressText(address)}: ${why}`);
+    this.last = reason instanceof NetworkError ? reason : new Error(`${formatAddress(address)}: ${detail}`);
   }
 
   /** @param session as the log names it */
@@ -53,7 +55,7 @@ export class ConnectionFailures {
   }
 
   /** A server has answered: from now on, each is news again. */
-  forget(): void {
+  reset(): void {
     this.logged.clear();
   }
 }

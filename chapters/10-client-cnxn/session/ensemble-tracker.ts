@@ -10,39 +10,39 @@ import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { getConfigRequest } from '#10-client-cnxn/requests/read-requests.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
-import { untilStatus } from '#10-client-cnxn/session/session-status.js';
+import { waitForStatus } from '#10-client-cnxn/session/session-status.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { isWildcard } from '#runtime/network-error.js';
 
 /** @returns a function that ends it; it also ends with the session */
-export function followServers(cnxn: ClientCnxn): () => void {
-  let isOver = false;
-  const changed = ({ type }: WatchedEvent): void => {
-    if (type !== 'None') void look();
+export function trackEnsemble(cnxn: ClientCnxn): () => void {
+  let isStopped = false;
+  const onConfigChange = ({ type }: WatchedEvent): void => {
+    if (type !== 'None') void refresh();
   };
-  const look = async (): Promise<void> => {
-    while (!isOver) {
+  const refresh = async (): Promise<void> => {
+    while (!isStopped) {
       try {
-        const { data } = await cnxn.submit(getConfigRequest(changed));
-        const servers = clientAddressesIn(String(data ?? ''));
-        if (!isOver && servers.length > 0) cnxn.updateServers(servers);
+        const { data } = await cnxn.submit(getConfigRequest(onConfigChange));
+        const servers = parseClientAddresses(String(data ?? ''));
+        if (!isStopped && servers.length > 0) cnxn.updateServers(servers);
         return;
       } catch (error) {
         const code = error instanceof OperationError ? error.code : null;
-        isOver ||= code !== ErrorCode.ConnectionLoss && code !== ErrorCode.RequestTimeout;
+        isStopped ||= code !== ErrorCode.ConnectionLoss && code !== ErrorCode.RequestTimeout;
         // It fails when the session is over; then the next request says so.
-        await untilStatus(cnxn, 'connected', {}).catch(() => {});
+        await waitForStatus(cnxn, 'connected', {}).catch(() => {});
       }
     }
   };
-  void look();
+  void refresh();
   return () => {
-    isOver = true;
+    isStopped = true;
   };
 }
 
 /** @returns none when a server does not say where its clients connect: a list without it would be wrong */
-export function clientAddressesIn(config: string): Address[] {
+export function parseClientAddresses(config: string): Address[] {
   const servers = config.match(/^server\.\d+=.*$/gm) ?? [];
   const addresses = servers.map((line) => {
     const [, host = '', client] = /^server\.\d+=(\[[^\]]*\]|[^:]*):[^;]*(?:;(.*))?$/.exec(line) ?? [];

@@ -9,8 +9,8 @@ import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
-import { Stage } from '#testing/fixtures/client-fixture.js';
-import { describeServers, startedOnce } from '#testing/harness/describe-servers.js';
+import { ClientFixture } from '#testing/fixtures/client-fixture.js';
+import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
@@ -35,7 +35,7 @@ const until = async (holds: () => boolean): Promise<void> => {
 };
 
 describeServers('a client that logs in by SASL', (server) => {
-  const running = startedOnce(server, { config: SCHEME, properties: { 'java.security.auth.login.config': FILE } });
+  const running = useSharedServer(server, { config: SCHEME, properties: { 'java.security.auth.login.config': FILE } });
 
   test('is a user, whose nodes are his own', async () => {
     const address = `127.0.0.1:${running.port}`;
@@ -138,7 +138,7 @@ describe('a log-in', () => {
   });
 
   test('that the server ends by hanging up is told when the time is over', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     await stage.server({
       onRequest: (connection, { type }) => type === OpCode.sasl && connection.connection.destroy(),
     });

@@ -13,14 +13,14 @@ import type { FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
 import { CLIENT_SERVICE, type Credentials, DigestMd5Client, SaslError } from '#security/sasl/digest-md5.js';
 
-export class ClientLogin {
-  private readonly exchange: DigestMd5Client;
+export class SaslClientLogin {
+  private readonly saslClient: DigestMd5Client;
   private readonly socket: { send(frame: FrameWriter): void };
   /** The number of the step that was sent last. */
   private xid = 0;
 
   constructor(socket: { send(frame: FrameWriter): void }, credentials: Credentials, random: Random) {
-    this.exchange = new DigestMd5Client(CLIENT_SERVICE, credentials, random);
+    this.saslClient = new DigestMd5Client(CLIENT_SERVICE, credentials, random);
     this.socket = socket;
     this.send(Buffer.alloc(0));
   }
@@ -34,10 +34,10 @@ export class ClientLogin {
     if (xid !== this.xid)
       throw new ProtocolError(`a reply with the number ${xid} came to step ${this.xid} of the log-in`);
     const token = err === ErrorCode.OK ? SetSASLResponse.read(archive).token : null;
-    if (token === null) throw new SaslError(this.xid === 1 ? NOT_OFFERED : NOT_KNOWN);
-    const step = this.exchange.next(token);
-    if (step !== null) this.send(step);
-    return this.exchange.isComplete;
+    if (token === null) throw new SaslError(this.xid === 1 ? MECHANISM_UNAVAILABLE_MESSAGE : BAD_CREDENTIALS_MESSAGE);
+    const response = this.saslClient.next(token);
+    if (response !== null) this.send(response);
+    return this.saslClient.isComplete;
   }
 
   private send(token: Buffer): void {
@@ -51,6 +51,6 @@ export class ClientLogin {
   }
 }
 
-const NOT_OFFERED =
+const MECHANISM_UNAVAILABLE_MESSAGE =
   'nobody can log in by DIGEST-MD5 there; the server needs a JAAS file with users and, if it is Apache ZooKeeper 3.9, fips-mode=false';
-const NOT_KNOWN = 'the server does not know the user, or the password is another one';
+const BAD_CREDENTIALS_MESSAGE = 'the server does not know the user, or the password is another one';

@@ -1,31 +1,33 @@
 /** How a program learns what has become of its session. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { dataReply, Stage } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 import { proves } from '#testing/harness/proves.js';
 
 describe('the status', () => {
   test('is suspended with the connection, and connected again with the next', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: (connection, { xid }) => dataReply(connection, xid, '') });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
+      onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
+    });
     await stage.runFor(10);
-    stage.seen.length = 0;
-    const stop = zk.onStatus((status) => stage.seen.push(status));
+    stage.observed.length = 0;
+    const stop = zk.onStatus((status) => stage.observed.push(status));
     expect(zk.status).toBe('connected');
     server.last.connection.destroy();
     await stage.until(() => zk.status === 'suspended');
-    stage.note('read', zk.getData('/a'));
-    await stage.until(() => stage.seen.length === 5);
-    expect(stage.seen).toEqual(['Disconnected', 'suspended', 'SyncConnected', 'connected', 'read ok']);
+    stage.recordOutcome('read', zk.getData('/a'));
+    await stage.until(() => stage.observed.length === 5);
+    expect(stage.observed).toEqual(['Disconnected', 'suspended', 'SyncConnected', 'connected', 'read ok']);
     stop();
     server.last.connection.destroy();
-    await stage.until(() => stage.seen.length > 6);
-    expect(stage.seen.slice(5)).toEqual(['Disconnected', 'SyncConnected']);
+    await stage.until(() => stage.observed.length > 6);
+    expect(stage.observed.slice(5)).toEqual(['Disconnected', 'SyncConnected']);
   });
 
   test('is lost a third of the time-out after the session, without any server', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair();
     const heardMs = stage.simulation.nowMs;
     const changes: string[] = [];
     zk.onStatus((status) => changes.push(`${status} after ${Math.round((stage.simulation.nowMs - heardMs) / 1000)} s`));
@@ -39,8 +41,8 @@ describe('the status', () => {
   });
 
   test('is not connected for a program that was stopped for longer than its session lasts', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     await stage.runFor(1000);
     stage.simulation.machine('client').freeze(35_000);
     await stage.runFor(28_000);
@@ -50,30 +52,30 @@ describe('the status', () => {
     expect([zk.status, zk.state]).toEqual(['suspended', 'Disconnected']);
     expect(server.connections).toHaveLength(1);
     await stage.until(() => server.connections.length === 2);
-    expect(stage.seen).toEqual(['SyncConnected', 'Disconnected']);
+    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected']);
   });
 });
 
 describe('until', () => {
   test('waits for what is not yet so', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     await stage.runFor(10);
-    stage.note('connected', zk.until('connected'));
-    stage.note('suspended', zk.until('suspended'));
+    stage.recordOutcome('connected', zk.until('connected'));
+    stage.recordOutcome('suspended', zk.until('suspended'));
     await stage.runFor(10);
-    expect(stage.seen).toEqual(['SyncConnected', 'connected ok']);
+    expect(stage.observed).toEqual(['SyncConnected', 'connected ok']);
     server.last.connection.destroy();
     await stage.until(() => zk.status === 'suspended');
-    stage.note('again', zk.until('connected'));
+    stage.recordOutcome('again', zk.until('connected'));
     await stage.until(() => zk.status === 'connected');
     await stage.runFor(10);
-    expect(stage.seen.slice(2)).toEqual(['Disconnected', 'suspended ok', 'SyncConnected', 'again ok']);
+    expect(stage.observed.slice(2)).toEqual(['Disconnected', 'suspended ok', 'SyncConnected', 'again ok']);
   });
 
   test('fails when the session is lost, now and later', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair();
     stage.simulation.machine('server').kill();
     await stage.until(() => zk.status === 'suspended');
     const waiting = expect(zk.until('connected')).rejects.toThrow("SessionExpired: it can't be connected any more");
@@ -84,15 +86,15 @@ describe('until', () => {
   });
 
   test('can be given up', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair();
     const controller = new AbortController();
-    stage.note('limit', zk.until('suspended', { timeoutMs: 500 }));
-    stage.note('signal', zk.until('lost', { signal: controller.signal }));
+    stage.recordOutcome('limit', zk.until('suspended', { timeoutMs: 500 }));
+    stage.recordOutcome('signal', zk.until('lost', { signal: controller.signal }));
     await stage.runFor(600);
     controller.abort();
     await stage.runFor(0);
-    expect(stage.seen).toEqual([
+    expect(stage.observed).toEqual([
       'SyncConnected',
       'limit RequestTimeout for undefined, notDone',
       'signal aborted, notDone',
@@ -102,8 +104,8 @@ describe('until', () => {
 
 describe('the signal of the end', () => {
   test('comes when the session is lost, and is the same for all who ask', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair();
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair();
     const { lost } = zk;
     server.last.connection.destroy();
     await stage.until(() => zk.status === 'suspended');
@@ -120,8 +122,8 @@ describe('the signal of the end', () => {
   });
 
   test('is there for who asks after close', async () => {
-    const stage = new Stage();
-    const { zk } = await stage.pair({ onRequest: (connection, { xid }) => connection.reply(xid, 5) });
+    const stage = new ClientFixture();
+    const { zk } = await stage.connectedPair({ onRequest: (connection, { xid }) => connection.reply(xid, 5) });
     await stage.simulation.settle(zk.close());
     expect(zk.lost.aborted).toBe(true);
   });

@@ -12,14 +12,14 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
-import { type CallOptions, type Limited, limitCall } from '#10-client-cnxn/requests/call-limits.js';
+import { applyCallLimits, type CallOptions, type CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
-import type { OptionKind } from '#runtime/option-validation.js';
+import type { OptionValidator } from '#runtime/option-validation.js';
 
 export type SessionStatus = 'connected' | 'suspended' | 'lost';
 
-export const STATUS: OptionKind = {
-  allowed: '"connected", "suspended" or "lost"',
+export const STATUS_OPTION: OptionValidator = {
+  expected: '"connected", "suspended" or "lost"',
   matches: (value) => value === 'connected' || value === 'suspended' || value === 'lost',
 };
 
@@ -32,50 +32,51 @@ export function statusOf(state: KeeperStateName): SessionStatus {
 /** @returns a function that ends it */
 export function onStatus(cnxn: ClientCnxn, listener: (status: SessionStatus) => void): () => void {
   const { sessionWatchers } = cnxn.watches;
-  let told = statusOf(cnxn.keeperState);
+  let lastStatus = statusOf(cnxn.keeperState);
   const watcher = ({ state }: WatchedEvent): void => {
     const status = statusOf(state);
-    if (status === told || !sessionWatchers.has(watcher)) return;
-    told = status;
+    if (status === lastStatus || !sessionWatchers.has(watcher)) return;
+    lastStatus = status;
     listener(status);
   };
   sessionWatchers.add(watcher);
   return () => void sessionWatchers.delete(watcher);
 }
 
-export function untilStatus(cnxn: ClientCnxn, wanted: SessionStatus, limits: CallOptions): Promise<void> {
+export function waitForStatus(cnxn: ClientCnxn, target: SessionStatus, limits: CallOptions): Promise<void> {
   return new Promise((resolve, reject) => {
-    const wait: Limited = {
+    const call: CancelableCall = {
       status: { operation: 'until', path: undefined, isSent: false, outcome: 'notDone' },
-      release: null,
-      giveUp: (error) => settle(() => reject(error)),
+      cleanup: null,
+      cancel: (error) => settle(() => reject(error)),
     };
-    const settle = (tell: () => void): void => {
-      stop();
-      wait.release?.();
-      tell();
+    const settle = (complete: () => void): void => {
+      unsubscribe();
+      call.cleanup?.();
+      complete();
     };
-    const look = (status: SessionStatus): void => {
-      if (status === wanted) settle(resolve);
+    const check = (status: SessionStatus): void => {
+      if (status === target) settle(resolve);
       else if (status === 'lost')
-        wait.giveUp(new OperationError(endCode(cnxn), wait.status, `it can't be ${wanted} any more`));
+        call.cancel(new OperationError(terminalErrorCode(cnxn), call.status, `it can't be ${target} any more`));
     };
-    const stop = onStatus(cnxn, look);
-    limitCall(wait, limits, cnxn.world.clock);
-    look(statusOf(cnxn.keeperState));
+    const unsubscribe = onStatus(cnxn, check);
+    applyCallLimits(call, limits, cnxn.world.clock);
+    check(statusOf(cnxn.keeperState));
   });
 }
 
-export function lostSignal(cnxn: ClientCnxn): AbortSignal {
+export function createLostSignal(cnxn: ClientCnxn): AbortSignal {
   const controller = new AbortController();
-  const end = (status: SessionStatus): void => {
-    if (status === 'lost') controller.abort(new KeeperException(endCode(cnxn), undefined, 'the session is lost'));
+  const abortIfLost = (status: SessionStatus): void => {
+    if (status === 'lost')
+      controller.abort(new KeeperException(terminalErrorCode(cnxn), undefined, 'the session is lost'));
   };
-  onStatus(cnxn, end);
-  end(statusOf(cnxn.keeperState));
+  onStatus(cnxn, abortIfLost);
+  abortIfLost(statusOf(cnxn.keeperState));
   return controller.signal;
 }
 
 /** Why all fails that is asked for after the end. */
-export const endCode = (cnxn: ClientCnxn): ErrorCode =>
+export const terminalErrorCode = (cnxn: ClientCnxn): ErrorCode =>
   cnxn.keeperState === 'AuthFailed' ? ErrorCode.AuthFailed : ErrorCode.SessionExpired;

@@ -7,28 +7,28 @@
 import { Buffer } from 'node:buffer';
 import type { Address, Connection, Timer, World } from '#00-introduction/world.js';
 
-const FIRST_PAUSE_MS = 100;
-const LONGEST_PAUSE_MS = 60_000;
+const INITIAL_BACKOFF_MS = 100;
+const MAX_BACKOFF_MS = 60_000;
 /** So long a server has for its answer. */
-const ANSWER_MS = 1000;
+const PROBE_TIMEOUT_MS = 1000;
 
 export class WritableServerSearch implements Timer {
   private readonly world: World;
-  private readonly next: () => Address;
-  private readonly found: (address: Address) => void;
-  private pauseMs = FIRST_PAUSE_MS;
+  private readonly nextAddress: () => Address;
+  private readonly onFound: (address: Address) => void;
+  private backoffMs = INITIAL_BACKOFF_MS;
   private timer: Timer;
   private connection: Connection | null = null;
 
   /**
-   * @param next whom to ask
-   * @param found is called once, and ends the search
+   * @param nextAddress whom to ask
+   * @param onFound is called once, and ends the search
    */
-  constructor(world: World, next: () => Address, found: (address: Address) => void) {
+  constructor(world: World, nextAddress: () => Address, onFound: (address: Address) => void) {
     this.world = world;
-    this.next = next;
-    this.found = found;
-    this.timer = this.world.clock.schedule(this.pauseMs, this.ask);
+    this.nextAddress = nextAddress;
+    this.onFound = onFound;
+    this.timer = this.world.clock.schedule(this.backoffMs, this.probe);
   }
 
   cancel(): void {
@@ -36,31 +36,31 @@ export class WritableServerSearch implements Timer {
     this.connection?.destroy();
   }
 
-  private readonly ask = (): void => {
-    const address = this.next();
-    let answer = '';
+  private readonly probe = (): void => {
+    const address = this.nextAddress();
+    let response = '';
     const connection = this.world.network.connect(address, {
       data: (chunk) => {
-        answer += chunk.toString('latin1');
-        if (answer.length >= 2) this.decide(address, answer);
+        response += chunk.toString('latin1');
+        if (response.length >= 2) this.onResponse(address, response);
       },
       closed: () => {},
     });
     connection.write(Buffer.from('isro'));
     this.connection = connection;
-    this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
-    this.timer = this.world.clock.schedule(Math.max(this.pauseMs, ANSWER_MS), this.askAgain);
+    this.backoffMs = Math.min(2 * this.backoffMs, MAX_BACKOFF_MS);
+    this.timer = this.world.clock.schedule(Math.max(this.backoffMs, PROBE_TIMEOUT_MS), this.probeNext);
   };
 
-  private readonly askAgain = (): void => {
+  private readonly probeNext = (): void => {
     this.connection?.destroy();
-    this.ask();
+    this.probe();
   };
 
-  private decide(address: Address, answer: string): void {
+  private onResponse(address: Address, response: string): void {
     this.connection?.destroy();
-    if (!answer.startsWith('rw')) return;
+    if (!response.startsWith('rw')) return;
     this.cancel();
-    this.found(address);
+    this.onFound(address);
   }
 }

@@ -29,7 +29,7 @@ export class ClientWatchRegistry {
     persistentRecursive: new Map(),
   };
   /** For each path, the requests for a watch that have no reply yet. */
-  private readonly expected = new Map<string, Set<unknown>>();
+  private readonly pendingRegistrations = new Map<string, Set<unknown>>();
 
   constructor(defaultWatcher: Watcher | null) {
     this.defaultWatcher = defaultWatcher;
@@ -39,13 +39,13 @@ export class ClientWatchRegistry {
    * A request for a watch is on its way.
    * @returns what is to be called, once or more often, when no reply is awaited any more
    */
-  expect(path: string): () => void {
-    const { expected } = this;
+  trackPending(path: string): () => void {
+    const { pendingRegistrations } = this;
     const settled = (): void => {
-      const open = expected.get(path);
-      if (open?.delete(settled) && open.size === 0) expected.delete(path);
+      const pending = pendingRegistrations.get(path);
+      if (pending?.delete(settled) && pending.size === 0) pendingRegistrations.delete(path);
     };
-    expected.set(path, (expected.get(path) ?? new Set()).add(settled));
+    pendingRegistrations.set(path, (pendingRegistrations.get(path) ?? new Set()).add(settled));
     return settled;
   }
 
@@ -78,7 +78,7 @@ export class ClientWatchRegistry {
   /** Those who wait for what happened at a path. One-shot watches are taken away. */
   materialize(type: EventTypeName, path: string): Set<Watcher> {
     const result = new Set<Watcher>();
-    for (const kind of firedBy[type] ?? []) {
+    for (const kind of KINDS_TRIGGERED_BY[type] ?? []) {
       addAll(this.tables[kind].get(path), result);
       this.tables[kind].delete(path);
     }
@@ -98,7 +98,7 @@ export class ClientWatchRegistry {
 
   /** Whether anybody else has, or may have by the time that the server reads the next request. */
   hasOther(kinds: readonly WatchKind[], path: string, watcher: Watcher): boolean {
-    if (this.expected.has(path)) return true;
+    if (this.pendingRegistrations.has(path)) return true;
     return kinds.some((kind) => [...(this.tables[kind].get(path) ?? [])].some((other) => other !== watcher));
   }
 
@@ -107,11 +107,11 @@ export class ClientWatchRegistry {
     const removed = new Map<EventTypeName, Set<Watcher>>();
     for (const kind of kinds) {
       const watchers = this.tables[kind].get(path);
-      const leaving = [...(watchers ?? [])].filter((one) => !watcher || one === watcher);
-      if (leaving.length === 0) continue;
-      for (const one of leaving) watchers?.delete(one);
+      const matching = [...(watchers ?? [])].filter((candidate) => !watcher || candidate === watcher);
+      if (matching.length === 0) continue;
+      for (const candidate of matching) watchers?.delete(candidate);
       if (watchers?.size === 0) this.tables[kind].delete(path);
-      removed.set(removalOf[kind], new Set([...(removed.get(removalOf[kind]) ?? []), ...leaving]));
+      removed.set(REMOVAL_EVENTS[kind], new Set([...(removed.get(REMOVAL_EVENTS[kind]) ?? []), ...matching]));
     }
     return removed;
   }
@@ -119,15 +119,15 @@ export class ClientWatchRegistry {
   private addRecursive(path: string, result: Set<Watcher>): void {
     const table = this.tables.persistentRecursive;
     if (table.size === 0) return;
-    for (let above = path; ; above = above.slice(0, Math.max(1, above.lastIndexOf('/')))) {
-      addAll(table.get(above), result);
-      if (above.length <= 1) return;
+    for (let ancestor = path; ; ancestor = ancestor.slice(0, Math.max(1, ancestor.lastIndexOf('/')))) {
+      addAll(table.get(ancestor), result);
+      if (ancestor.length <= 1) return;
     }
   }
 }
 
 /** Which one-shot watches an event fires. */
-const firedBy: Partial<Record<EventTypeName, readonly WatchKind[]>> = {
+const KINDS_TRIGGERED_BY: Partial<Record<EventTypeName, readonly WatchKind[]>> = {
   NodeCreated: ['data', 'exist'],
   NodeDataChanged: ['data', 'exist'],
   NodeChildrenChanged: ['child'],
@@ -135,7 +135,7 @@ const firedBy: Partial<Record<EventTypeName, readonly WatchKind[]>> = {
 };
 
 /** The event for a watch that was taken away. */
-const removalOf: Readonly<Record<WatchKind, EventTypeName>> = {
+const REMOVAL_EVENTS: Readonly<Record<WatchKind, EventTypeName>> = {
   data: 'DataWatchRemoved',
   exist: 'DataWatchRemoved',
   child: 'ChildWatchRemoved',

@@ -57,9 +57,9 @@ function toRequest(batch: Batch, relativeZxid: Zxid): SetWatchesBatch {
     persistentWatches: batch.persistent,
     persistentRecursiveWatches: batch.persistentRecursive,
   };
-  const needs2 = batch.persistent.length > 0 || batch.persistentRecursive.length > 0;
+  const needsSetWatches2 = batch.persistent.length > 0 || batch.persistentRecursive.length > 0;
   return {
-    type: needs2 ? OpCode.setWatches2 : OpCode.setWatches,
-    writeBody: (archive) => (needs2 ? SetWatches2 : SetWatches).write(archive, record),
+    type: needsSetWatches2 ? OpCode.setWatches2 : OpCode.setWatches,
+    writeBody: (archive) => (needsSetWatches2 ? SetWatches2 : SetWatches).write(archive, record),
   };
 }

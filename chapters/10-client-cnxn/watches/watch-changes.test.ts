@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { Stage } from '#testing/fixtures/client-fixture.js';
-import type { ScriptedConnection, SentRequest } from '#testing/fixtures/scripted-server.js';
+import { ClientFixture } from '#testing/fixtures/client-fixture.js';
+import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scripted-server.js';
 
-function answer(connection: ScriptedConnection, { xid, type }: SentRequest): void {
+function answer(connection: ScriptedConnection, { xid, type }: ReceivedRequest): void {
   connection.sendFrame((archive) => {
     archive.writeInt(xid);
     archive.writeLong(5n);
@@ -15,48 +15,49 @@ function answer(connection: ScriptedConnection, { xid, type }: SentRequest): voi
 }
 
 /** Runs a loop that notes what it gets, and takes a while for each. */
-async function loop(stage: Stage, zk: ZooKeeper, signal?: AbortSignal): Promise<void> {
+async function loop(stage: ClientFixture, zk: ZooKeeper, signal?: AbortSignal): Promise<void> {
   const options = signal ? { signal } : {};
   for await (const { type, path } of zk.changes('/a', options)) {
-    stage.seen.push(type === 'None' ? 'look' : `${type} ${path}`);
+    stage.observed.push(type === 'None' ? 'look' : `${type} ${path}`);
     if (type === 'NodeDeleted') return;
     await new Promise<void>((resolve) => stage.world.clock.schedule(100, resolve));
   }
 }
 
-const told = ({ seen }: Stage): string[] => seen.filter((text) => !/Connected$|^Disconnected$/.test(text));
+const told = ({ observed }: ClientFixture): string[] =>
+  observed.filter((text) => !/Connected$|^Disconnected$/.test(text));
 
 describe('the loop', () => {
   test('keeps what happens while it is busy, and takes its watch away at the end', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: answer });
-    stage.note('loop', loop(stage, zk));
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({ onRequest: answer });
+    stage.recordOutcome('loop', loop(stage, zk));
     await stage.runFor(10);
-    for (const type of ['NodeCreated', 'NodeDataChanged', 'NodeDeleted'] as const) server.last.event(type, '/a');
+    for (const type of ['NodeCreated', 'NodeDataChanged', 'NodeDeleted'] as const) server.last.sendEvent(type, '/a');
     await stage.runFor(1000);
     expect(told(stage)).toEqual(['look', 'NodeCreated /a', 'NodeDataChanged /a', 'NodeDeleted /a', 'loop ok']);
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.addWatch, OpCode.removeWatches]);
   });
 
   test('leaves the watch on the server for another that has just asked for it', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: answer });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({ onRequest: answer });
     const ending = new AbortController();
-    stage.note('first', loop(stage, zk, ending.signal));
+    stage.recordOutcome('first', loop(stage, zk, ending.signal));
     await stage.runFor(500);
-    stage.note('second', loop(stage, zk));
+    stage.recordOutcome('second', loop(stage, zk));
     ending.abort();
     await stage.runFor(500);
-    server.last.event('NodeDeleted', '/a');
+    server.last.sendEvent('NodeDeleted', '/a');
     await stage.runFor(500);
     const { addWatch, checkWatches, removeWatches } = OpCode;
     expect(server.last.requests.map(({ type }) => type)).toEqual([addWatch, addWatch, checkWatches, removeWatches]);
   });
 
   test('is told to look itself after a new connection', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: answer });
-    stage.note('loop', loop(stage, zk));
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({ onRequest: answer });
+    stage.recordOutcome('loop', loop(stage, zk));
     await stage.runFor(500);
     server.last.connection.destroy();
     await stage.until(() => told(stage).length === 2);
@@ -64,31 +65,31 @@ describe('the loop', () => {
   });
 
   test('is told so, too, when more has happened than is kept', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: answer });
-    stage.note('loop', loop(stage, zk));
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({ onRequest: answer });
+    stage.recordOutcome('loop', loop(stage, zk));
     await stage.runFor(10);
-    for (let i = 0; i < 1001; i++) server.last.event('NodeDataChanged', '/a');
-    server.last.event('NodeCreated', '/a');
+    for (let i = 0; i < 1001; i++) server.last.sendEvent('NodeDataChanged', '/a');
+    server.last.sendEvent('NodeCreated', '/a');
     await stage.runFor(1000);
     expect(told(stage)).toEqual(['look', 'look', 'NodeCreated /a']);
   });
 
   test('begins though the connection breaks while the watch is set', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({
       onRequest: (connection, request) => {
         if (server.connections.length === 1) connection.connection.destroy();
         else answer(connection, request);
       },
     });
-    stage.note('loop', loop(stage, zk));
+    stage.recordOutcome('loop', loop(stage, zk));
     await stage.until(() => told(stage).length > 0);
     expect(told(stage)).toEqual(['look']);
   });
 
   test('begins though the server takes longer than a request may', async () => {
-    const stage = new Stage();
+    const stage = new ClientFixture();
     await stage.server({
       onRequest: (connection, request) => {
         const { requests } = connection;
@@ -97,7 +98,7 @@ describe('the loop', () => {
       },
     });
     const zk = await stage.connect('server', { requestTimeoutMs: 1000 });
-    stage.note('loop', loop(stage, zk));
+    stage.recordOutcome('loop', loop(stage, zk));
     await stage.runFor(500);
     expect(told(stage)).toEqual([]);
     await stage.runFor(1000);
@@ -105,15 +106,15 @@ describe('the loop', () => {
   });
 
   test('ends with its signal, with the session, and with the client', async () => {
-    const stage = new Stage();
-    const { zk, server } = await stage.pair({ onRequest: answer });
+    const stage = new ClientFixture();
+    const { zk, server } = await stage.connectedPair({ onRequest: answer });
     const other = await stage.connect();
     const controller = new AbortController();
-    stage.note('aborted', loop(stage, zk, controller.signal));
-    stage.note('expired', loop(stage, zk));
-    stage.note('closed', loop(stage, other));
+    stage.recordOutcome('aborted', loop(stage, zk, controller.signal));
+    stage.recordOutcome('expired', loop(stage, zk));
+    stage.recordOutcome('closed', loop(stage, other));
     await stage.runFor(500);
-    stage.seen.length = 0;
+    stage.observed.length = 0;
     controller.abort();
     await stage.runFor(10);
     await stage.simulation.settle(other.close());
@@ -122,7 +123,7 @@ describe('the loop', () => {
     stage.simulation.machine('server').kill();
     await stage.until(() => zk.state === 'Expired');
     await stage.runFor(10);
-    expect(stage.seen.filter((text) => / /.test(text))).toEqual([
+    expect(stage.observed.filter((text) => / /.test(text))).toEqual([
       'aborted aborted, notDone',
       'closed ok',
       'expired SessionExpired for /a, notDone',

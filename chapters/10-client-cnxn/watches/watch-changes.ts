@@ -11,10 +11,10 @@ import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS } from '#10-client-cnxn/requests/call-limits.js';
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
-import { endCode, statusOf, untilStatus } from '#10-client-cnxn/session/session-status.js';
+import { statusOf, terminalErrorCode, waitForStatus } from '#10-client-cnxn/session/session-status.js';
 import { addWatchRequest, removeWatches } from '#10-client-cnxn/watches/watch-requests.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
-import { aBoolean, type OptionTable } from '#runtime/option-validation.js';
+import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface ChangesOptions {
   /** Whether it is about all nodes below, too. */
@@ -23,12 +23,12 @@ export interface ChangesOptions {
   readonly signal?: AbortSignal;
 }
 
-const CHANGES_OPTIONS: OptionTable<ChangesOptions> = { recursive: aBoolean, signal: CALL_OPTIONS.signal };
+const CHANGES_OPTIONS: OptionSchema<ChangesOptions> = { recursive: aBoolean, signal: CALL_OPTIONS.signal };
 
 /** More events than that are not kept. */
-const MAX_WAITING = 1000;
+const MAX_BUFFERED_EVENTS = 1000;
 
-const LOOK: WatchedEvent = { type: 'None', state: 'SyncConnected', path: null };
+const RESYNC_EVENT: WatchedEvent = { type: 'None', state: 'SyncConnected', path: null };
 
 export async function* watchChanges(
   cnxn: ClientCnxn,
@@ -37,11 +37,16 @@ export async function* watchChanges(
 ): AsyncGenerator<WatchedEvent, void, void> {
   checkOptions('the options of changes', options, CHANGES_OPTIONS);
   const { recursive = false, signal } = options;
-  const events = new Events(cnxn, { operation: 'changes', path: checkedPath(path), isSent: false, outcome: 'notDone' });
+  const events = new EventBuffer(cnxn, {
+    operation: 'changes',
+    path: checkedPath(path),
+    isSent: false,
+    outcome: 'notDone',
+  });
   signal?.addEventListener('abort', events.wake);
   try {
-    await setWatch(cnxn, path, { recursive, watch: events.take }, signal);
-    yield LOOK;
+    await addWatchWithRetry(cnxn, path, { recursive, watch: events.onEvent }, signal);
+    yield RESYNC_EVENT;
     for (;;) {
       const event = await events.next(signal);
       if (event === null) return;
@@ -50,12 +55,12 @@ export async function* watchChanges(
   } finally {
     signal?.removeEventListener('abort', events.wake);
     // Nobody waits for it: where it fails, the session is over, and the watch with it.
-    removeWatches(cnxn, path, { watch: events.take, local: true }).catch(() => {});
+    removeWatches(cnxn, path, { watch: events.onEvent, local: true }).catch(() => {});
   }
 }
 
 /** Tries again as long as there is a session: a watch that is set twice is one. */
-async function setWatch(
+async function addWatchWithRetry(
   cnxn: ClientCnxn,
   path: string,
   options: Parameters<typeof addWatchRequest>[2],
@@ -70,27 +75,27 @@ async function setWatch(
       // `requestTimeoutMs` is for one request, and not for the loop.
       if (code === ErrorCode.RequestTimeout) continue;
       if (code !== ErrorCode.ConnectionLoss) throw error;
-      await untilStatus(cnxn, 'connected', { signal });
+      await waitForStatus(cnxn, 'connected', { signal });
     }
   }
 }
 
 /** The events that the loop has not taken yet. */
-class Events {
+class EventBuffer {
   private readonly cnxn: ClientCnxn;
-  private readonly about: FailedOperation;
-  private waiting: WatchedEvent[] = [];
+  private readonly failedOperation: FailedOperation;
+  private buffered: WatchedEvent[] = [];
   private resolve: (() => void) | null = null;
 
-  constructor(cnxn: ClientCnxn, about: FailedOperation) {
+  constructor(cnxn: ClientCnxn, failedOperation: FailedOperation) {
     this.cnxn = cnxn;
-    this.about = about;
+    this.failedOperation = failedOperation;
   }
 
-  readonly take = (event: WatchedEvent): void => {
-    if (event.type !== 'None') this.waiting.push(event);
-    else if (event.state === 'SyncConnected' || event.state === 'ConnectedReadOnly') this.waiting = [LOOK];
-    if (this.waiting.length > MAX_WAITING) this.waiting = [LOOK];
+  readonly onEvent = (event: WatchedEvent): void => {
+    if (event.type !== 'None') this.buffered.push(event);
+    else if (event.state === 'SyncConnected' || event.state === 'ConnectedReadOnly') this.buffered = [RESYNC_EVENT];
+    if (this.buffered.length > MAX_BUFFERED_EVENTS) this.buffered = [RESYNC_EVENT];
     this.wake();
   };
 
@@ -105,12 +110,12 @@ class Events {
    */
   async next(signal: AbortSignal | undefined): Promise<WatchedEvent | null> {
     for (;;) {
-      if (signal?.aborted) throw new AbortError(this.about, signal.reason);
-      const event = this.waiting.shift();
+      if (signal?.aborted) throw new AbortError(this.failedOperation, signal.reason);
+      const event = this.buffered.shift();
       if (event) return event;
       const state = this.cnxn.keeperState;
       if (state === 'Closed') return null;
-      if (statusOf(state) === 'lost') throw new OperationError(endCode(this.cnxn), this.about);
+      if (statusOf(state) === 'lost') throw new OperationError(terminalErrorCode(this.cnxn), this.failedOperation);
       await new Promise<void>((resolve) => {
         this.resolve = resolve;
       });

@@ -19,7 +19,7 @@ import {
 } from '#10-client-cnxn/requests/request-arguments.js';
 import { type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
-import { aBoolean, aFunction, type OptionKind, type OptionTable } from '#runtime/option-validation.js';
+import { aBoolean, aFunction, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
 /** As watches are named when they are taken away, with the number of each on the wire. */
 const WATCH_TYPES = {
@@ -39,13 +39,13 @@ export interface RemoveWatchesOptions extends CallOptions {
   readonly local?: boolean;
 }
 
-const WATCH_TYPE: OptionKind = {
-  allowed: `one of ${Object.keys(WATCH_TYPES).join(', ')}`,
+const WATCH_TYPE_OPTION: OptionValidator = {
+  expected: `one of ${Object.keys(WATCH_TYPES).join(', ')}`,
   matches: (value) => typeof value === 'string' && Object.hasOwn(WATCH_TYPES, value),
 };
-const REMOVE_WATCHES_OPTIONS: OptionTable<RemoveWatchesOptions> = {
+const REMOVE_WATCHES_OPTIONS: OptionSchema<RemoveWatchesOptions> = {
   watch: aFunction,
-  type: WATCH_TYPE,
+  type: WATCH_TYPE_OPTION,
   local: aBoolean,
   ...CALL_OPTIONS,
 };
@@ -73,22 +73,22 @@ export async function removeWatches(cnxn: ClientCnxn, path: string, options: Rem
   const failed = { operation: 'removeWatches', path, isSent: false, outcome: 'notDone' } as const;
   if (!cnxn.watches.has(kinds, serverPath, watcher)) throw new OperationError(ErrorCode.NoWatcher, failed);
   const request = { path: serverPath, type: code };
-  const isLast = !watcher || !cnxn.watches.hasOther(kinds, serverPath, watcher);
-  const forget = (): void => cnxn.forgetWatches(kinds, serverPath, watcher);
+  const isLastWatcher = !watcher || !cnxn.watches.hasOther(kinds, serverPath, watcher);
+  const removeLocally = (): void => cnxn.removeLocalWatches(kinds, serverPath, watcher);
   try {
     await cnxn.submit(
       {
-        type: isLast ? OpCode.removeWatches : OpCode.checkWatches,
+        type: isLastWatcher ? OpCode.removeWatches : OpCode.checkWatches,
         operation: failed.operation,
         path,
-        writeBody: (archive) => (isLast ? RemoveWatchesRequest : CheckWatchesRequest).write(archive, request),
+        writeBody: (archive) => (isLastWatcher ? RemoveWatchesRequest : CheckWatchesRequest).write(archive, request),
         // Now, and not when the caller hears of it: the next reply may set the same watch again.
-        readReply: forget,
+        readReply: removeLocally,
       },
       options,
     );
   } catch (error) {
     if (!local || !(error instanceof OperationError) || error.code !== ErrorCode.ConnectionLoss) throw error;
-    forget();
+    removeLocally();
   }
 }

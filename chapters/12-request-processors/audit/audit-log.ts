@@ -4,7 +4,7 @@
  *
  * @apache audit.AuditHelper, audit.ZKAuditProvider
  */
-import { type AuditEvent, auditText } from '#00-introduction/audit-event.js';
+import { type AuditEvent, formatAuditEvent } from '#00-introduction/audit-event.js';
 import type { Log } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
@@ -13,7 +13,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, type SessionId } from '#06-network-protocol/ids.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { permsText } from '#06-network-protocol/znode/acls.js';
+import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 
@@ -53,7 +53,7 @@ interface Request {
 }
 
 /** What the records have of which the log tells. */
-interface Asked {
+interface AuditedFields {
   readonly path?: string | null;
   readonly flags?: number;
   readonly acl?: readonly ACL[] | null;
@@ -69,71 +69,77 @@ export class AuditLog {
   }
 
   /** A write of a client is done, or has failed. */
-  answered(request: Request, result: TxnResult): void {
+  logRequest(request: Request, result: TxnResult): void {
     const { opcode } = request.operation;
-    if (opcode !== OpCode.multi) this.tellOf(request, opcode, request.record, result);
-    else if (result.error !== ErrorCode.OK) this.tell(request, { operation: 'multiOperation', result: 'failure' });
+    if (opcode !== OpCode.multi) this.logOperation(request, opcode, request.record, result);
+    else if (result.error !== ErrorCode.OK)
+      this.logClientEvent(request, { operation: 'multiOperation', result: 'failure' });
     else {
       const steps = request.record as readonly MultiStep[];
       for (const [i, { type, record }] of steps.entries()) {
-        this.tellOf(request, type, record, result.steps[i] ?? result);
+        this.logOperation(request, type, record, result.steps[i] ?? result);
       }
     }
   }
 
   /** A session is over, and these are gone with it. */
-  sessionEnded(id: SessionId, paths: Iterable<string>): void {
+  logSessionClose(id: SessionId, paths: Iterable<string>): void {
     const operation = 'ephemeralZNodeDeletionOnSessionCloseOrExpire';
     for (const znode of paths) {
       this.write({ session: `0x${hex(id)}`, user: null, operation, znode, result: 'success' });
     }
   }
 
-  private tellOf(request: Request, opcode: number, record: unknown, { error, path: changed }: TxnResult): void {
+  private logOperation(
+    request: Request,
+    opcode: number,
+    record: unknown,
+    { error, path: resultPath }: TxnResult,
+  ): void {
     const operation = OPERATIONS.get(opcode);
     if (operation === undefined) return;
-    const { path, flags, acl } = record as Asked;
-    const isDone = error === ErrorCode.OK;
-    this.tell(request, {
+    const { path, flags, acl } = record as AuditedFields;
+    const succeeded = error === ErrorCode.OK;
+    this.logClientEvent(request, {
       operation,
       // Of a node with a number, the client has not sent the whole name.
-      znode: isDone ? changed : (path ?? undefined),
+      znode: succeeded ? resultPath : (path ?? undefined),
       znode_type: NODE_TYPES.get(flags),
-      acl: opcode === OpCode.setACL ? (acl ?? []).map((entry) => this.entryText(entry)).join(',') : undefined,
-      result: isDone ? 'success' : 'failure',
+      acl: opcode === OpCode.setACL ? (acl ?? []).map((entry) => this.formatAclEntry(entry)).join(',') : undefined,
+      result: succeeded ? 'success' : 'failure',
     });
   }
 
-  private tell({ session, identities }: Request, what: Omit<AuditEvent, 'session' | 'user' | 'ip'>): void {
+  private logClientEvent({ session, identities }: Request, details: Omit<AuditEvent, 'session' | 'user' | 'ip'>): void {
     const users = identities
       .map((identity) => this.access.userName(identity).slice(0, MAX_NAME_CHARACTERS))
       .filter((name) => name.trim() !== '');
     const ip = identities.find(({ scheme }) => scheme === 'ip')?.id ?? undefined;
-    this.write({ session: `0x${hex(session.id)}`, user: users.join(','), ip, ...what });
+    this.write({ session: `0x${hex(session.id)}`, user: users.join(','), ip, ...details });
   }
 
   /** From the hash of a password one can guess it. The id of `auth` means nothing, and many write their password there. */
-  private entryText({ perms, id }: ACL): string {
-    const shown = id.scheme === 'digest' ? `${this.access.userName(id)}:x` : id.id;
-    return `${id.scheme}:${id.scheme === 'auth' ? '' : shown}:${permsText(perms)}`;
+  private formatAclEntry({ perms, id }: ACL): string {
+    const maskedId = id.scheme === 'digest' ? `${this.access.userName(id)}:x` : id.id;
+    return `${id.scheme}:${id.scheme === 'auth' ? '' : maskedId}:${formatPerms(perms)}`;
   }
 
   private write(event: AuditEvent): void {
-    writeTo(this.log, event);
+    writeAuditEvent(this.log, event);
   }
 }
 
 /** The server itself starts, or is to stop. */
-export function auditServer(
+export function auditServerEvent(
   log: Log,
   settings: AuditSettings,
   operation: 'serverStart' | 'serverStop',
   result: AuditEvent['result'],
 ): void {
-  if (settings.auditEnabled) writeTo(log, { user: null, operation, result });
+  if (settings.auditEnabled) writeAuditEvent(log, { user: null, operation, result });
 }
 
-function writeTo(log: Log, event: AuditEvent): void {
+function writeAuditEvent(log: Log, event: AuditEvent): void {
   if (log.audit) log.audit(event);
-  else log.info(auditText(event));
+  else log.info(formatAuditEvent(event));
 }

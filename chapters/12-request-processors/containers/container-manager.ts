@@ -36,7 +36,7 @@ export class ContainerManager {
 
   start(): void {
     this.timer = this.clock.schedule(this.settings.containerCheckIntervalMs, () =>
-      this.deleteOneByOne([...this.due()]),
+      this.deleteThrottled([...this.getCandidates()]),
     );
   }
 
@@ -46,7 +46,7 @@ export class ContainerManager {
   }
 
   /** Not faster than the limit: many deletions at once would hold up everybody else's writes. */
-  private deleteOneByOne(paths: readonly string[], next = 0): void {
+  private deleteThrottled(paths: readonly string[], next = 0): void {
     const path = paths[next];
     if (path === undefined) {
       this.start();
@@ -54,18 +54,18 @@ export class ContainerManager {
     }
     this.requestDeletion(path);
     const pauseMs = MINUTE_MS / Math.max(1, this.settings.containerMaxPerMinute);
-    this.timer = this.clock.schedule(pauseMs, () => this.deleteOneByOne(paths, next + 1));
+    this.timer = this.clock.schedule(pauseMs, () => this.deleteThrottled(paths, next + 1));
   }
 
-  private *due(): Iterable<string> {
+  private *getCandidates(): Iterable<string> {
     const nowMs = this.clock.wallMs();
     for (const path of this.tree.selfDeletingPaths()) {
       const node = this.tree.get(path);
-      if (node && node.childCount === 0 && this.isDue(node, nowMs)) yield path;
+      if (node && node.childCount === 0 && this.isExpired(node, nowMs)) yield path;
     }
   }
 
-  private isDue(node: DataNode, nowMs: number): boolean {
+  private isExpired(node: DataNode, nowMs: number): boolean {
     const unchangedMs = nowMs - node.mtime;
     if (this.tree.kind(node.ephemeralOwner) === 'ttl') return unchangedMs > ttlMsOf(node.ephemeralOwner);
     if (node.cversion > 0) return true;

@@ -16,5 +16,5 @@ export const check: WriteOperation<CheckVersionRequest> = {
     state.access.check(node.acl, Perms.read, identities);
     return { type: OpCode.check, record: { path, version: nextVersion(node.version, request.version) } };
   },
-  answer() {},
+  writeReply() {},
 };

@@ -28,16 +28,16 @@ export const create: WriteOperation<CreateRequest> = {
   kind: 'write',
   opcode: OpCode.create,
   decode: readCreateRequest,
-  prepare: (context, request) => ({ type: OpCode.create, record: prepareOrdinary(context, request) }),
-  answer: (result, reply) => CreateResponse.write(reply, result),
+  prepare: (context, request) => ({ type: OpCode.create, record: prepareRegularCreate(context, request) }),
+  writeReply: (result, reply) => CreateResponse.write(reply, result),
 };
 
 export const create2: WriteOperation<CreateRequest> = {
   kind: 'write',
   opcode: OpCode.create2,
   decode: readCreateRequest,
-  prepare: (context, request) => ({ type: OpCode.create2, record: prepareOrdinary(context, request) }),
-  answer: writeCreate2Response,
+  prepare: (context, request) => ({ type: OpCode.create2, record: prepareRegularCreate(context, request) }),
+  writeReply: writeCreate2Response,
 };
 
 /**
@@ -49,10 +49,10 @@ export const createContainer: WriteOperation<CreateRequest> = {
   opcode: OpCode.createContainer,
   decode: readCreateRequest,
   prepare(context, request) {
-    refuseTtl(context, modeOf(request.flags));
+    rejectTtlMode(context, modeOf(request.flags));
     return { type: OpCode.createContainer, record: prepareCreate(context, request, CONTAINER_OWNER) };
   },
-  answer: writeCreate2Response,
+  writeReply: writeCreate2Response,
 };
 
 /** A node that the server deletes when it has no children, and was not changed for a while. */
@@ -70,7 +70,7 @@ export const createTtl: WriteOperation<CreateTTLRequest> = {
       record: { ...prepareCreate(context, request, ttlOwner(ttlMs)), ttl: request.ttl },
     };
   },
-  answer: writeCreate2Response,
+  writeReply: writeCreate2Response,
 };
 
 function writeCreate2Response(result: TxnResult, reply: BinaryOutputArchive): void {
@@ -78,9 +78,9 @@ function writeCreate2Response(result: TxnResult, reply: BinaryOutputArchive): vo
 }
 
 /** With the flags of a container it is an ordinary node all the same: the opcode decides. */
-function prepareOrdinary(context: TxnContext, request: CreateRequest): CreateTxn {
+function prepareRegularCreate(context: TxnContext, request: CreateRequest): CreateTxn {
   const mode = modeOf(request.flags);
-  refuseTtl(context, mode);
+  rejectTtlMode(context, mode);
   if (!isEphemeral(mode)) return prepareCreate(context, request, NO_SESSION);
   // Of a session that only one server knows, nobody would hear the end.
   context.state.sessions.check(context.session.id);
@@ -93,12 +93,12 @@ function prepareCreate(
   request: CreateRequest,
   owner: SessionId,
 ): CreateTxn {
-  const asked = requirePathWithParent(request.path);
+  const requestedPath = requirePathWithParent(request.path);
   const acl = state.access.normalize(request.acl, identities);
-  const parent = state.changes.require(parentPath(asked));
+  const parent = state.changes.require(parentPath(requestedPath));
   state.access.check(parent.acl, Perms.create, identities);
-  const isNumbered = isSequential(modeOf(request.flags));
-  const path = requireValidPath(isNumbered ? asked + sequenceSuffix(parent.cversion) : asked);
+  const needsSuffix = isSequential(modeOf(request.flags));
+  const path = requireValidPath(needsSuffix ? requestedPath + sequenceSuffix(parent.cversion) : requestedPath);
   if (state.changes.find(path)) throw KeeperException.of(ErrorCode.NodeExists);
   if (state.tree.kind(parent.ephemeralOwner) === 'ephemeral')
     throw KeeperException.of(ErrorCode.NoChildrenForEphemerals);
@@ -118,7 +118,7 @@ export function sequenceSuffix(cversion: number): string {
 }
 
 /** Of a request that has no time to live. */
-function refuseTtl({ state }: TxnContext, mode: CreateMode): void {
+function rejectTtlMode({ state }: TxnContext, mode: CreateMode): void {
   if (isTtl(mode))
     throw KeeperException.of(state.tree.hasExtendedTypes ? ErrorCode.BadArguments : ErrorCode.Unimplemented);
 }
@@ -130,8 +130,8 @@ function modeOf(flags: number): CreateMode {
 }
 
 /** Before the suffix is known, a path need not be valid yet: "/queue/" may become "/queue/0000000007". */
-function requirePathWithParent(given: string | null): string {
-  const path = requirePath(given);
+function requirePathWithParent(requestedPath: string | null): string {
+  const path = requirePath(requestedPath);
   if (!path.includes('/') || path.includes('\0')) throw KeeperException.of(ErrorCode.BadArguments);
   return path;
 }

@@ -22,23 +22,23 @@ export const deleteNode: WriteOperation<DeleteRequest> = {
     nextVersion(node.version, request.version);
     if (node.childCount > 0) throw KeeperException.of(ErrorCode.NotEmpty);
     state.changes.addToChildCount(parent, zxid, -1);
-    state.changes.add(deleted(node, zxid));
+    state.changes.add(deletionRecord(node, zxid));
     return { type: OpCode.delete, record: { path } };
   },
-  answer() {},
+  writeReply() {},
 };
 
 /** The change record of a node that the transaction `zxid` deletes. */
-export function deleted(node: Readonly<ChangeRecord>, zxid: Zxid): ChangeRecord {
+export function deletionRecord(node: Readonly<ChangeRecord>, zxid: Zxid): ChangeRecord {
   const record = nextRecord(node, zxid);
   record.exists = false;
   return record;
 }
 
 function requireDeletablePath(path: string | null): string {
-  const given = requirePath(path);
-  if (!given.includes('/') || given.includes('\0') || isReservedPath(given)) {
+  const requestedPath = requirePath(path);
+  if (!requestedPath.includes('/') || requestedPath.includes('\0') || isReservedPath(requestedPath)) {
     throw KeeperException.of(ErrorCode.BadArguments);
   }
-  return given;
+  return requestedPath;
 }

@@ -33,16 +33,16 @@ export const multi: WriteOperation<MultiStep[]> = {
   prepare(context, steps) {
     if (!steps.every(isWrite)) throw KeeperException.of(ErrorCode.MarshallingError);
     const acls = new AclBudget(context.state.access);
-    const bodies = context.state.changes.decideSteps(steps.map(asMeant), (step) => {
+    const bodies = context.state.changes.decideSteps(steps.map(normalizeStep), (step) => {
       const body = prepareStep(context, step);
       acls.add(body);
       return body;
     });
-    if (bodies.some(isNotUnderstood)) throw KeeperException.of(ErrorCode.MarshallingError);
+    if (bodies.some(isMarshallingError)) throw KeeperException.of(ErrorCode.MarshallingError);
     acls.check();
     return { type: OpCode.multi, record: { steps: bodies } };
   },
-  answer(result, reply) {
+  writeReply(result, reply) {
     writeMultiResponse(reply, result.steps.map(toMultiResult));
   },
 };
@@ -55,7 +55,7 @@ const isWrite = ({ type }: MultiStep): boolean => stepOperations.has(type);
  * @throws {KeeperException} MarshallingError: there is no such step, and so no such multi; a wrong path, on the other
  *   hand, fails its step
  */
-function asMeant(step: MultiStep): MultiStep {
+function normalizeStep(step: MultiStep): MultiStep {
   requirePath(step.record.path);
   switch (step.type) {
     case OpCode.create:
@@ -75,7 +75,7 @@ function asMeant(step: MultiStep): MultiStep {
 }
 
 /** What can't be understood inside a step fails the whole. */
-const isNotUnderstood = (body: TxnBody): boolean =>
+const isMarshallingError = (body: TxnBody): boolean =>
   body.type === OpCode.error && body.record.err === ErrorCode.MarshallingError;
 
 function prepareStep(context: TxnContext, step: MultiStep): TxnBody {

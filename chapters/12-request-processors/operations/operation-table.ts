@@ -80,15 +80,15 @@ const malformedWrite: WriteOperation<null> = {
   opcode: OpCode.error,
   decode: fail,
   prepare: fail,
-  answer() {},
+  writeReply() {},
 };
 
 /** Stands for what another server may know, and this one does not. */
-export const unknownWrite: WriteOperation<null> = {
+export const unimplementedWrite: WriteOperation<null> = {
   ...malformedWrite,
   prepare() {
     throw KeeperException.of(ErrorCode.Unimplemented);
   },
 };
 
-const malformedRead: ReadOperation<null> = { kind: 'read', opcode: OpCode.error, decode: fail, answer: fail };
+const malformedRead: ReadOperation<null> = { kind: 'read', opcode: OpCode.error, decode: fail, writeReply: fail };

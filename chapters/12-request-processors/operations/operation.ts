@@ -12,12 +12,12 @@ import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import type { DecidingState, ServerState } from '#12-request-processors/server-state.js';
+import type { PrimaryState, ServerState } from '#12-request-processors/server-state.js';
 
 export type Operation = ReadOperation | WriteOperation;
 
 /** Who asks. */
-export interface Client {
+export interface ClientContext {
   readonly session: Session;
   /** What the client had proved to be when it asked. */
   readonly identities: Identities;
@@ -43,17 +43,17 @@ export interface ReadOperation<R = unknown> {
    * Done before the reply is begun: events that it causes stand before the reply.
    * @throws {KeeperException} the request fails; what was done until then stays
    */
-  beforeReply?(state: ServerState, record: R, client: Client): void;
+  beforeReply?(state: ServerState, record: R, client: ClientContext): void;
   /**
    * Writes the body of the reply.
    * @throws {KeeperException} the request fails; what is written so far is dropped
    */
-  answer(state: ServerState, record: R, reply: BinaryOutputArchive, client: Client): void;
+  writeReply(state: ServerState, record: R, reply: BinaryOutputArchive, client: ClientContext): void;
 }
 
 /** What a write is decided by, besides the state: the number and time that its transaction will have. */
 export interface TxnContext {
-  readonly state: DecidingState;
+  readonly state: PrimaryState;
   readonly session: Session;
   readonly identities: Identities;
   readonly zxid: Zxid;
@@ -75,5 +75,5 @@ export interface WriteOperation<R = unknown> {
    */
   prepare(context: TxnContext, record: R): TxnBody;
   /** Writes the body of the reply. */
-  answer(result: TxnResult, reply: BinaryOutputArchive): void;
+  writeReply(result: TxnResult, reply: BinaryOutputArchive): void;
 }

@@ -32,7 +32,7 @@ import { type MultiStep, readMultiRequest } from '#06-network-protocol/multi.js'
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
-import type { Client, ReadOperation } from '#12-request-processors/operations/operation.js';
+import type { ClientContext, ReadOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
 import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 import { childListBytes } from '#12-request-processors/replies/reply-size.js';
@@ -43,7 +43,7 @@ export const exists: ReadOperation<ExistsRequest> = {
   kind: 'read',
   opcode: OpCode.exists,
   decode: ExistsRequest.read,
-  answer({ tree, watches, access }, request, reply, { identities, watcher }) {
+  writeReply({ tree, watches, access }, request, reply, { identities, watcher }) {
     const path = requirePath(request.path);
     if (path.includes('\0')) throw KeeperException.of(ErrorCode.BadArguments);
     const node = tree.get(path);
@@ -58,9 +58,9 @@ export const getData: ReadOperation<GetDataRequest> = {
   kind: 'read',
   opcode: OpCode.getData,
   decode: GetDataRequest.read,
-  answer(state, request, reply, { identities, watcher }) {
+  writeReply(state, request, reply, { identities, watcher }) {
     const path = requirePath(request.path);
-    const node = readable(state, path, identities);
+    const node = requireReadableNode(state, path, identities);
     if (request.watch) state.watches.data.add(path, watcher);
     GetDataResponse.write(reply, { data: node.data, stat: state.tree.stat(node) });
   },
@@ -70,9 +70,9 @@ export const getChildren: ReadOperation<GetChildrenRequest> = {
   kind: 'read',
   opcode: OpCode.getChildren,
   decode: GetChildrenRequest.read,
-  answer(state, request, reply, { identities, watcher }) {
+  writeReply(state, request, reply, { identities, watcher }) {
     const path = requirePath(request.path);
-    const node = readable(state, path, identities);
+    const node = requireReadableNode(state, path, identities);
     if (request.watch) state.watches.children.add(path, watcher);
     writeChildren(reply, node);
   },
@@ -82,9 +82,9 @@ export const getChildren2: ReadOperation<GetChildren2Request> = {
   kind: 'read',
   opcode: OpCode.getChildren2,
   decode: GetChildren2Request.read,
-  answer(state, request, reply, { identities, watcher }) {
+  writeReply(state, request, reply, { identities, watcher }) {
     const path = requirePath(request.path);
-    const node = readable(state, path, identities);
+    const node = requireReadableNode(state, path, identities);
     if (request.watch) state.watches.children.add(path, watcher);
     writeChildren(reply, node);
     Stat.write(reply, state.tree.stat(node));
@@ -95,10 +95,13 @@ export const getAcl: ReadOperation<GetACLRequest> = {
   kind: 'read',
   opcode: OpCode.getACL,
   decode: GetACLRequest.read,
-  answer({ tree, access }, request, reply, { identities }) {
+  writeReply({ tree, access }, request, reply, { identities }) {
     const node = tree.require(requirePath(request.path));
     access.check(tree.acl(node), Perms.read | Perms.admin, identities);
-    GetACLResponse.write(reply, { acl: [...access.shownTo(tree.shownAcl(node), identities)], stat: tree.stat(node) });
+    GetACLResponse.write(reply, {
+      acl: [...access.redactFor(tree.effectiveAcl(node), identities)],
+      stat: tree.stat(node),
+    });
   },
 };
 
@@ -106,9 +109,9 @@ export const getAllChildrenNumber: ReadOperation<GetAllChildrenNumberRequest> = 
   kind: 'read',
   opcode: OpCode.getAllChildrenNumber,
   decode: GetAllChildrenNumberRequest.read,
-  answer(state, request, reply, { identities }) {
+  writeReply(state, request, reply, { identities }) {
     const path = requirePath(request.path);
-    readable(state, path, identities);
+    requireReadableNode(state, path, identities);
     GetAllChildrenNumberResponse.write(reply, { totalNumber: state.tree.countDescendants(path) });
   },
 };
@@ -118,10 +121,10 @@ export const getEphemerals: ReadOperation<GetEphemeralsRequest> = {
   kind: 'read',
   opcode: OpCode.getEphemerals,
   decode: GetEphemeralsRequest.read,
-  answer({ tree }, request, reply, { session }) {
+  writeReply({ tree }, request, reply, { session }) {
     const prefix = request.prefixPath?.trim() === '/' ? '' : (request.prefixPath ?? '');
-    const isWanted = (path: string): boolean => prefix.trim() === '' || path.startsWith(prefix);
-    GetEphemeralsResponse.write(reply, { ephemerals: [...tree.ephemerals(session.id)].filter(isWanted) });
+    const matchesPrefix = (path: string): boolean => prefix.trim() === '' || path.startsWith(prefix);
+    GetEphemeralsResponse.write(reply, { ephemerals: [...tree.ephemerals(session.id)].filter(matchesPrefix) });
   },
 };
 
@@ -136,7 +139,7 @@ export const multiRead: ReadOperation<MultiStep[]> = {
   kind: 'read',
   opcode: OpCode.multiRead,
   decode: readMultiRequest,
-  answer(state, steps, reply, client) {
+  writeReply(state, steps, reply, client) {
     if (!steps.every(isReadStep)) throw KeeperException.of(ErrorCode.MarshallingError);
     for (const { record } of steps) requirePath(record.path);
     let sizeBytes = 0;
@@ -156,7 +159,7 @@ export const whoAmI: ReadOperation<null> = {
   kind: 'read',
   opcode: OpCode.whoAmI,
   decode: () => null,
-  answer({ access }, _request, reply, { identities }) {
+  writeReply({ access }, _request, reply, { identities }) {
     const clientInfo = identities.map((id) => ({ authScheme: id.scheme, user: access.userName(id) }));
     WhoAmIResponse.write(reply, { clientInfo });
   },
@@ -168,7 +171,7 @@ export const sync: ReadOperation<SyncRequest> = {
   opcode: OpCode.sync,
   awaitsLeader: true,
   decode: SyncRequest.read,
-  answer(_state, request, reply) {
+  writeReply(_state, request, reply) {
     SyncResponse.write(reply, { path: request.path });
   },
 };
@@ -180,7 +183,7 @@ export const ping: ReadOperation<null> = {
   replyXid: Xid.ping,
   isNeverThrottled: true,
   decode: () => null,
-  answer() {},
+  writeReply() {},
 };
 
 /** A long list is encoded once, and all replies share it until the node's children change. */
@@ -213,9 +216,9 @@ function writeStepResult({ tree }: ServerState, reply: BinaryOutputArchive, resu
 
 const isReadStep = ({ type }: MultiStep): boolean => type === OpCode.getData || type === OpCode.getChildren;
 
-function readStep(state: ServerState, step: MultiStep, client: Client): StepResult {
+function readStep(state: ServerState, step: MultiStep, client: ClientContext): StepResult {
   try {
-    const node = readable(state, requirePath(step.record.path), client.identities);
+    const node = requireReadableNode(state, requirePath(step.record.path), client.identities);
     return { type: step.type === OpCode.getData ? OpCode.getData : OpCode.getChildren, node };
   } catch (error) {
     if (!(error instanceof KeeperException)) throw error;
@@ -223,7 +226,7 @@ function readStep(state: ServerState, step: MultiStep, client: Client): StepResu
   }
 }
 
-function readable({ tree, access }: ServerState, path: string, identities: Identities): DataNode {
+function requireReadableNode({ tree, access }: ServerState, path: string, identities: Identities): DataNode {
   const node = tree.require(path);
   access.check(tree.acl(node), Perms.read, identities);
   return node;

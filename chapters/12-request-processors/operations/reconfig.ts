@@ -8,7 +8,7 @@ import type { WriteOperation } from '#12-request-processors/operations/operation
 import { nextRecord } from '#12-request-processors/outstanding-changes.js';
 
 /** Of the node that shows the configuration: its writes are not counted. */
-const UNCOUNTED = -1;
+const CONFIG_NODE_VERSION = -1;
 
 /** Changes who is a member of the ensemble. A server that is alone has none. */
 export const reconfig: WriteOperation<ReconfigRequest> = {
@@ -23,13 +23,13 @@ export const reconfig: WriteOperation<ReconfigRequest> = {
     configuration.propose();
     const changed = nextRecord(node, zxid);
     changed.data = Buffer.from(configuration.text);
-    changed.version = UNCOUNTED;
+    changed.version = CONFIG_NODE_VERSION;
     changed.mzxid = zxid;
     changed.mtime = timeMs;
     state.changes.add(changed);
-    return { type: OpCode.reconfig, record: { path: CONFIG_PATH, data: changed.data, version: UNCOUNTED } };
+    return { type: OpCode.reconfig, record: { path: CONFIG_PATH, data: changed.data, version: CONFIG_NODE_VERSION } };
   },
-  answer({ data = null, stat }, reply) {
+  writeReply({ data = null, stat }, reply) {
     if (stat) GetDataResponse.write(reply, { data, stat });
   },
 };

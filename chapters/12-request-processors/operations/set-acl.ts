@@ -23,7 +23,7 @@ export const setAcl: WriteOperation<SetACLRequest> = {
     state.changes.add(changed);
     return { type: OpCode.setACL, record: { path, acl, version: aversion } };
   },
-  answer(result, reply) {
+  writeReply(result, reply) {
     if (result.stat) SetACLResponse.write(reply, { stat: result.stat });
   },
 };

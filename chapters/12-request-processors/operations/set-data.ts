@@ -25,7 +25,7 @@ export const setData: WriteOperation<SetDataRequest> = {
     state.changes.add(changed);
     return { type: OpCode.setData, record: { path, data: request.data, version } };
   },
-  answer(result, reply) {
+  writeReply(result, reply) {
     if (result.stat) SetDataResponse.write(reply, { stat: result.stat });
   },
 };

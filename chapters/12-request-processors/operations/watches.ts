@@ -24,7 +24,7 @@ export const setWatches: ReadOperation<SetWatches> = {
   opcode: OpCode.setWatches,
   decode: SetWatches.read,
   beforeReply: ({ tree, watches }, request, { watcher }) => restoreWatches(tree, watches, request, watcher),
-  answer() {},
+  writeReply() {},
 };
 
 export const setWatches2: ReadOperation<SetWatches2> = {
@@ -32,7 +32,7 @@ export const setWatches2: ReadOperation<SetWatches2> = {
   opcode: OpCode.setWatches2,
   decode: SetWatches2.read,
   beforeReply: ({ tree, watches }, request, { watcher }) => restoreWatches(tree, watches, request, watcher),
-  answer() {},
+  writeReply() {},
 };
 
 /** The node need not be there, nor readable: events of a node that the client may not read are not told. */
@@ -40,7 +40,7 @@ export const addWatch: ReadOperation<AddWatchRequest> = {
   kind: 'read',
   opcode: OpCode.addWatch,
   decode: AddWatchRequest.read,
-  answer({ watches }, request, reply, { watcher }) {
+  writeReply({ watches }, request, reply, { watcher }) {
     const { path, mode } = request;
     const isPersistent = mode === ADD_PERSISTENT;
     if (!isPersistent && mode !== ADD_PERSISTENT_RECURSIVE) throw KeeperException.of(ErrorCode.MarshallingError);
@@ -55,10 +55,10 @@ export const checkWatches: ReadOperation<CheckWatchesRequest> = {
   kind: 'read',
   opcode: OpCode.checkWatches,
   decode: CheckWatchesRequest.read,
-  answer({ watches }, request, _reply, { watcher }) {
+  writeReply({ watches }, request, _reply, { watcher }) {
     const { path } = request;
-    const isThere = path !== null && watches.contains(path, watcherType(request.type), watcher);
-    if (!isThere) throw KeeperException.of(ErrorCode.NoWatcher);
+    const hasWatch = path !== null && watches.contains(path, watcherType(request.type), watcher);
+    if (!hasWatch) throw KeeperException.of(ErrorCode.NoWatcher);
   },
 };
 
@@ -66,10 +66,10 @@ export const removeWatches: ReadOperation<RemoveWatchesRequest> = {
   kind: 'read',
   opcode: OpCode.removeWatches,
   decode: RemoveWatchesRequest.read,
-  answer({ watches }, request, _reply, { watcher }) {
+  writeReply({ watches }, request, _reply, { watcher }) {
     const { path } = request;
-    const wasThere = path !== null && watches.remove(path, watcherType(request.type), watcher);
-    if (!wasThere) throw KeeperException.of(ErrorCode.NoWatcher);
+    const wasRemoved = path !== null && watches.remove(path, watcherType(request.type), watcher);
+    if (!wasRemoved) throw KeeperException.of(ErrorCode.NoWatcher);
   },
 };
 

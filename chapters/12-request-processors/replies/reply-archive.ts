@@ -19,7 +19,7 @@ interface Reference {
   readonly bytes: Uint8Array;
 }
 
-/** `position` and `bytes()` cover only the copied bytes. `lengthBytes` and `pieces()` cover everything. */
+/** `position` and `bytes()` cover only the copied bytes. `lengthBytes` and `chunks()` cover everything. */
 export class ReplyArchive extends BinaryOutputArchive {
   private references: Reference[] = [];
   private referencedBytes = 0;
@@ -58,7 +58,7 @@ export class ReplyArchive extends BinaryOutputArchive {
    * Everything that was written, in order.
    * @param copied `bytes()`, or a copy of it
    */
-  *pieces(copied: Buffer): IterableIterator<Uint8Array> {
+  *chunks(copied: Buffer): IterableIterator<Uint8Array> {
     let start = 0;
     for (const { position, bytes } of this.references) {
       if (position > start) yield copied.subarray(start, position);

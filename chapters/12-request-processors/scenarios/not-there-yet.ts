@@ -5,16 +5,16 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
 const SYNC_MS = 40;
-const LATER_MS = 10;
+const SECOND_CREATE_DELAY_MS = 10;
 
 export const notThereYet: Scenario = {
   title: 'Refused because of a node that is not there yet',
-  about:
+  description:
     'A sync of the disk takes 40 ms. w1 creates /payout/leader. 10 ms later, while that is on its way to the disk, w2 creates the same node, and w3 asks whether it is there.',
   clients: ['w1', 'w2', 'w3'],
   choices: { power: ['stays', 'fails'] },
   shows: { disk: true },
-  async play({ zoo, choice, connect, wait, say }) {
+  async run({ zoo, choice, connect, wait, narrate }) {
     await zoo.start();
     const [w1, w2, w3] = await Promise.all(['w1', 'w2', 'w3'].map(connect));
     if (w1 === undefined || w2 === undefined || w3 === undefined) throw new Error('there are three workers');
@@ -28,18 +28,18 @@ export const notThereYet: Scenario = {
     const first = create(w1, 'w1');
     // Who does not wait for its answers is not waited for with the whole server, either.
     w1.sync('/payout').catch(() => {});
-    await wait(LATER_MS);
+    await wait(SECOND_CREATE_DELAY_MS);
     const second = create(w2, 'w2');
     const seen = await w3.exists('/payout/leader');
-    say('w3', seen === null ? 'sees no leader' : 'sees a leader');
+    narrate('w3', seen === null ? 'sees no leader' : 'sees a leader');
     if (choice('power') === 'fails') {
       zoo.crash();
       await zoo.restart();
     }
-    const answers = [await first, await second];
-    say('w1', answers[0] ?? '');
-    say('w2', answers[1] ?? '');
+    const results = [await first, await second];
+    narrate('w1', results[0] ?? '');
+    narrate('w2', results[1] ?? '');
     const after = await w3.exists('/payout/leader');
-    return `w1: ${answers[0]}, w2: ${answers[1]}, w3 saw ${seen === null ? 'none' : 'one'}, then ${after === null ? 'none' : 'one'}`;
+    return `w1: ${results[0]}, w2: ${results[1]}, w3 saw ${seen === null ? 'none' : 'one'}, then ${after === null ? 'none' : 'one'}`;
   },
 };

@@ -8,39 +8,39 @@ import type { Session } from '#11-session-buckets/session-tracker.js';
 /** Up to so many changes under way, a session is ended at once. */
 const MAX_CHANGES = 1000;
 /** What ending sessions may cost between two batches. */
-const MAX_LOOKS_AT_CHANGES = 100_000;
+const MAX_CHANGES_SCANNED_PER_BATCH = 100_000;
 
 export class ExpiredSessions {
   private readonly changes: { readonly count: number };
-  private readonly end: (session: Session) => void;
-  private readonly waiting = new Set<Session>();
+  private readonly closeSession: (session: Session) => void;
+  private readonly pending = new Set<Session>();
 
   /**
    * @param changes those that are under way
-   * @param end makes the transaction that closes a session
+   * @param closeSession makes the transaction that closes a session
    */
-  constructor(changes: { readonly count: number }, end: (session: Session) => void) {
+  constructor(changes: { readonly count: number }, closeSession: (session: Session) => void) {
     this.changes = changes;
-    this.end = end;
+    this.closeSession = closeSession;
   }
 
   add(session: Session): void {
-    this.waiting.add(session);
-    if (this.changes.count <= MAX_CHANGES) this.endSome();
+    this.pending.add(session);
+    if (this.changes.count <= MAX_CHANGES) this.closeBatch();
   }
 
   /** To be called after each batch. */
-  endSome(): void {
-    let looks = 0;
-    for (const session of this.waiting) {
-      looks += this.changes.count;
-      this.endNow(session);
-      if (looks > MAX_LOOKS_AT_CHANGES) return;
+  closeBatch(): void {
+    let scanned = 0;
+    for (const session of this.pending) {
+      scanned += this.changes.count;
+      this.closeNow(session);
+      if (scanned > MAX_CHANGES_SCANNED_PER_BATCH) return;
     }
   }
 
   /** Its client is back: it will make the nodes of that session anew, and must not find them. */
-  endNow(session: Session): void {
-    if (this.waiting.delete(session)) this.end(session);
+  closeNow(session: Session): void {
+    if (this.pending.delete(session)) this.closeSession(session);
   }
 }

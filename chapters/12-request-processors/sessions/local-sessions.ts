@@ -20,11 +20,11 @@ import { FinalRequestProcessor } from '#12-request-processors/final-request-proc
 import { create, create2 } from '#12-request-processors/operations/create.js';
 import { multi } from '#12-request-processors/operations/multi.js';
 import type { ReadOperation } from '#12-request-processors/operations/operation.js';
-import { refused } from '#12-request-processors/operations/rejected-request.js';
+import { toRejectedRequest } from '#12-request-processors/operations/rejected-request.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 
-export interface LocalSessionsParts {
+export interface LocalSessionsDependencies {
   readonly clock: Clock;
   readonly log: Log;
   readonly serverId: bigint;
@@ -37,15 +37,15 @@ export interface LocalSessionsParts {
 
 export class LocalSessions implements RequestChain {
   readonly localSessions: SessionTracker;
-  private readonly parts: LocalSessionsParts;
+  private readonly dependencies: LocalSessionsDependencies;
   private readonly chain: RequestChain;
   private readonly final: FinalRequestProcessor;
 
   /** @param chain that of the role */
-  constructor(parts: LocalSessionsParts, chain: RequestChain) {
-    const { clock, serverId, tickTimeMs, history, owner } = parts;
+  constructor(dependencies: LocalSessionsDependencies, chain: RequestChain) {
+    const { clock, serverId, tickTimeMs, history, owner } = dependencies;
     const firstId = firstSessionIdAfter(history, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
-    this.parts = parts;
+    this.dependencies = dependencies;
     this.chain = chain;
     this.localSessions = new SessionTracker(clock, tickTimeMs, firstId, (session) => this.expire(session));
     this.final = new FinalRequestProcessor(owner.state, () => {
@@ -61,12 +61,12 @@ export class LocalSessions implements RequestChain {
     return this.chain.report;
   }
 
-  get passesOnWrites(): boolean {
-    return this.chain.passesOnWrites;
+  get forwardsWrites(): boolean {
+    return this.chain.forwardsWrites;
   }
 
-  get isOneOfSeveral(): boolean {
-    return this.chain.isOneOfSeveral;
+  get isReplicated(): boolean {
+    return this.chain.isReplicated;
   }
 
   get sessions(): RequestChain['sessions'] {
@@ -84,8 +84,8 @@ export class LocalSessions implements RequestChain {
     this.chain.stop();
   }
 
-  batchDone(): void {
-    this.chain.batchDone();
+  onBatchDone(): void {
+    this.chain.onBatchDone();
   }
 
   // ------------------------------------------------------------------------------------------ requests
@@ -94,24 +94,24 @@ export class LocalSessions implements RequestChain {
     const { session, operation } = request;
     if (!this.isLocal(session)) {
       // The ensemble can't know that one of these has ended.
-      const isOver = session.isClosing && operation.kind === 'write' && operation.session !== 'ends';
-      this.chain.submit(isOver ? refused(request, ErrorCode.SessionExpired) : request);
-    } else if (operation.session === 'begins') this.begin(request);
-    else if (operation.session === 'ends') this.end(request);
-    else if (!makesEphemeral(request)) this.chain.submit(request);
-    else if (this.parts.isUpgradingEnabled) {
+      const isExpired = session.isClosing && operation.kind === 'write' && operation.session !== 'ends';
+      this.chain.submit(isExpired ? toRejectedRequest(request, ErrorCode.SessionExpired) : request);
+    } else if (operation.session === 'begins') this.handleCreateSession(request);
+    else if (operation.session === 'ends') this.handleCloseSession(request);
+    else if (!createsEphemeral(request)) this.chain.submit(request);
+    else if (this.dependencies.isUpgradingEnabled) {
       this.upgrade(session);
       this.chain.submit(request);
-    } else this.chain.submit(refused(request, ErrorCode.EphemeralOnLocalSession));
+    } else this.chain.submit(toRejectedRequest(request, ErrorCode.EphemeralOnLocalSession));
   }
 
-  private begin(request: Request): void {
+  private handleCreateSession(request: Request): void {
     request.requester?.order.add(request);
-    this.final.answerWrite(request, null);
+    this.final.completeWrite(request, null);
   }
 
   /** Its client is answered when all that it has asked for before is. */
-  private end(request: Request): void {
+  private handleCloseSession(request: Request): void {
     this.chain.submit({ ...request, operation: closeLocalSession, awaitsCommit: false });
     this.localSessions.setClosing(request.session.id);
     this.localSessions.remove(request.session.id);
@@ -119,10 +119,12 @@ export class LocalSessions implements RequestChain {
 
   /** A chain that can't make a session known refuses what needs it. */
   private upgrade(session: Session): void {
-    if (!this.chain.adopt) return;
-    this.parts.log.info(`session 0x${hex(session.id)} becomes one of the ensemble: it is to have an ephemeral node`);
+    if (!this.chain.upgradeSession) return;
+    this.dependencies.log.info(
+      `session 0x${hex(session.id)} becomes one of the ensemble: it is to have an ephemeral node`,
+    );
     this.localSessions.remove(session.id);
-    this.chain.adopt(session);
+    this.chain.upgradeSession(session);
   }
 
   // ------------------------------------------------------------------------------------------ sessions
@@ -133,7 +135,7 @@ export class LocalSessions implements RequestChain {
 
   newSession(timeoutMs: number): Session {
     const session = this.localSessions.track(this.localSessions.newId(), timeoutMs);
-    session.owner = this.parts.serverId;
+    session.owner = this.dependencies.serverId;
     return session;
   }
 
@@ -141,14 +143,14 @@ export class LocalSessions implements RequestChain {
     return this.localSessions.get(id) ?? this.chain.findSession(id);
   }
 
-  resume(session: Session, timeoutMs: number, answer: (isOpen: boolean) => void): void {
+  resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
     if (!this.isLocal(session)) {
-      this.chain.resume(session, timeoutMs, answer);
+      this.chain.resume(session, timeoutMs, callback);
       return;
     }
     session.timeoutMs = timeoutMs;
     this.localSessions.touch(session);
-    answer(true);
+    callback(true);
   }
 
   touch(session: Session): void {
@@ -157,11 +159,11 @@ export class LocalSessions implements RequestChain {
   }
 
   private expire(session: Session): void {
-    const { log, owner } = this.parts;
+    const { log, owner } = this.dependencies;
     log.info(`local session 0x${hex(session.id)} expired: nothing came for more than ${session.timeoutMs} ms`);
     owner.state.stats.sessionsExpired++;
     this.localSessions.remove(session.id);
-    owner.closeConnectionOf(session.id);
+    owner.closeSessionConnection(session.id);
   }
 }
 
@@ -170,10 +172,10 @@ const closeLocalSession: ReadOperation<null> = {
   opcode: OpCode.closeSession,
   session: 'ends',
   decode: () => null,
-  answer() {},
+  writeReply() {},
 };
 
-function makesEphemeral({ operation, record }: Request): boolean {
+function createsEphemeral({ operation, record }: Request): boolean {
   if (operation === create || operation === create2) return hasEphemeralFlags(record as object);
   return operation === multi && (record as MultiStep[]).some((step) => hasEphemeralFlags(step.record));
 }

@@ -14,46 +14,51 @@ export class Latencies extends Summary {
   lastReplyMs = 0;
 
   /** Of the replies that have not left yet: how many there are, and when their requests came. */
-  private waiting = 0;
-  private waitingSinceSumMs = 0;
-  private firstSinceMs = 0;
-  private lastSinceMs = 0;
+  private pendingCount = 0;
+  private receivedSumMs = 0;
+  private earliestReceivedMs = 0;
+  private latestReceivedMs = 0;
   /** For the `spread`: when they came, and how many at a time. The arrays keep their length; the first `arrivals` count. */
-  private readonly arrivedMs: number[] = [];
-  private readonly arrivedTogether: number[] = [];
+  private readonly arrivalTimesMs: number[] = [];
+  private readonly arrivalCounts: number[] = [];
   private arrivals = 0;
 
-  /** A reply was written. It counts once `repliesLeft` is called. @param receivedMs when its request came */
-  answered(receivedMs: number): void {
-    if (this.waiting === 0 || receivedMs < this.firstSinceMs) this.firstSinceMs = receivedMs;
-    if (this.waiting === 0 || receivedMs > this.lastSinceMs) this.lastSinceMs = receivedMs;
-    this.waitingSinceSumMs += receivedMs;
-    this.waiting++;
-    if (this.spread !== null) this.noteArrival(receivedMs);
+  /** A reply was written. It counts once `onRepliesFlushed` is called. @param receivedMs when its request came */
+  onReplyWritten(receivedMs: number): void {
+    if (this.pendingCount === 0 || receivedMs < this.earliestReceivedMs) this.earliestReceivedMs = receivedMs;
+    if (this.pendingCount === 0 || receivedMs > this.latestReceivedMs) this.latestReceivedMs = receivedMs;
+    this.receivedSumMs += receivedMs;
+    this.pendingCount++;
+    if (this.spread !== null) this.recordArrival(receivedMs);
   }
 
-  private noteArrival(receivedMs: number): void {
-    const { arrivedMs, arrivedTogether, arrivals } = this;
-    if (arrivals > 0 && arrivedMs[arrivals - 1] === receivedMs) {
-      arrivedTogether[arrivals - 1] = (arrivedTogether[arrivals - 1] as number) + 1;
+  private recordArrival(receivedMs: number): void {
+    const { arrivalTimesMs, arrivalCounts, arrivals } = this;
+    if (arrivals > 0 && arrivalTimesMs[arrivals - 1] === receivedMs) {
+      arrivalCounts[arrivals - 1] = (arrivalCounts[arrivals - 1] as number) + 1;
     } else {
-      arrivedMs[arrivals] = receivedMs;
-      arrivedTogether[arrivals] = 1;
+      arrivalTimesMs[arrivals] = receivedMs;
+      arrivalCounts[arrivals] = 1;
       this.arrivals++;
     }
   }
 
   /** All that was written has left. */
-  repliesLeft(clock: Pick<Clock, 'monotonicMs'>): void {
-    if (this.waiting === 0) return;
+  onRepliesFlushed(clock: Pick<Clock, 'monotonicMs'>): void {
+    if (this.pendingCount === 0) return;
     const nowMs = clock.monotonicMs();
-    this.lastMs = nowMs - this.lastSinceMs;
+    this.lastMs = nowMs - this.latestReceivedMs;
     this.lastReplyMs = nowMs;
-    this.addAll(this.waiting, this.waiting * nowMs - this.waitingSinceSumMs, this.lastMs, nowMs - this.firstSinceMs);
-    this.waiting = 0;
-    this.waitingSinceSumMs = 0;
+    this.addAll(
+      this.pendingCount,
+      this.pendingCount * nowMs - this.receivedSumMs,
+      this.lastMs,
+      nowMs - this.earliestReceivedMs,
+    );
+    this.pendingCount = 0;
+    this.receivedSumMs = 0;
     for (let index = 0; index < this.arrivals; index++) {
-      this.spread?.record(nowMs - (this.arrivedMs[index] as number), this.arrivedTogether[index] as number, nowMs);
+      this.spread?.record(nowMs - (this.arrivalTimesMs[index] as number), this.arrivalCounts[index] as number, nowMs);
     }
     this.arrivals = 0;
   }

@@ -6,7 +6,7 @@
  */
 
 /** All that matters here about a request. */
-interface Counted {
+interface CountedRequest {
   readonly requester: object | null;
   readonly largeBytes: number;
 }
@@ -17,17 +17,17 @@ export class RequestsInProcess {
   /** Bytes of large requests that were read and not answered yet, wherever they are. */
   largeBytes = 0;
 
-  started({ requester }: Counted): void {
+  onStarted({ requester }: CountedRequest): void {
     if (requester !== null) this.count++;
   }
 
-  finished(request: Counted): void {
+  onFinished(request: CountedRequest): void {
     if (request.requester !== null) this.count--;
     this.largeBytes -= request.largeBytes;
   }
 
   /** It was read, and never started. */
-  dropped(request: Counted): void {
+  onDropped(request: CountedRequest): void {
     this.largeBytes -= request.largeBytes;
   }
 }

@@ -6,8 +6,8 @@
 
 import type { Clock } from '#00-introduction/world.js';
 import { Latencies } from '#12-request-processors/stats/latencies.js';
-import { WatchEvents } from '#12-request-processors/stats/watch-event-stats.js';
-import { RecentHistogram } from '#runtime/sliding-window-histogram.js';
+import { WatchEventStats } from '#12-request-processors/stats/watch-event-stats.js';
+import { SlidingWindowHistogram } from '#runtime/sliding-window-histogram.js';
 import { Summary } from '#runtime/summary.js';
 
 export class ServerStats {
@@ -27,7 +27,7 @@ export class ServerStats {
   /** Requests whose connection was closed because there were too many large ones. */
   largeRequestsRejected = 0;
   /** Clients that were let in to get a session, new or their own. */
-  sessionsAsked = 0;
+  connectRequests = 0;
   /** Clients that came back to their session. */
   sessionsResumed = 0;
   sessionsExpired = 0;
@@ -36,24 +36,24 @@ export class ServerStats {
   /** Clients that asked for a session when too many others did. */
   connectionsThrottled = 0;
   /** Connections that were one too many, from one address or in all. */
-  connectionsRefused = 0;
+  connectionsRejected = 0;
   /** Connections that were closed because they had no session for too long. */
   sessionlessExpired = 0;
   /** Connections that have ended, whoever has ended them. */
   connectionsClosed = 0;
-  readonly watchEvents = new WatchEvents();
-  readonly readLatencies = new Latencies(new RecentHistogram());
-  readonly updateLatencies = new Latencies(new RecentHistogram());
+  readonly watchEvents = new WatchEventStats();
+  readonly readLatencies = new Latencies(new SlidingWindowHistogram());
+  readonly updateLatencies = new Latencies(new SlidingWindowHistogram());
 
-  responseWritten(bytes: number): void {
+  recordResponseSize(bytes: number): void {
     this.lastResponseBytes = bytes;
     if (bytes < this.minResponseBytes || this.minResponseBytes === -1) this.minResponseBytes = bytes;
     if (bytes > this.maxResponseBytes) this.maxResponseBytes = bytes;
   }
 
-  repliesLeft(clock: Pick<Clock, 'monotonicMs'>): void {
-    this.readLatencies.repliesLeft(clock);
-    this.updateLatencies.repliesLeft(clock);
+  onRepliesFlushed(clock: Pick<Clock, 'monotonicMs'>): void {
+    this.readLatencies.onRepliesFlushed(clock);
+    this.updateLatencies.onRepliesFlushed(clock);
   }
 
   /** Of reads and updates together, in milliseconds. */

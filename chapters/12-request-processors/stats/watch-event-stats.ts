@@ -8,7 +8,7 @@ import { EventType } from '#06-network-protocol/event-types.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { Summary } from '#runtime/summary.js';
 
-export class WatchEvents {
+export class WatchEventStats {
   readonly created = new Summary();
   readonly deleted = new Summary();
   readonly changed = new Summary();
@@ -17,23 +17,23 @@ export class WatchEvents {
   private type = 0;
   private path = '';
   private zxid = NO_ZXID;
-  private told = 0;
+  private notifiedCount = 0;
 
   /** One more was told. */
-  tell(type: number, path: string, zxid: Zxid): void {
+  record(type: number, path: string, zxid: Zxid): void {
     if (zxid !== this.zxid || type !== this.type || path !== this.path) {
-      this.finish();
+      this.flush();
       this.type = type;
       this.path = path;
       this.zxid = zxid;
     }
-    this.told++;
+    this.notifiedCount++;
   }
 
   /** To be called before the numbers are looked at. */
-  finish(): void {
-    if (this.told > 0) this.summaryOf(this.type)?.add(this.told);
-    this.told = 0;
+  flush(): void {
+    if (this.notifiedCount > 0) this.summaryOf(this.type)?.add(this.notifiedCount);
+    this.notifiedCount = 0;
   }
 
   private summaryOf(type: number): Summary | null {

@@ -6,14 +6,14 @@
 
 import type { Address, Clock, Timer } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 /** A healthy server with the smaller id may open several connections before its peer has connected back. */
-const ATTEMPTS_WITHOUT_PAUSE = 3;
-const FIRST_PAUSE_MS = 100;
-const MAX_PAUSE_MS = 2000;
+const ATTEMPTS_BEFORE_BACKOFF = 3;
+const INITIAL_BACKOFF_MS = 100;
+const MAX_BACKOFF_MS = 2000;
 
-interface Unanswered {
+interface BackoffState {
   readonly count: number;
   readonly address: Address;
   readonly notBeforeMs: number;
@@ -22,19 +22,19 @@ interface Unanswered {
 
 export class ConnectBackoff {
   private readonly clock: Clock;
-  private readonly peers = new Map<ServerId, Unanswered>();
+  private readonly peers = new Map<ServerId, BackoffState>();
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
   /** This server has opened a connection to the peer. */
-  opened(id: ServerId, address: Address): void {
+  recordAttempt(id: ServerId, address: Address): void {
     const count = (this.peers.get(id)?.count ?? 0) + 1;
-    const doublings = count - ATTEMPTS_WITHOUT_PAUSE;
-    const pauseMs = doublings < 0 ? 0 : Math.min(FIRST_PAUSE_MS * 2 ** doublings, MAX_PAUSE_MS);
+    const doublings = count - ATTEMPTS_BEFORE_BACKOFF;
+    const backoffMs = doublings < 0 ? 0 : Math.min(INITIAL_BACKOFF_MS * 2 ** doublings, MAX_BACKOFF_MS);
     this.reset(id);
-    this.peers.set(id, { count, address, notBeforeMs: this.clock.monotonicMs() + pauseMs, retry: null });
+    this.peers.set(id, { count, address, notBeforeMs: this.clock.monotonicMs() + backoffMs, retry: null });
   }
 
   /** The peer has been heard. */
@@ -44,18 +44,18 @@ export class ConnectBackoff {
   }
 
   /** Calls `connect` now, or when the pause is over. All calls during one pause result in one attempt. */
-  whenAllowed(id: ServerId, connect: () => void): void {
+  schedule(id: ServerId, connect: () => void): void {
     const peer = this.peers.get(id);
-    const leftMs = (peer?.notBeforeMs ?? 0) - this.clock.monotonicMs();
-    if (peer === undefined || leftMs <= 0) connect();
-    else peer.retry ??= this.clock.schedule(leftMs, connect);
+    const remainingMs = (peer?.notBeforeMs ?? 0) - this.clock.monotonicMs();
+    if (peer === undefined || remainingMs <= 0) connect();
+    else peer.retry ??= this.clock.schedule(remainingMs, connect);
   }
 
   /** The addresses in the order to try them: starting after the one that last accepted a connection in vain. */
   rotate(id: ServerId, addresses: readonly Address[]): readonly Address[] {
     const last = this.peers.get(id)?.address;
     if (last === undefined) return addresses;
-    const next = addresses.findIndex((address) => addressText(address) === addressText(last)) + 1;
+    const next = addresses.findIndex((address) => formatAddress(address) === formatAddress(last)) + 1;
     return [...addresses.slice(next), ...addresses.slice(0, next)];
   }
 

@@ -13,28 +13,28 @@ import {
   ElectionConnection,
   type ElectionConnectionOwner,
 } from '#15-fast-leader-election/connections/election-connection.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
-export interface RaceLimits {
+export interface ConnectTimeouts {
   /** How long the last address that was tried may take, milliseconds. */
   readonly connectTimeoutMs: number;
   /** How long an address has before the next one is tried besides, milliseconds. */
   readonly nextAddressAfterMs: number;
 }
 
-export interface RaceOutcome {
+export interface ConnectCallbacks {
   /** @param connection open, and in need of another owner */
-  won(connection: ElectionConnection, address: Address): void;
+  onConnected(connection: ElectionConnection, address: Address): void;
   /** No address has answered. */
-  lost(error: Error): void;
+  onFailed(error: Error): void;
 }
 
-export class AddressRace implements ElectionConnectionOwner {
+export class FirstReachableConnector implements ElectionConnectionOwner {
   private readonly world: Pick<World, 'clock' | 'network'>;
   private readonly addresses: readonly Address[];
-  private readonly limits: RaceLimits;
-  private readonly outcome: RaceOutcome;
-  private readonly running = new Map<ElectionConnection, Address>();
+  private readonly timeouts: ConnectTimeouts;
+  private readonly callbacks: ConnectCallbacks;
+  private readonly attempts = new Map<ElectionConnection, Address>();
   private triedCount = 0;
   private timer: Timer | null = null;
 
@@ -42,57 +42,57 @@ export class AddressRace implements ElectionConnectionOwner {
   constructor(
     world: Pick<World, 'clock' | 'network'>,
     addresses: readonly Address[],
-    limits: RaceLimits,
-    outcome: RaceOutcome,
+    timeouts: ConnectTimeouts,
+    callbacks: ConnectCallbacks,
   ) {
     this.world = world;
     this.addresses = addresses;
-    this.limits = limits;
-    this.outcome = outcome;
+    this.timeouts = timeouts;
+    this.callbacks = callbacks;
     this.tryNext();
   }
 
   /** Gives up; nobody is told. */
   stop(): void {
     this.timer?.cancel();
-    for (const connection of this.running.keys()) connection.destroy();
-    this.running.clear();
+    for (const connection of this.attempts.keys()) connection.destroy();
+    this.attempts.clear();
   }
 
   opened(connection: ElectionConnection): void {
-    const address = this.running.get(connection) as Address;
-    this.running.delete(connection);
+    const address = this.attempts.get(connection) as Address;
+    this.attempts.delete(connection);
     this.stop();
-    this.outcome.won(connection, address);
+    this.callbacks.onConnected(connection, address);
   }
 
   closed(connection: ElectionConnection, error: Error | null): void {
-    this.running.delete(connection);
+    this.attempts.delete(connection);
     if (this.hasMore) this.tryNext();
-    else if (this.running.size === 0) this.lose(error ?? new NetworkError('ECONNRESET', 'closed before it was open'));
+    else if (this.attempts.size === 0) this.fail(error ?? new NetworkError('ECONNRESET', 'closed before it was open'));
   }
 
   private tryNext(): void {
     this.timer?.cancel();
-    const { connectTimeoutMs, nextAddressAfterMs } = this.limits;
+    const { connectTimeoutMs, nextAddressAfterMs } = this.timeouts;
     const address = this.addresses[this.triedCount++] as Address;
-    const connection = ElectionConnection.to(this, (handler) => this.world.network.connect(address, handler));
-    this.running.set(connection, address);
+    const connection = ElectionConnection.open(this, (handler) => this.world.network.connect(address, handler));
+    this.attempts.set(connection, address);
     this.timer = this.hasMore
       ? this.world.clock.schedule(nextAddressAfterMs, () => this.tryNext())
-      : this.world.clock.schedule(connectTimeoutMs, () => this.lose(timeoutError(address)));
+      : this.world.clock.schedule(connectTimeoutMs, () => this.fail(timeoutError(address)));
   }
 
   private get hasMore(): boolean {
     return this.triedCount < this.addresses.length;
   }
 
-  private lose(error: Error): void {
+  private fail(error: Error): void {
     this.stop();
-    this.outcome.lost(error);
+    this.callbacks.onFailed(error);
   }
 }
 
 function timeoutError(address: Address): NetworkError {
-  return new NetworkError('ETIMEDOUT', `cannot connect to ${addressText(address)}: no answer in time (ETIMEDOUT)`);
+  return new NetworkError('ETIMEDOUT', `cannot connect to ${formatAddress(address)}: no answer in time (ETIMEDOUT)`);
 }

@@ -24,7 +24,7 @@ export interface ElectionConnectionOwner {
   /** A connection that this server asked for is there. */
   opened?(connection: ElectionConnection): void;
   /** The peer has said who it is. Only on connections that were accepted. */
-  introduced?(connection: ElectionConnection, message: InitialMessage): void;
+  onInitialMessage?(connection: ElectionConnection, message: InitialMessage): void;
   /** @param message the owner's to keep */
   received?(connection: ElectionConnection, message: Buffer): void;
   /** There is room for the next message. */
@@ -41,12 +41,12 @@ export class ElectionConnection implements ConnectionHandler {
   private readonly frames = new FrameParser(MAX_NOTIFICATION_BYTES);
   private connection: Connection | null = null;
   /** The beginning of an initial message; null when none is expected, or not any more. */
-  private introduction: Buffer | null;
-  private isOver = false;
+  private partialInitialMessage: Buffer | null;
+  private isClosed = false;
 
-  private constructor(owner: ElectionConnectionOwner, introduction: Buffer | null) {
+  private constructor(owner: ElectionConnectionOwner, partialInitialMessage: Buffer | null) {
     this.owner = owner;
-    this.introduction = introduction;
+    this.partialInitialMessage = partialInitialMessage;
   }
 
   /** To be called in the `accept` of a listener. */
@@ -58,10 +58,10 @@ export class ElectionConnection implements ConnectionHandler {
   }
 
   /** @param connect as `World.network.connect` */
-  static to(owner: ElectionConnectionOwner, connect: (handler: ConnectionHandler) => Connection): ElectionConnection {
-    const opening = new ElectionConnection(owner, null);
-    opening.connection = connect(opening);
-    return opening;
+  static open(owner: ElectionConnectionOwner, connect: (handler: ConnectionHandler) => Connection): ElectionConnection {
+    const outgoing = new ElectionConnection(owner, null);
+    outgoing.connection = connect(outgoing);
+    return outgoing;
   }
 
   get remote(): Address {
@@ -74,38 +74,39 @@ export class ElectionConnection implements ConnectionHandler {
   }
 
   /** Whether what is written now goes out before anything else is. */
-  get hasRoom(): boolean {
-    return !this.isOver && this.connection?.unsentBytes === 0;
+  get isWritable(): boolean {
+    return !this.isClosed && this.connection?.unsentBytes === 0;
   }
 
   /** @param bytes not to be changed any more */
   write(bytes: Buffer): void {
-    if (!this.isOver) this.connection?.write(bytes);
+    if (!this.isClosed) this.connection?.write(bytes);
   }
 
   /** Sends what was written, and closes. The owner is not told. */
   end(): void {
-    if (this.isOver) return;
-    this.isOver = true;
+    if (this.isClosed) return;
+    this.isClosed = true;
     this.connection?.end();
   }
 
   /** Closes at once. The owner is not told. */
   destroy(): void {
-    this.isOver = true;
+    this.isClosed = true;
     this.connection?.destroy();
   }
 
   // ------------------------------------------------------------------------------ what the network calls
 
   opened(): void {
-    if (!this.isOver) this.owner.opened?.(this);
+    if (!this.isClosed) this.owner.opened?.(this);
   }
 
   data(chunk: Buffer): void {
-    if (this.isOver) return;
+    if (this.isClosed) return;
     try {
-      const rest = this.introduction === null ? chunk : this.introduce(this.introduction, chunk);
+      const rest =
+        this.partialInitialMessage === null ? chunk : this.readInitialMessage(this.partialInitialMessage, chunk);
       if (rest !== null) this.readFrames(rest);
     } catch (error) {
       if (!(error instanceof InitialMessageError || error instanceof FrameLengthError)) throw error;
@@ -115,37 +116,37 @@ export class ElectionConnection implements ConnectionHandler {
   }
 
   drained(): void {
-    if (!this.isOver) this.owner.drained?.(this);
+    if (!this.isClosed) this.owner.drained?.(this);
   }
 
   closed(error: Error | null): void {
-    if (this.isOver) return;
-    this.isOver = true;
+    if (this.isClosed) return;
+    this.isClosed = true;
     this.owner.closed(this, error);
   }
 
   // ------------------------------------------------------------------------------------------- helpers
 
   /** @returns what comes after the introduction; null when that is not complete */
-  private introduce(before: Buffer, chunk: Buffer): Buffer | null {
-    const bytes = Buffer.concat([before, chunk]);
+  private readInitialMessage(buffered: Buffer, chunk: Buffer): Buffer | null {
+    const bytes = Buffer.concat([buffered, chunk]);
     const decoded = decodeInitialMessage(bytes);
     if (decoded === null) {
-      this.introduction = bytes.subarray(0, MAX_INITIAL_MESSAGE_BYTES);
+      this.partialInitialMessage = bytes.subarray(0, MAX_INITIAL_MESSAGE_BYTES);
       return null;
     }
-    this.introduction = null;
-    this.owner.introduced?.(this, decoded.message);
+    this.partialInitialMessage = null;
+    this.owner.onInitialMessage?.(this, decoded.message);
     return bytes.subarray(decoded.sizeBytes);
   }
 
   private readFrames(bytes: Buffer): void {
     this.frames.push(bytes);
-    while (!this.isOver && this.frames.next()) {
-      const { memory, start, end } = this.frames;
+    while (!this.isClosed && this.frames.next()) {
+      const { buffer, start, end } = this.frames;
       if (start === end) throw new FrameLengthError(0, MAX_NOTIFICATION_BYTES);
-      this.owner.received?.(this, Buffer.from(memory.subarray(start, end)));
+      this.owner.received?.(this, Buffer.from(buffer.subarray(start, end)));
     }
-    this.frames.holdRest();
+    this.frames.saveRemainder();
   }
 }

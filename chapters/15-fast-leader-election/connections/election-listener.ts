@@ -6,7 +6,7 @@
  */
 
 import type { Address, Connection, Listener, World } from '#00-introduction/world.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 export interface ElectionListenerOptions {
   readonly electionAddresses: readonly Address[];
@@ -16,7 +16,7 @@ export interface ElectionListenerOptions {
   readonly bindRetries: number;
 }
 
-const PAUSE_MS = 1000;
+const BIND_RETRY_DELAY_MS = 1000;
 
 export class ElectionListener {
   private readonly world: Pick<World, 'clock' | 'network' | 'log'>;
@@ -45,7 +45,7 @@ export class ElectionListener {
    * @throws {NetworkError} (as a rejection) none of them can be listened on, after all retries
    */
   async listen(): Promise<void> {
-    const attempts = this.wanted().map((address) => this.listenOn(address));
+    const attempts = this.bindAddresses().map((address) => this.listenOn(address));
     await Promise.any(attempts).catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
   }
 
@@ -54,7 +54,7 @@ export class ElectionListener {
     for (const listener of this.listeners.splice(0)) void listener.close();
   }
 
-  private wanted(): readonly Address[] {
+  private bindAddresses(): readonly Address[] {
     const { electionAddresses, quorumListenOnAllIPs } = this.options;
     if (!quorumListenOnAllIPs) return electionAddresses;
     return [...new Set(electionAddresses.map(({ port }) => port))].map((port) => ({ host: '', port }));
@@ -72,9 +72,9 @@ export class ElectionListener {
         failures++;
         const isLast = failures === bindRetries;
         const next = isLast ? 'giving up' : 'trying again';
-        this.world.log.warn(`cannot listen for elections on ${addressText(address)}, ${next}`, error);
+        this.world.log.warn(`cannot listen for elections on ${formatAddress(address)}, ${next}`, error);
         if (isLast) throw error;
-        await new Promise<void>((resolve) => void this.world.clock.schedule(PAUSE_MS, resolve));
+        await new Promise<void>((resolve) => void this.world.clock.schedule(BIND_RETRY_DELAY_MS, resolve));
       }
     }
   }

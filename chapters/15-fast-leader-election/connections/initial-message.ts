@@ -27,8 +27,8 @@ export class InitialMessageError extends Error {
   override readonly name = 'InitialMessageError';
 }
 
-const ONE_ADDRESS = -65536n;
-const SEVERAL_ADDRESSES = -65535n;
+const PROTOCOL_VERSION_V1 = -65536n;
+const PROTOCOL_VERSION_V2 = -65535n;
 
 const LONG_BYTES = 8;
 const ADDRESSES_OFFSET = 2 * LONG_BYTES + 4;
@@ -37,12 +37,12 @@ const MAX_ADDRESSES_BYTES = 2048;
 /** No initial message is longer. */
 export const MAX_INITIAL_MESSAGE_BYTES = ADDRESSES_OFFSET + MAX_ADDRESSES_BYTES;
 
-/** @param several whether all addresses are sent, or only the first: a server that knows only one form is told one */
-export function encodeInitialMessage(sender: ServerId, addresses: readonly Address[], several: boolean): Buffer {
-  const sent = several ? addresses : addresses.slice(0, 1);
+/** @param multiAddress whether all addresses are sent, or only the first: a server that knows only one form is told one */
+export function encodeInitialMessage(sender: ServerId, addresses: readonly Address[], multiAddress: boolean): Buffer {
+  const sent = multiAddress ? addresses : addresses.slice(0, 1);
   const text = Buffer.from(sent.map(formatAddress).join('|'), 'utf8');
   const bytes = Buffer.alloc(ADDRESSES_OFFSET + text.length);
-  bytes.writeBigInt64BE(several ? SEVERAL_ADDRESSES : ONE_ADDRESS, 0);
+  bytes.writeBigInt64BE(multiAddress ? PROTOCOL_VERSION_V2 : PROTOCOL_VERSION_V1, 0);
   bytes.writeBigInt64BE(sender, LONG_BYTES);
   bytes.writeInt32BE(text.length, 2 * LONG_BYTES);
   text.copy(bytes, ADDRESSES_OFFSET);
@@ -58,7 +58,7 @@ export function decodeInitialMessage(bytes: Buffer): { message: InitialMessage; 
   if (bytes.length < LONG_BYTES) return null;
   const version = bytes.readBigInt64BE(0);
   if (version >= 0n) return { message: { sender: serverId(version), addresses: [] }, sizeBytes: LONG_BYTES };
-  if (version !== ONE_ADDRESS && version !== SEVERAL_ADDRESSES) {
+  if (version !== PROTOCOL_VERSION_V1 && version !== PROTOCOL_VERSION_V2) {
     throw new InitialMessageError(`${version} is no version of the election protocol`);
   }
   if (bytes.length < ADDRESSES_OFFSET) return null;
@@ -74,16 +74,16 @@ export function decodeInitialMessage(bytes: Buffer): { message: InitialMessage; 
 }
 
 /** How much of a wrong address goes into a message. */
-const MOST_SHOWN = 100;
+const MAX_EXCERPT_CHARS = 100;
 
-const ADDRESS = /^(?:\[(?<ipv6>[0-9a-fA-F:.]+(?:%[^\]\s]+)?)\]|(?<host>[^:[\]\s]+)):(?<port>\d{1,5})$/;
+const ADDRESS_PATTERN = /^(?:\[(?<ipv6>[0-9a-fA-F:.]+(?:%[^\]\s]+)?)\]|(?<host>[^:[\]\s]+)):(?<port>\d{1,5})$/;
 
 function parseAddress(text: string): Address {
-  const found = ADDRESS.exec(text)?.groups;
-  const port = Number(found?.port);
-  if (found === undefined || port > 65_535) {
-    const shown = JSON.stringify(text.slice(0, MOST_SHOWN));
-    throw new InitialMessageError(`${shown} is no address; host:port or [host]:port is one`);
+  const groups = ADDRESS_PATTERN.exec(text)?.groups;
+  const port = Number(groups?.port);
+  if (groups === undefined || port > 65_535) {
+    const excerpt = JSON.stringify(text.slice(0, MAX_EXCERPT_CHARS));
+    throw new InitialMessageError(`${excerpt} is no address; host:port or [host]:port is one`);
   }
-  return { host: found.ipv6 ?? (found.host as string), port };
+  return { host: groups.ipv6 ?? (groups.host as string), port };
 }

@@ -5,9 +5,9 @@
 import type { Clock, Timer } from '#00-introduction/world.js';
 import type { ElectionConnection } from '#15-fast-leader-election/connections/election-connection.js';
 
-const MAX_CALLERS = 64;
+const MAX_PENDING_HANDSHAKES = 64;
 
-export class UnknownCallers {
+export class PendingHandshakes {
   private readonly clock: Clock;
   private readonly timeoutMs: number;
   private readonly timers = new Map<ElectionConnection, Timer>();
@@ -17,27 +17,27 @@ export class UnknownCallers {
     this.timeoutMs = timeoutMs;
   }
 
-  add(caller: ElectionConnection): void {
-    const [longest] = this.timers.keys();
-    if (longest !== undefined && this.timers.size === MAX_CALLERS) this.turnAway(longest);
+  add(connection: ElectionConnection): void {
+    const [oldest] = this.timers.keys();
+    if (oldest !== undefined && this.timers.size === MAX_PENDING_HANDSHAKES) this.evict(oldest);
     this.timers.set(
-      caller,
-      this.clock.schedule(this.timeoutMs, () => this.turnAway(caller)),
+      connection,
+      this.clock.schedule(this.timeoutMs, () => this.evict(connection)),
     );
   }
 
   /** It has said who it is, or it is gone. */
-  remove(caller: ElectionConnection): void {
-    this.timers.get(caller)?.cancel();
-    this.timers.delete(caller);
+  remove(connection: ElectionConnection): void {
+    this.timers.get(connection)?.cancel();
+    this.timers.delete(connection);
   }
 
   closeAll(): void {
-    for (const caller of [...this.timers.keys()]) this.turnAway(caller);
+    for (const connection of [...this.timers.keys()]) this.evict(connection);
   }
 
-  private turnAway(caller: ElectionConnection): void {
-    this.remove(caller);
-    caller.destroy();
+  private evict(connection: ElectionConnection): void {
+    this.remove(connection);
+    connection.destroy();
   }
 }

@@ -2,18 +2,18 @@
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 /** By then the others have a new leader. */
-const AWAY_MS = 15_000;
+const DOWNTIME_MS = 15_000;
 
-export const historiesMeet: EnsembleScenario = {
+export const divergentHistory: EnsembleScenario = {
   title: 'A server finds its way back',
-  about:
+  description:
     'zoo3 leads, and loses its power. The others go on under zoo2. After 15 seconds zoo3 is started again. Choose what has happened before, and meanwhile.',
   clients: { w1: 1, w3: 3 },
   choices: {
     'before, zoo3': ['led alone: two writes that nobody else has', 'did nothing'],
     'meanwhile, the others': ['write nothing', 'write batch=10'],
   },
-  async play({ zoo, choice, client, wait, agreed }) {
+  async run({ zoo, choice, client, wait, untilAgreed }) {
     const { network } = zoo.simulation;
     if (choice('before, zoo3') !== 'did nothing') {
       network.isolate('zoo3');
@@ -25,12 +25,12 @@ export const historiesMeet: EnsembleScenario = {
       await wait(50);
     }
     zoo.member(3).crash();
-    await wait(AWAY_MS);
+    await wait(DOWNTIME_MS);
     network.heal();
     if (choice('meanwhile, the others') !== 'write nothing') await client('w1').setData('/payout', 'batch=10');
     await zoo.member(3).start();
-    await agreed();
-    const held = zoo.members.map(({ peer }) => String(peer?.database.tree.get('/payout')?.data));
-    return new Set(held).size === 1 ? `all three hold ${held[0]}` : `they hold ${held.join(', ')}`;
+    await untilAgreed();
+    const values = zoo.members.map(({ peer }) => String(peer?.database.tree.get('/payout')?.data));
+    return new Set(values).size === 1 ? `all three hold ${values[0]}` : `they hold ${values.join(', ')}`;
   },
 };

@@ -11,68 +11,68 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import { Summary } from '#runtime/summary.js';
 
 /** One whose word is waited for, or a quorum. */
-class Awaited {
-  readonly times = Summary.spread();
+class LatencyProbe {
+  readonly latencies = Summary.spread();
   zxid = NO_ZXID;
-  sinceMs = 0;
+  proposedAtMs = 0;
 }
 
-export class AckTimes {
+export class AckLatencyTracker {
   private readonly clock: Clock;
-  private readonly quorum = new Awaited();
-  private readonly servers = new Map<ServerId, Awaited>();
+  private readonly quorumProbe = new LatencyProbe();
+  private readonly serverProbes = new Map<ServerId, LatencyProbe>();
   /** Those for whom no proposal is watched. */
-  private idle: Awaited[] = [this.quorum];
+  private idleProbes: LatencyProbe[] = [this.quorumProbe];
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
-  proposed(zxid: Zxid): void {
-    if (this.idle.length === 0) return;
-    const sinceMs = this.clock.monotonicMs();
-    for (const one of this.idle) {
-      one.zxid = zxid;
-      one.sinceMs = sinceMs;
+  onProposal(zxid: Zxid): void {
+    if (this.idleProbes.length === 0) return;
+    const proposedAtMs = this.clock.monotonicMs();
+    for (const probe of this.idleProbes) {
+      probe.zxid = zxid;
+      probe.proposedAtMs = proposedAtMs;
     }
-    this.idle = [];
+    this.idleProbes = [];
   }
 
   /** A server has all on disk up to a transaction. */
-  acknowledged(id: ServerId, last: Zxid): void {
-    const server = this.servers.get(id);
-    if (server) this.heard(server, last);
+  onAck(id: ServerId, lastZxid: Zxid): void {
+    const serverProbe = this.serverProbes.get(id);
+    if (serverProbe) this.recordLatency(serverProbe, lastZxid);
     else {
-      const newcomer = new Awaited();
-      this.servers.set(id, newcomer);
-      this.idle.push(newcomer);
+      const newProbe = new LatencyProbe();
+      this.serverProbes.set(id, newProbe);
+      this.idleProbes.push(newProbe);
     }
   }
 
-  committed(last: Zxid): void {
-    this.heard(this.quorum, last);
+  onCommit(lastZxid: Zxid): void {
+    this.recordLatency(this.quorumProbe, lastZxid);
   }
 
   /** It is gone, and is another one when it is back. */
-  forget(id: ServerId): void {
-    const server = this.servers.get(id);
-    this.servers.delete(id);
-    this.idle = this.idle.filter((one) => one !== server);
+  removeServer(id: ServerId): void {
+    const serverProbe = this.serverProbes.get(id);
+    this.serverProbes.delete(id);
+    this.idleProbes = this.idleProbes.filter((probe) => probe !== serverProbe);
   }
 
-  get ofQuorum(): Summary {
-    return this.quorum.times;
+  get quorumLatency(): Summary {
+    return this.quorumProbe.latencies;
   }
 
-  get ofServers(): readonly (readonly [id: ServerId, times: Summary])[] {
-    return [...this.servers].map(([id, { times }]) => [id, times]);
+  get serverLatencies(): readonly (readonly [id: ServerId, latencies: Summary])[] {
+    return [...this.serverProbes].map(([id, { latencies }]) => [id, latencies]);
   }
 
-  private heard(one: Awaited, last: Zxid): void {
-    if (one.zxid === NO_ZXID || last < one.zxid) return;
+  private recordLatency(probe: LatencyProbe, lastZxid: Zxid): void {
+    if (probe.zxid === NO_ZXID || lastZxid < probe.zxid) return;
     const nowMs = this.clock.monotonicMs();
-    one.times.add(nowMs - one.sinceMs, nowMs);
-    one.zxid = NO_ZXID;
-    this.idle.push(one);
+    probe.latencies.add(nowMs - probe.proposedAtMs, nowMs);
+    probe.zxid = NO_ZXID;
+    this.idleProbes.push(probe);
   }
 }

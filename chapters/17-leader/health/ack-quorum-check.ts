@@ -9,9 +9,9 @@
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
-export class AckQuorum {
+export class AckQuorumCheck {
   private readonly member: EnsembleMember;
-  private missingSinceMs: number | null = null;
+  private quorumMissingSinceMs: number | null = null;
 
   constructor(member: EnsembleMember) {
     this.member = member;
@@ -19,29 +19,31 @@ export class AckQuorum {
 
   /**
    * Allows `syncLimit` for a follower to return, or for a promoted observer to reconnect as a follower.
-   * @param synchronized the leader and all its synchronized learners
-   * @param followers the learners that acknowledge proposals
+   * @param syncedIds the leader and all its synchronized learners
+   * @param followerIds the learners that acknowledge proposals
    * @returns why the leader must step down, or null
    */
-  check(synchronized: ReadonlySet<ServerId>, followers: ReadonlySet<ServerId>): string | null {
-    const { id, membership, limits, server, world } = this.member;
-    const observers = [...synchronized].filter((other) => other !== id && !followers.has(other) && this.hasVote(other));
-    if (observers.length === 0 || membership.containsQuorum(new Set([id, ...followers]))) {
-      this.missingSinceMs = null;
+  check(syncedIds: ReadonlySet<ServerId>, followerIds: ReadonlySet<ServerId>): string | null {
+    const { id, membership, quorumConfig, serverConfig, world } = this.member;
+    const votingObserverIds = [...syncedIds].filter(
+      (otherId) => otherId !== id && !followerIds.has(otherId) && this.isVoter(otherId),
+    );
+    if (votingObserverIds.length === 0 || membership.containsQuorum(new Set([id, ...followerIds]))) {
+      this.quorumMissingSinceMs = null;
       return null;
     }
     const nowMs = world.clock.monotonicMs();
-    this.missingSinceMs ??= nowMs;
-    if (nowMs - this.missingSinceMs < limits.syncLimitTicks * server.tickTimeMs) return null;
+    this.quorumMissingSinceMs ??= nowMs;
+    if (nowMs - this.quorumMissingSinceMs < quorumConfig.syncLimitTicks * serverConfig.tickTimeMs) return null;
     const remedy =
       membership.proposed === null
         ? 'On those servers, change :observer to :participant in their own server line, remove any peerType=observer, and restart them'
         : 'The next leader completes the pending reconfiguration';
-    return `no write can commit, because the quorum needs voters that are connected as observers (server ${observers.join(', ')}). ${remedy}`;
+    return `no write can commit, because the quorum needs voters that are connected as observers (server ${votingObserverIds.join(', ')}). ${remedy}`;
   }
 
-  private hasVote(id: ServerId): boolean {
-    const { inForce, newest } = this.member.membership;
-    return inForce.votingMembers.has(id) || newest.votingMembers.has(id);
+  private isVoter(id: ServerId): boolean {
+    const { committed, latest } = this.member.membership;
+    return committed.votingMembers.has(id) || latest.votingMembers.has(id);
   }
 }

@@ -11,31 +11,31 @@ import { PING_ROUNDS_PER_TICK } from '#17-leader/ping-rounds.js';
 
 export class SyncLimitCheck {
   private readonly maxRounds: number;
-  private lastAcknowledged = NO_ZXID;
+  private lastAckedZxid = NO_ZXID;
   /** The last proposal that needs no ACK: those sent during synchronization may have been committed without one. */
-  private lastExempt: Zxid | null = null;
-  private awaited = NO_ZXID;
+  private lastExemptZxid: Zxid | null = null;
+  private awaitedZxid = NO_ZXID;
   private roundsWaited = 0;
 
   constructor(syncLimitTicks: number) {
     this.maxRounds = syncLimitTicks * PING_ROUNDS_PER_TICK;
   }
 
-  acknowledged(zxid: Zxid): void {
-    if (zxid > this.lastAcknowledged) this.lastAcknowledged = zxid;
+  updateAck(zxid: Zxid): void {
+    if (zxid > this.lastAckedZxid) this.lastAckedZxid = zxid;
   }
 
   /**
    * To be called once per ping round.
    * @returns the proposal that the follower has not acknowledged within `syncLimit`; null while it keeps up
    */
-  overdue(lastProposed: Zxid): Zxid | null {
-    this.lastExempt ??= lastProposed;
-    if (this.awaited <= this.lastAcknowledged || this.awaited <= this.lastExempt) {
-      this.awaited = lastProposed;
+  check(lastProposedZxid: Zxid): Zxid | null {
+    this.lastExemptZxid ??= lastProposedZxid;
+    if (this.awaitedZxid <= this.lastAckedZxid || this.awaitedZxid <= this.lastExemptZxid) {
+      this.awaitedZxid = lastProposedZxid;
       this.roundsWaited = 0;
       return null;
     }
-    return ++this.roundsWaited >= this.maxRounds ? this.awaited : null;
+    return ++this.roundsWaited >= this.maxRounds ? this.awaitedZxid : null;
   }
 }

@@ -18,16 +18,16 @@ import type { NextConfiguration } from '#12-request-processors/server-state.js';
 import { withVersion } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { requestedConfiguration } from '#25-production-ensemble/reconfig-request.js';
+import { resolveReconfigRequest } from '#25-production-ensemble/reconfig-request.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { encodePacket, epochZxid, headOf, PacketType } from '#29-zab/quorum-packets.js';
+import { encodePacket, epochZxid, PacketType, peekPacket } from '#29-zab/quorum-packets.js';
 
-export class ConfigurationChange {
+export class ReconfigCoordinator {
   private readonly member: EnsembleMember;
   private readonly followers: () => ReadonlySet<ServerId>;
   /** What each server has acknowledged since the change was proposed. */
-  private readonly acknowledged = new Map<ServerId, Zxid>();
+  private readonly ackedZxids = new Map<ServerId, Zxid>();
 
   /** @param followers those that log what is proposed, and have all that came before */
   constructor(member: EnsembleMember, followers: () => ReadonlySet<ServerId>) {
@@ -39,14 +39,16 @@ export class ConfigurationChange {
    * @param diskError why this server could not write another configuration now
    * @throws {KeeperException}
    */
-  decide(request: ReconfigRequest, zxid: Zxid, diskError: DiskError | null = null): NextConfiguration {
-    const { id, membership, limits, quorumOptions, world } = this.member;
-    const rules = { ...quorumOptions, standaloneEnabled: limits.standaloneEnabled };
+  prepare(request: ReconfigRequest, zxid: Zxid, diskError: DiskError | null = null): NextConfiguration {
+    const { id, membership, quorumConfig, quorumOptions, world } = this.member;
+    const rules = { ...quorumOptions, standaloneEnabled: quorumConfig.standaloneEnabled };
     // One that has yet to hear that it observes will cease to log as soon as it does.
-    const logging = [id, ...this.followers()].filter((server) => membership.roleOf(server) === 'participant');
+    const participantIds = [id, ...this.followers()].filter(
+      (participantId) => membership.roleOf(participantId) === 'participant',
+    );
     try {
-      const configuration = membership.decide(request.curConfigId, new Set(logging), (inForce) =>
-        requestedConfiguration(request, inForce, zxid, rules),
+      const configuration = membership.validateReconfig(request.curConfigId, new Set(participantIds), (current) =>
+        resolveReconfigRequest(request, current, zxid, rules),
       );
       return { text: configuration.toText(), propose: () => this.propose(configuration, diskError) };
     } catch (error) {
@@ -58,47 +60,47 @@ export class ConfigurationChange {
 
   private propose(configuration: QuorumVerifier, diskError: DiskError | null): void {
     const { membership, world } = this.member;
-    if (diskError !== null && !configuration.equals(membership.inForce)) {
+    if (diskError !== null && !configuration.equals(membership.committed)) {
       world.log.error('the ensemble stays as it is: this server can’t write down another list of servers', diskError);
       throw KeeperException.of(ErrorCode.SystemError);
     }
     membership.propose(configuration);
     world.log.info(`another configuration is proposed:\n${configuration.toText()}`);
-    this.acknowledged.clear();
+    this.ackedZxids.clear();
   }
 
   /** A server has a transaction on disk. */
-  hears(id: ServerId, last: Zxid): void {
-    if (this.member.membership.proposed !== null) this.acknowledged.set(id, last);
+  processAck(id: ServerId, ackedZxid: Zxid): void {
+    if (this.member.membership.proposed !== null) this.ackedZxids.set(id, ackedZxid);
   }
 
   /** @returns a packet as it is sent: the commit of the change says more than others */
-  announce(packet: Buffer): Buffer {
+  withActivation(packet: Buffer): Buffer {
     const { proposed } = this.member.membership;
     if (proposed === null) return packet;
-    const { type, zxid, data } = headOf(packet);
+    const { type, zxid, data } = peekPacket(packet);
     if (zxid !== proposed.version || (type !== PacketType.commit && type !== PacketType.inform)) return packet;
-    const leader = Buffer.alloc(8);
-    leader.writeBigInt64BE(this.nextLeader());
-    if (type === PacketType.commit) return encodePacket(PacketType.commitAndActivate, zxid, leader);
-    return encodePacket(PacketType.informAndActivate, zxid, Buffer.concat([leader, data]));
+    const leaderIdBytes = Buffer.alloc(8);
+    leaderIdBytes.writeBigInt64BE(this.designatedLeader());
+    if (type === PacketType.commit) return encodePacket(PacketType.commitAndActivate, zxid, leaderIdBytes);
+    return encodePacket(PacketType.informAndActivate, zxid, Buffer.concat([leaderIdBytes, data]));
   }
 
   /** All have been told. If another server leads from now on, this one goes on until its followers have gone there. */
-  committed(zxid: Zxid): void {
-    const { id, membership, world, designate } = this.member;
+  onCommit(zxid: Zxid): void {
+    const { id, membership, world, designateLeader } = this.member;
     const { proposed } = membership;
     if (proposed?.version !== zxid) return;
-    const leader = this.nextLeader();
+    const leaderId = this.designatedLeader();
     membership.activate(proposed);
-    world.log.info(`another configuration is in force, under server ${leader}:\n${proposed.toText()}`);
-    if (leader !== id) designate(leader);
+    world.log.info(`another configuration is in force, under server ${leaderId}:\n${proposed.toText()}`);
+    if (leaderId !== id) designateLeader(leaderId);
   }
 
-  private nextLeader(): ServerId {
+  private designatedLeader(): ServerId {
     const followers = this.followers();
-    const present = new Map([...this.acknowledged].filter(([id]) => followers.has(id)));
-    return this.member.membership.nextLeader(this.member.id, present);
+    const followerAcks = new Map([...this.ackedZxids].filter(([id]) => followers.has(id)));
+    return this.member.membership.designatedLeader(this.member.id, followerAcks);
   }
 }
 
@@ -106,9 +108,12 @@ export class ConfigurationChange {
  * The servers of a zoo.cfg have no version until somebody leads. With the epoch as theirs, they go before those of a server that
  * is new and may know only some of the others.
  */
-export function numberFirstConfiguration({ membership, limits, quorumOptions }: EnsembleMember, epoch: bigint): void {
-  if (!limits.reconfigEnabled || membership.newest.version !== 0n) return;
-  membership.propose(withVersion(membership.inForce, epochZxid(epoch), quorumOptions));
+export function versionInitialConfiguration(
+  { membership, quorumConfig, quorumOptions }: EnsembleMember,
+  epoch: bigint,
+): void {
+  if (!quorumConfig.reconfigEnabled || membership.latest.version !== 0n) return;
+  membership.propose(withVersion(membership.committed, epochZxid(epoch), quorumOptions));
 }
 
 /**
@@ -116,8 +121,8 @@ export function numberFirstConfiguration({ membership, limits, quorumOptions }: 
  * way back to a backup, the data and their epochs are older than the configuration, which lies elsewhere. A snapshot that is
  * being restored may be of any epoch.
  */
-export function lastUsedEpoch({ epochs, membership, limits, restore }: EnsembleMember): bigint {
+export function lastUsedEpoch({ epochs, membership, quorumConfig, restore }: EnsembleMember): bigint {
   // The first configuration of an epoch is before all of its transactions.
-  const ofChange = limits.reconfigEnabled ? epochOf((membership.newest.version - 1n) as Zxid) : 0n;
-  return [ofChange, restore?.lastEpoch ?? 0n].reduce((a, b) => (a > b ? a : b), epochs.accepted);
+  const reconfigEpoch = quorumConfig.reconfigEnabled ? epochOf((membership.latest.version - 1n) as Zxid) : 0n;
+  return [reconfigEpoch, restore?.lastEpoch ?? 0n].reduce((a, b) => (a > b ? a : b), epochs.accepted);
 }

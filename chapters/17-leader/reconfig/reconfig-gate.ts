@@ -19,25 +19,25 @@ export class ReconfigGate implements RequestProcessor {
   diskError: DiskError | null = null;
   private readonly member: EnsembleMember;
   private readonly next: RequestProcessor;
-  private readonly failed: (error: unknown) => void;
-  private held: { readonly steps: (() => void)[]; readonly timer: Timer } | null = null;
+  private readonly onFailure: (error: unknown) => void;
+  private held: { readonly tasks: (() => void)[]; readonly timer: Timer } | null = null;
 
-  constructor(member: EnsembleMember, next: RequestProcessor, failed: (error: unknown) => void) {
+  constructor(member: EnsembleMember, next: RequestProcessor, onFailure: (error: unknown) => void) {
     this.member = member;
     this.next = next;
-    this.failed = failed;
+    this.onFailure = onFailure;
   }
 
   process(request: Request): void {
-    if (this.held) this.held.steps.push(() => this.next.process(request));
+    if (this.held) this.held.tasks.push(() => this.next.process(request));
     else if (request.operation.opcode === OpCode.reconfig) this.hold(request);
     else this.next.process(request);
   }
 
   /** Runs a step after the requests that are waiting; at once if there are none. */
-  inOrder(step: () => void): void {
-    if (this.held) this.held.steps.push(step);
-    else step();
+  runInOrder(task: () => void): void {
+    if (this.held) this.held.tasks.push(task);
+    else task();
   }
 
   /** Drops the requests that are waiting. */
@@ -47,21 +47,21 @@ export class ReconfigGate implements RequestProcessor {
   }
 
   private hold(request: Request): void {
-    const { world, server, configurationStore } = this.member;
-    const steps = [(): void => this.next.process(request)];
+    const { world, serverConfig, configurationStore } = this.member;
+    const tasks = [(): void => this.next.process(request)];
     const release = (diskError: DiskError | null): void => {
-      if (this.held?.steps !== steps) return;
+      if (this.held?.tasks !== tasks) return;
       this.held.timer.cancel();
       this.diskError = diskError;
       try {
         // Includes the requests that are submitted during the loop.
-        for (const step of steps) step();
+        for (const task of tasks) task();
       } catch (error) {
-        this.failed(error);
+        this.onFailure(error);
       }
       this.held = null;
     };
-    this.held = { steps, timer: world.clock.schedule(MAX_WAIT_TICKS * server.tickTimeMs, () => release(null)) };
-    configurationStore.probe().then(release, this.failed);
+    this.held = { tasks, timer: world.clock.schedule(MAX_WAIT_TICKS * serverConfig.tickTimeMs, () => release(null)) };
+    configurationStore.probe().then(release, this.onFailure);
   }
 }

@@ -5,9 +5,9 @@
  */
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
-import { hexText, plainText } from '#20-data-files/dump/format-record.js';
+import { formatHex, formatRecord } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
-import { unreadableTransaction } from '#20-data-files/txn-log-error.js';
+import { toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogEnd, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
 
@@ -20,43 +20,47 @@ export function* dumpLog(source: ByteSource, formatTime: (ms: number) => string)
   let count = 0;
   for (const entry of log) {
     count++;
-    yield entryLine(source.path, entry, formatTime);
+    yield formatEntry(source.path, entry, formatTime);
   }
-  yield endLine(count, log.end);
+  yield formatEnd(count, log.end);
 }
 
-function entryLine(path: string, { transaction, startBytes }: TxnLogEntry, formatTime: (ms: number) => string): string {
+function formatEntry(
+  path: string,
+  { transaction, startBytes }: TxnLogEntry,
+  formatTime: (ms: number) => string,
+): string {
   const { header, body, digest } = transaction;
   const columns = [
     `@${startBytes}`,
-    hexText(header.zxid),
+    formatHex(header.zxid),
     formatTime(header.time),
-    `session ${hexText(header.clientId)}`,
+    `session ${formatHex(header.clientId)}`,
     `cxid ${header.cxid}`,
-    readableBodyText(body, path, startBytes),
+    formatBodyOrThrow(body, path, startBytes),
   ];
-  if (digest) columns.push(`digest ${digest.version}:${hexText(digest.treeDigest)}`);
+  if (digest) columns.push(`digest ${digest.version}:${formatHex(digest.treeDigest)}`);
   return columns.join('  ');
 }
 
-function readableBodyText(body: TxnBody, path: string, startBytes: number): string {
+function formatBodyOrThrow(body: TxnBody, path: string, startBytes: number): string {
   try {
-    return bodyText(body);
+    return formatBody(body);
   } catch (error) {
-    throw unreadableTransaction(error, path, startBytes);
+    throw toUnreadableTxnError(error, path, startBytes);
   }
 }
 
-function bodyText(body: TxnBody): string {
+function formatBody(body: TxnBody): string {
   const name = opCodeName(body.type);
   if (body.record === null) return name;
-  if (body.type !== OpCode.multi) return `${name} ${plainText(body.record)}`;
-  const steps = body.record.steps.map(bodyText);
+  if (body.type !== OpCode.multi) return `${name} ${formatRecord(body.record)}`;
+  const steps = body.record.steps.map(formatBody);
   return `${name} { ${steps.join(' | ')} }`;
 }
 
-function endLine(count: number, end: TxnLogEnd): string {
+function formatEnd(count: number, end: TxnLogEnd): string {
   const transactions = count === 1 ? '1 transaction' : `${count} transactions`;
-  const leftover = end.needsCut ? ', and leftovers of a write that was cut short after it' : '';
+  const leftover = end.needsTruncation ? ', and leftovers of a write that was cut short after it' : '';
   return `${transactions}; the log ends at offset ${end.endBytes} (${end.reason})${leftover}`;
 }

@@ -4,7 +4,7 @@
  * @apache server.SnapshotFormatter
  */
 
-import { hexText, plainText, quotedText, sizeText } from '#20-data-files/dump/format-record.js';
+import { formatHex, formatQuoted, formatRecord, formatSize } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { readSnapshot, type SnapshotSections } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
@@ -20,22 +20,22 @@ export function dumpSnapshot(source: ByteSource, print: (line: string) => void):
   const sections = readSnapshot(
     source,
     {
-      session: (id, timeoutMs) => print(`session ${hexText(id)}  timeout ${timeoutMs} ms`),
-      acl: (aclId, acl) => print(`acl ${aclId}  ${acl.map(plainText).join('; ')}`),
+      session: (id, timeoutMs) => print(`session ${formatHex(id)}  timeout ${timeoutMs} ms`),
+      acl: (aclId, acl) => print(`acl ${aclId}  ${acl.map(formatRecord).join('; ')}`),
       node(path, data, aclId, stat) {
         nodes++;
         dataBytes += data?.length ?? 0;
-        print(`${quotedText(path)}  ${sizeText(data)}  acl ${aclId}  ${plainText(stat)}`);
+        print(`${formatQuoted(path)}  ${formatSize(data)}  acl ${aclId}  ${formatRecord(stat)}`);
       },
     },
     { maxElementBytes: MAX_STORED_BYTES },
   );
-  print(`${nodes === 1 ? '1 node' : `${nodes} nodes`} with ${dataBytes} bytes of data${sectionsText(sections)}`);
+  print(`${nodes === 1 ? '1 node' : `${nodes} nodes`} with ${dataBytes} bytes of data${formatSections(sections)}`);
 }
 
-function sectionsText({ digest, lastProcessedZxid }: SnapshotSections): string {
+function formatSections({ digest, lastProcessedZxid }: SnapshotSections): string {
   const parts: string[] = [];
-  if (digest) parts.push(`; digest ${digest.version}:${hexText(digest.digest)} at ${hexText(digest.zxid)}`);
-  if (lastProcessedZxid !== null) parts.push(`; last zxid ${hexText(lastProcessedZxid)}`);
+  if (digest) parts.push(`; digest ${digest.version}:${formatHex(digest.digest)} at ${formatHex(digest.zxid)}`);
+  if (lastProcessedZxid !== null) parts.push(`; last zxid ${formatHex(lastProcessedZxid)}`);
   return parts.join('');
 }

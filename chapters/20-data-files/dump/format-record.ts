@@ -4,37 +4,40 @@ import { hex } from '#06-network-protocol/ids.js';
 import { printable } from '#runtime/printable.js';
 
 /** `path "/a", data 3 bytes, acl [perms 31, id (scheme "world", id "anyone")]` */
-export function plainText(record: object): string {
+export function formatRecord(record: object): string {
   return Object.entries(record)
-    .map(([name, value]) => `${name} ${valueText(value)}`)
+    .map(([name, value]) => `${name} ${formatValue(value)}`)
     .join(', ');
 }
 
 /** `0x2a` */
-export const hexText = (value: bigint): string => `0x${hex(value)}`;
+export const formatHex = (value: bigint): string => `0x${hex(value)}`;
 
 /** `"/a"` */
-export const quotedText = (text: string): string => printable(JSON.stringify(text));
+export const formatQuoted = (text: string): string => printable(JSON.stringify(text));
 
 /** A transaction may have any number for its time. */
-export const isTime = (timeMs: number): boolean => Math.abs(timeMs) <= LAST_TIME_MS;
-const LAST_TIME_MS = 8.64e15;
+export const isValidTime = (timeMs: number): boolean => Math.abs(timeMs) <= MAX_TIME_MS;
+const MAX_TIME_MS = 8.64e15;
 
 /** @param timeMs milliseconds since 1970 */
-export const isoTime = (timeMs: number): string => (isTime(timeMs) ? new Date(timeMs).toISOString() : `${timeMs} ms`);
+export const formatIsoTime = (timeMs: number): string =>
+  isValidTime(timeMs) ? new Date(timeMs).toISOString() : `${timeMs} ms`;
 
-export function sizeText(data: Uint8Array | null): string {
+export function formatSize(data: Uint8Array | null): string {
   return data === null ? 'null' : `${data.length} ${data.length === 1 ? 'byte' : 'bytes'}`;
 }
 
-function valueText(value: unknown): string {
-  if (typeof value === 'bigint') return hexText(value);
-  if (Buffer.isBuffer(value)) return sizeText(value);
-  if (Array.isArray(value)) return `[${value.map(elementText).join('; ')}]`;
-  if (typeof value === 'object' && value !== null) return `(${plainText(value)})`;
-  return typeof value === 'string' ? quotedText(value) : `${value}`;
+function formatValue(value: unknown): string {
+  if (typeof value === 'bigint') return formatHex(value);
+  if (Buffer.isBuffer(value)) return formatSize(value);
+  if (Array.isArray(value)) return `[${value.map(formatElement).join('; ')}]`;
+  if (typeof value === 'object' && value !== null) return `(${formatRecord(value)})`;
+  return typeof value === 'string' ? formatQuoted(value) : `${value}`;
 }
 
-function elementText(value: unknown): string {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? plainText(value) : valueText(value);
+function formatElement(value: unknown): string {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? formatRecord(value)
+    : formatValue(value);
 }

@@ -11,21 +11,21 @@
 const MODULUS = 65521;
 
 /** The most bytes, from sums below the modulus, after which the high sum is still below 2^32. */
-const LONGEST_RUN_BYTES = 5552;
+const MAX_RUN_BYTES = 5552;
 
 /** 22 ints: the sums of sums, at most 255 * (1 + 2 + … + 22), then still fit 16 bits. */
-const LONGEST_BLOCK_BYTES = 88;
+const MAX_BLOCK_BYTES = 88;
 
-const LARGEST_KEPT_BYTES = 0x40_0000;
+const MAX_CACHED_BYTES = 0x40_0000;
 
 /** Every other byte of an int. */
-const ALTERNATE_BYTES = 0x00ff_00ff;
+const ALTERNATE_BYTES_MASK = 0x00ff_00ff;
 
 export class Adler32 {
   private low = 1;
   private high = 0;
   /** What was summed last, and a view of it: mostly it is the same memory again. None that is large is kept from being freed. */
-  private memory: Uint8Array | null = null;
+  private cachedBytes: Uint8Array | null = null;
   private view: DataView | null = null;
 
   /** The checksum of all bytes since the start, as an unsigned 32-bit number. */
@@ -41,16 +41,15 @@ export class Adler32 {
   /** Takes in the bytes from `start` up to, not including, `end`. */
   update(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const view = this.viewOf(bytes);
-    for (let at = start; at < end; at += LONGEST_RUN_BYTES)
-      this.addRun(view, at, Math.min(at + LONGEST_RUN_BYTES, end));
+    for (let at = start; at < end; at += MAX_RUN_BYTES) this.addRun(view, at, Math.min(at + MAX_RUN_BYTES, end));
   }
 
   private viewOf(bytes: Uint8Array): DataView {
-    if (this.memory === bytes && this.view !== null) return this.view;
+    if (this.cachedBytes === bytes && this.view !== null) return this.view;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    const isKept = bytes.length <= LARGEST_KEPT_BYTES;
-    this.memory = isKept ? bytes : null;
-    this.view = isKept ? view : null;
+    const isCacheable = bytes.length <= MAX_CACHED_BYTES;
+    this.cachedBytes = isCacheable ? bytes : null;
+    this.view = isCacheable ? view : null;
     return view;
   }
 
@@ -58,7 +57,7 @@ export class Adler32 {
     let { low, high } = this;
     let at = start;
     while (end - at >= 4) {
-      const blockEnd = Math.min(at + LONGEST_BLOCK_BYTES, end - ((end - at) & 3));
+      const blockEnd = Math.min(at + MAX_BLOCK_BYTES, end - ((end - at) & 3));
       high = (high + (blockEnd - at) * low) | 0;
       // Bytes 0 and 2 of each int, and bytes 1 and 3; and what these sums were after each int, added up.
       let even = 0;
@@ -66,9 +65,9 @@ export class Adler32 {
       let evenSums = 0;
       let oddSums = 0;
       for (; at < blockEnd; at += 4) {
-        const four = view.getInt32(at, true);
-        even = (even + (four & ALTERNATE_BYTES)) | 0;
-        odd = (odd + ((four >>> 8) & ALTERNATE_BYTES)) | 0;
+        const word = view.getInt32(at, true);
+        even = (even + (word & ALTERNATE_BYTES_MASK)) | 0;
+        odd = (odd + ((word >>> 8) & ALTERNATE_BYTES_MASK)) | 0;
         evenSums = (evenSums + even) | 0;
         oddSums = (oddSums + odd) | 0;
       }

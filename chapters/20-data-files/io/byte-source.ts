@@ -17,9 +17,9 @@ export function bufferSource(path: string, bytes: Uint8Array): ByteSource {
   return {
     path,
     read(into, positionBytes) {
-      const piece = bytes.subarray(positionBytes, positionBytes + into.length);
-      into.set(piece);
-      return piece.length;
+      const chunk = bytes.subarray(positionBytes, positionBytes + into.length);
+      into.set(chunk);
+      return chunk.length;
     },
   };
 }
@@ -67,10 +67,10 @@ export class ByteWindow {
   }
 
   private slideTo(offsetBytes: number): void {
-    const kept = Math.max(0, this.baseBytes + this.filledBytes - offsetBytes);
-    if (kept > 0) this.memory.copy(this.memory, 0, this.filledBytes - kept, this.filledBytes);
+    const retainedBytes = Math.max(0, this.baseBytes + this.filledBytes - offsetBytes);
+    if (retainedBytes > 0) this.memory.copy(this.memory, 0, this.filledBytes - retainedBytes, this.filledBytes);
     this.baseBytes = offsetBytes;
-    this.filledBytes = kept;
+    this.filledBytes = retainedBytes;
   }
 
   private grow(): void {

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { expect, test, vi } from 'vitest';
 import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { watchedDisk } from '#testing/fixtures/intercepted-disk.js';
+import { interceptDisk } from '#testing/fixtures/intercepted-disk.js';
 
 const MIB = 0x10_0000;
 
@@ -10,7 +10,7 @@ function open(sizeBytes: number) {
   const bytes = Buffer.alloc(sizeBytes, 'a pattern of 23 letters');
   const blockingReads = vi.fn();
   const { disk } = new Simulation({ seed: 1 }).machine('server').world;
-  const file = watchedDisk(disk, (call) => call === 'read' && blockingReads()).open('/file', 'create');
+  const file = interceptDisk(disk, (call) => call === 'read' && blockingReads()).open('/file', 'create');
   file.writeNow(bytes, 0);
   return { bytes, blockingReads, prefetched: new PrefetchedFile(file) };
 }

@@ -6,28 +6,28 @@ import { describe, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
-import { MAX_PACKED_AT_ONCE_BYTES, packBlock, unpackBlock } from '#20-data-files/io/snappy.js';
-import { isWholeSnapshot } from '#20-data-files/io/snapshot-checksum.js';
-import { packerFor, unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { compressBlock, decompressBlock, MAX_INPUT_BLOCK_BYTES } from '#20-data-files/io/snappy.js';
+import { hasValidSnapshotChecksum } from '#20-data-files/io/snapshot-checksum.js';
+import { createCompressor, decompress } from '#20-data-files/io/snapshot-compression.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { inPieces } from '#testing/fixtures/sample-log.js';
+import { withShortReads } from '#testing/fixtures/sample-log.js';
 import { thrownBy } from '#testing/harness/thrown-by.js';
 
 type Packed = 'gz' | 'snappy';
 const KINDS: readonly Packed[] = ['gz', 'snappy'];
 
 async function pack(compression: Packed, pieces: readonly Buffer[]): Promise<Buffer> {
-  const packer = packerFor(compression, new RealDisk());
+  const packer = createCompressor(compression, new RealDisk());
   const packed: Uint8Array[] = [];
   for (const piece of pieces) packed.push(await packer(piece));
   return Buffer.concat(packed);
 }
 
 const sourceOf = (packed: Buffer, compression: Packed) =>
-  unpacked(bufferSource(`snapshot.1.${compression}`, packed), compression);
+  decompress(bufferSource(`snapshot.1.${compression}`, packed), compression);
 
 function unpackAll(packed: Buffer, compression: Packed): Buffer {
   const source = sourceOf(packed, compression);
@@ -73,8 +73,8 @@ function snapshotOf(nodes: number, nodeBytes: number): Buffer[] {
 }
 
 const isWhole = (bytes: Buffer, compression: Packed | 'none', pieceBytes = 100_000): Promise<boolean> =>
-  isWholeSnapshot(
-    { ...inPieces(bufferSource('snapshot.1', bytes), pieceBytes), sizeBytes: () => bytes.length },
+  hasValidSnapshotChecksum(
+    { ...withShortReads(bufferSource('snapshot.1', bytes), pieceBytes), sizeBytes: () => bytes.length },
     compression,
     async () => {},
   );
@@ -149,7 +149,7 @@ test('a length beyond the limits is refused before it is unpacked', () => {
       return count;
     },
   };
-  const error = thrownBy(SnapshotError, () => readSnapshot(unpacked(watched, 'gz'), VISITOR));
+  const error = thrownBy(SnapshotError, () => readSnapshot(decompress(watched, 'gz'), VISITOR));
   expect(error.reason).toBe('unreasonable-length');
   expect(readBytes).toBeLessThan(packed.length / 10);
 });
@@ -158,12 +158,12 @@ describe('a block of Snappy', () => {
   test('is read as others write it', () => {
     // From the format's description: "Wikipedia is a free, web-based, " and so on have the same steps.
     const packed = Buffer.from([15, (3 - 1) << 2, ...Buffer.from('abc'), ((12 - 1) << 2) | 2, 3, 0]);
-    expect(unpackBlock(packed, 100)?.toString()).toBe('abcabcabcabcabc');
+    expect(decompressBlock(packed, 100)?.toString()).toBe('abcabcabcabcabc');
     const short = Buffer.from([8, (1 - 1) << 2, 0x78, ((7 - 4) << 2) | 1, 1]);
-    expect(unpackBlock(short, 100)?.toString()).toBe('xxxxxxxx');
+    expect(decompressBlock(short, 100)?.toString()).toBe('xxxxxxxx');
     const far = Buffer.from([6, 60 << 2, 1, ...Buffer.from('ab'), ((4 - 1) << 2) | 3, 2, 0, 0, 0]);
-    expect(unpackBlock(far, 100)?.toString()).toBe('ababab');
-    expect(unpackBlock(far, 5)).toBeNull();
+    expect(decompressBlock(far, 100)?.toString()).toBe('ababab');
+    expect(decompressBlock(far, 5)).toBeNull();
   });
 
   test('comes back as it was', () => {
@@ -173,8 +173,8 @@ describe('a block of Snappy', () => {
     );
     fc.assert(
       fc.property(bytes, (list) => {
-        const block = packBlock(Buffer.from(list));
-        expect(unpackBlock(block, MAX_PACKED_AT_ONCE_BYTES)?.equals(Buffer.from(list))).toBe(true);
+        const block = compressBlock(Buffer.from(list));
+        expect(decompressBlock(block, MAX_INPUT_BLOCK_BYTES)?.equals(Buffer.from(list))).toBe(true);
       }),
     );
   });
@@ -182,7 +182,7 @@ describe('a block of Snappy', () => {
   test('of any bytes is refused, or has the length that it says', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (list) => {
-        const found = unpackBlock(Buffer.from(list), 1000);
+        const found = decompressBlock(Buffer.from(list), 1000);
         if (found !== null) expect(found.length).toBe((list[0] as number) & 0x80 ? found.length : list[0]);
       }),
       { numRuns: 5000 },

@@ -16,64 +16,64 @@ import { invariant } from '#00-introduction/invariant.js';
 import type { Disk } from '#00-introduction/world.js';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
-import { MAX_PACKED_AT_ONCE_BYTES, packBlock, unpackBlock } from '#20-data-files/io/snappy.js';
+import { compressBlock, decompressBlock, MAX_INPUT_BLOCK_BYTES } from '#20-data-files/io/snappy.js';
 import { SNAPPY_MAGIC } from '#20-data-files/snapshot-format.js';
 
 // -------------------------------------------------------------------------------------------- reading
 
 /** What is in a file. It has to be read from front to back, and is never in memory as a whole. */
-export function unpacked(file: ByteSource, compression: SnapshotCompression): ByteSource {
+export function decompress(file: ByteSource, compression: SnapshotCompression): ByteSource {
   if (compression === 'none') return file;
-  return new UnpackedSource(file.path, compression === 'gz' ? gunzip(file) : unpackBlocks(file));
+  return new DecompressedSource(file.path, compression === 'gz' ? gunzip(file) : decompressSnappy(file));
 }
 
-class UnpackedSource implements ByteSource {
+class DecompressedSource implements ByteSource {
   readonly path: string;
-  private readonly pieces: Iterator<Uint8Array, void>;
-  private piece: Uint8Array = Buffer.alloc(0);
+  private readonly chunks: Iterator<Uint8Array, void>;
+  private chunk: Uint8Array = Buffer.alloc(0);
   /** Where the piece begins. */
   private startBytes = 0;
 
-  constructor(path: string, pieces: Iterator<Uint8Array, void>) {
+  constructor(path: string, chunks: Iterator<Uint8Array, void>) {
     this.path = path;
-    this.pieces = pieces;
+    this.chunks = chunks;
   }
 
   read(into: Uint8Array, positionBytes: number): number {
     invariant('packed-files-are-read-from-front-to-back', positionBytes >= this.startBytes);
-    while (positionBytes >= this.startBytes + this.piece.length) {
-      const next = this.pieces.next();
+    while (positionBytes >= this.startBytes + this.chunk.length) {
+      const next = this.chunks.next();
       if (next.done) return 0;
-      this.startBytes += this.piece.length;
-      this.piece = next.value;
+      this.startBytes += this.chunk.length;
+      this.chunk = next.value;
     }
     const from = positionBytes - this.startBytes;
-    const part = this.piece.subarray(from, from + into.length);
+    const part = this.chunk.subarray(from, from + into.length);
     into.set(part);
     return part.length;
   }
 }
 
 /** Unpacked it is at most a thousand times as long. */
-const PACKED_PIECE_BYTES = 0x4000;
+const COMPRESSED_CHUNK_BYTES = 0x4000;
 
 function* gunzip(file: ByteSource): Generator<Uint8Array, void> {
-  let pieces: Uint8Array[] = [];
-  const unpacker = new Gunzip((piece) => pieces.push(piece));
+  let chunks: Uint8Array[] = [];
+  const decompressor = new Gunzip((chunk) => chunks.push(chunk));
   for (let at = 0; ; ) {
-    const packed = Buffer.allocUnsafe(PACKED_PIECE_BYTES);
-    const readBytes = file.read(packed, at);
+    const compressed = Buffer.allocUnsafe(COMPRESSED_CHUNK_BYTES);
+    const readBytes = file.read(compressed, at);
     if (readBytes === 0) return;
     at += readBytes;
-    let isDamaged = false;
+    let isCorrupt = false;
     try {
-      unpacker.push(packed.subarray(0, readBytes));
+      decompressor.push(compressed.subarray(0, readBytes));
     } catch {
-      isDamaged = true;
+      isCorrupt = true;
     }
-    yield* pieces;
-    if (isDamaged) return;
-    pieces = [];
+    yield* chunks;
+    if (isCorrupt) return;
+    chunks = [];
   }
 }
 
@@ -81,17 +81,17 @@ const SNAPPY_HEADER = Buffer.concat([SNAPPY_MAGIC, Buffer.from([0, 0, 0, 1, 0, 0
 /** Far more than any server writes, packed or not. */
 const MAX_BLOCK_BYTES = 0x10_0000;
 
-function* unpackBlocks(file: ByteSource): Generator<Uint8Array, void> {
+function* decompressSnappy(file: ByteSource): Generator<Uint8Array, void> {
   const window = new ByteWindow(file);
   for (let at = SNAPPY_HEADER.length; window.ensure(at, 4) >= 4; ) {
-    const packedBytes = window.memory.readUInt32BE(at - window.baseBytes);
+    const compressedBytes = window.memory.readUInt32BE(at - window.baseBytes);
     at += 4;
-    if (packedBytes > MAX_BLOCK_BYTES || window.ensure(at, packedBytes) < packedBytes) return;
+    if (compressedBytes > MAX_BLOCK_BYTES || window.ensure(at, compressedBytes) < compressedBytes) return;
     const start = at - window.baseBytes;
-    const block = unpackBlock(window.memory.subarray(start, start + packedBytes), MAX_BLOCK_BYTES);
+    const block = decompressBlock(window.memory.subarray(start, start + compressedBytes), MAX_BLOCK_BYTES);
     if (block === null) return;
     yield block;
-    at += packedBytes;
+    at += compressedBytes;
   }
 }
 
@@ -101,17 +101,17 @@ function* unpackBlocks(file: ByteSource): Generator<Uint8Array, void> {
  * Packs a snapshot piece by piece. What comes out, one behind the other, is the file.
  * @param bytes must not change until the promise settles
  */
-export type Packer = (bytes: Buffer) => Promise<Uint8Array>;
+export type Compressor = (bytes: Buffer) => Promise<Uint8Array>;
 
-export function packerFor(compression: SnapshotCompression, disk: Pick<Disk, 'gzip'>): Packer {
+export function createCompressor(compression: SnapshotCompression, disk: Pick<Disk, 'gzip'>): Compressor {
   if (compression === 'none') return async (bytes) => bytes;
   if (compression === 'gz') return (bytes) => disk.gzip(bytes);
   let header: Buffer | null = SNAPPY_HEADER;
   return async (bytes) => {
     const parts = header === null ? [] : [header];
     header = null;
-    for (let at = 0; at < bytes.length; at += MAX_PACKED_AT_ONCE_BYTES) {
-      const block = packBlock(bytes.subarray(at, at + MAX_PACKED_AT_ONCE_BYTES));
+    for (let at = 0; at < bytes.length; at += MAX_INPUT_BLOCK_BYTES) {
+      const block = compressBlock(bytes.subarray(at, at + MAX_INPUT_BLOCK_BYTES));
       const length = Buffer.alloc(4);
       length.writeUInt32BE(block.length);
       parts.push(length, block);

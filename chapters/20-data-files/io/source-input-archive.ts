@@ -9,7 +9,7 @@ export class SourceInputArchive extends BinaryInputArchive {
   private readonly window: ByteWindow;
   private readonly adler = new Adler32();
   /** Up to here the bytes in memory are in the checksum. */
-  private summedTo = 0;
+  private checksummedTo = 0;
 
   constructor(
     source: ByteSource,
@@ -28,15 +28,15 @@ export class SourceInputArchive extends BinaryInputArchive {
 
   /** The next int, which is left to be read. Fewer bytes than it has: 0. */
   peekInt(): number {
-    return this.countRemaining(4) === 4 ? this.memory.readInt32BE(this.position) : 0;
+    return this.countRemaining(4) === 4 ? this.buffer.readInt32BE(this.position) : 0;
   }
 
   /**
    * The next bytes as they lie in memory, until something else is read.
    * @returns where they begin in `windowView`
    */
-  takeView(bytes: number): number {
-    return this.take(bytes);
+  consumeView(bytes: number): number {
+    return this.consume(bytes);
   }
 
   get windowView(): DataView {
@@ -45,35 +45,35 @@ export class SourceInputArchive extends BinaryInputArchive {
 
   /** The Adler-32 of everything read so far. */
   get checksum(): number {
-    this.sum();
+    this.updateChecksum();
     return this.adler.value;
   }
 
-  /** How many bytes are still to come, counted up to `enough`. Reads ahead, takes nothing. */
-  countRemaining(enough: number): number {
-    if (enough > this.end - this.position) this.refill(enough);
-    return Math.min(enough, this.end - this.position);
+  /** How many bytes are still to come, counted up to `limit`. Reads ahead, takes nothing. */
+  countRemaining(limit: number): number {
+    if (limit > this.end - this.position) this.refill(limit);
+    return Math.min(limit, this.end - this.position);
   }
 
-  protected override take(bytes: number): number {
+  protected override consume(bytes: number): number {
     if (bytes > this.end - this.position) this.refill(bytes);
     const available = this.end - this.position;
     if (bytes > available) {
       throw new ArchiveError('end-of-data', `${bytes} bytes expected at offset ${this.offsetBytes}, ${available} left`);
     }
-    return super.take(bytes);
+    return super.consume(bytes);
   }
 
   private refill(bytes: number): void {
     const offset = this.offsetBytes;
-    this.sum();
+    this.updateChecksum();
     this.window.ensure(offset, bytes);
     this.reset(this.window.memory, offset - this.window.baseBytes, this.window.filledBytes);
-    this.summedTo = this.position;
+    this.checksummedTo = this.position;
   }
 
-  private sum(): void {
-    this.adler.update(this.memory, this.summedTo, this.position);
-    this.summedTo = this.position;
+  private updateChecksum(): void {
+    this.adler.update(this.buffer, this.checksummedTo, this.position);
+    this.checksummedTo = this.position;
   }
 }

@@ -18,10 +18,10 @@ import {
 /** Large, because each read takes several turns of the event loop, and those are slow on a busy server. */
 const WINDOW_BYTES = 0x40_0000;
 /** Offsets from the start of an entry. */
-const CHECKSUM_AT = 4;
-const LENGTH_AT = 8;
-const ZXID_AT = ENTRY_PREFIX_BYTES + 12;
-const HEADER_BYTES = ZXID_AT + 8;
+const CHECKSUM_OFFSET = 4;
+const LENGTH_OFFSET = 8;
+const ZXID_OFFSET = ENTRY_PREFIX_BYTES + 12;
+const HEADER_BYTES = ZXID_OFFSET + 8;
 
 export class TxnLogCursor {
   /** The position of the current entry in the file. */
@@ -47,7 +47,7 @@ export class TxnLogCursor {
 
   /** Of the current entry. Valid after `next` has returned true. */
   get zxid(): Zxid {
-    return zxid(this.window.readBigInt64BE(this.startBytes - this.windowStartBytes + ZXID_AT));
+    return zxid(this.window.readBigInt64BE(this.startBytes - this.windowStartBytes + ZXID_OFFSET));
   }
 
   /**
@@ -58,7 +58,7 @@ export class TxnLogCursor {
     const [targetEpoch, targetCounter] = [Number(target >> 32n), Number(target & 0xffff_ffffn)];
     let foundBytes = this.endBytes;
     while (this.nextInMemory() || (await this.next())) {
-      const at = this.startBytes - this.windowStartBytes + ZXID_AT;
+      const at = this.startBytes - this.windowStartBytes + ZXID_OFFSET;
       const epoch = this.window.readInt32BE(at);
       if (epoch > targetEpoch || (epoch === targetEpoch && this.window.readUInt32BE(at + 4) > targetCounter)) break;
       foundBytes = this.startBytes;
@@ -82,7 +82,7 @@ export class TxnLogCursor {
   nextInMemory(): boolean {
     const at = this.endBytes - this.windowStartBytes;
     if (at < 0 || at + HEADER_BYTES > this.window.length) return false;
-    const bodyBytes = this.window.readInt32BE(at + LENGTH_AT);
+    const bodyBytes = this.window.readInt32BE(at + LENGTH_OFFSET);
     if (bodyBytes < MIN_BODY_BYTES || bodyBytes > this.maxBodyBytes) return false;
     this.startBytes = this.endBytes;
     this.endBytes += bodyBytes + ENTRY_OVERHEAD_BYTES;
@@ -122,9 +122,10 @@ export async function readEntries(disk: Disk, path: string, range: ByteRange): P
   for (let at = 0; at < sizeBytes; ) {
     if (at + HEADER_BYTES > sizeBytes) return null;
     const start = at + ENTRY_PREFIX_BYTES;
-    const end = start + view.getUint32(at + LENGTH_AT);
-    if (memory[end] !== END_OF_ENTRY || adler32(memory, start, end) !== view.getUint32(at + CHECKSUM_AT)) return null;
-    txns.push(new StoredTxn(zxid(view.getBigInt64(at + ZXID_AT)), memory, start, end));
+    const end = start + view.getUint32(at + LENGTH_OFFSET);
+    if (memory[end] !== END_OF_ENTRY || adler32(memory, start, end) !== view.getUint32(at + CHECKSUM_OFFSET))
+      return null;
+    txns.push(new StoredTxn(zxid(view.getBigInt64(at + ZXID_OFFSET)), memory, start, end));
     at = end + 1;
   }
   return txns;

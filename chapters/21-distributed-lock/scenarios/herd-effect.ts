@@ -7,32 +7,32 @@ import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 const PATH = '/payout/lock';
-const LONGEST_WAY_MS = 20;
+const SETTLE_MS = 20;
 
-export const whoWakesUp: EnsembleScenario = {
+export const herdEffect: EnsembleScenario = {
   title: 'Who wakes up?',
-  about:
+  description:
     'w1 has the lock, and others wait for it. Whoever gets it gives it back at once. Choose what those who wait are watching.',
   servers: 1,
   clients: { w1: 1, w2: 1, w3: 1, w4: 1, w5: 1, w6: 1 },
   choices: { 'they watch': ['the lock', 'the one before them'], 'so many wait': ['3', '5', '1'] },
-  async play({ choice, client, wait, say, packets }) {
+  async run({ choice, client, wait, narrate, packets }) {
     const acquire = choice('they watch') === 'the lock' ? acquireHerdLock : acquireMutex;
     const first = await acquire(client('w1'));
-    say('w1', 'has the lock');
-    const others = Array.from({ length: Number(choice('so many wait')) }, async (_, index) => {
+    narrate('w1', 'has the lock');
+    const waiters = Array.from({ length: Number(choice('so many wait')) }, async (_, index) => {
       const name = `w${index + 2}`;
       const lock = await acquire(client(name));
-      say(name, 'has the lock');
+      narrate(name, 'has the lock');
       await lock.release();
     });
-    await wait(LONGEST_WAY_MS);
-    const earlier = packets().length;
-    say('w1', 'gives it back');
+    await wait(SETTLE_MS);
+    const packetsBefore = packets().length;
+    narrate('w1', 'gives it back');
     await first.release();
-    await Promise.all(others);
-    const later = packets().slice(earlier);
-    return `woken: ${wakings(later)}; messages: ${later.length}`;
+    await Promise.all(waiters);
+    const packetsAfter = packets().slice(packetsBefore);
+    return `woken: ${countWakeups(packetsAfter)}; messages: ${packetsAfter.length}`;
   },
 };
 
@@ -45,7 +45,7 @@ async function acquireHerdLock(client: ZooKeeper): Promise<HerdLock> {
 }
 
 /** How often one of those who waited was told that a node is gone. Who has released the lock waits no more. */
-function wakings(packets: readonly PacketEntry[]): number {
+function countWakeups(packets: readonly PacketEntry[]): number {
   const released = new Set<string>();
   let count = 0;
   for (const { from, to, text } of packets) {

@@ -2,54 +2,55 @@
 import { hex } from '#06-network-protocol/ids.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { Fence } from '#21-distributed-lock/simulation/fence.js';
-import { ownTime } from '#21-distributed-lock/simulation/sleep-on-client-clock.js';
+import { sleepOnClientClock } from '#21-distributed-lock/simulation/sleep-on-client-clock.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
-const STOPPED_MS = 10_000;
-const PREPARES_MS = 20;
-const NEVER = 'does not look';
-const JUST_THEN = 'looks, and is stopped just then';
+const PAUSE_MS = 10_000;
+const PREPARE_MS = 20;
+const NO_CHECK = 'does not look';
+const PAUSED_AFTER_CHECK = 'looks, and is stopped just then';
 
-export const lockSplits: EnsembleScenario = {
+export const pausedLockHolder: EnsembleScenario = {
   title: 'Stopped with the lock',
-  about:
+  description:
     'Whoever has the lock pays the next batch. w1 has it, and stands still for ten seconds. Its session lasts four. Choose whether w1 looks at lock.signal before it pays, and what the bank does.',
   servers: 1,
   sessionTimeoutMs: 4000,
   clients: { w1: 1, w2: 1, bank: 1 },
   choices: {
-    w1: [NEVER, 'looks before it pays', JUST_THEN],
+    w1: [NO_CHECK, 'looks before it pays', PAUSED_AFTER_CHECK],
     'the bank': ['takes every order', 'refuses an old token'],
   },
-  async play({ zoo, choice, client, wait, say }) {
+  async run({ zoo, choice, client, wait, narrate }) {
     const fence = new Fence();
     const paid: string[] = [];
     const pay = (batch: string, name: string, token: bigint): void => {
-      const isTaken = choice('the bank') === 'takes every order' || fence.admits(token);
-      say('bank', `${isTaken ? 'pays' : 'refuses to pay'} batch ${batch} for ${name}, token 0x${hex(token)}`);
-      if (isTaken) paid.push(batch);
+      const isAccepted = choice('the bank') === 'takes every order' || fence.accept(token);
+      narrate('bank', `${isAccepted ? 'pays' : 'refuses to pay'} batch ${batch} for ${name}, token 0x${hex(token)}`);
+      if (isAccepted) paid.push(batch);
     };
-    const stop = (): void => zoo.simulation.machine('w1').freeze(STOPPED_MS);
+    const pauseWorker = (): void => zoo.simulation.machine('w1').freeze(PAUSE_MS);
 
     const work = async (name: string): Promise<void> => {
       const zk = client(name);
       const lock = await new Mutex(zk, '/payout/lock', name).acquire();
       const { data } = await zk.getData('/payout');
       const batch = String(Number(String(data).replace('batch=', '')) + 1);
-      say(name, `has the lock, token 0x${hex(lock.token)}, and prepares batch ${batch}`);
-      if (name === 'w1' && choice('w1') !== JUST_THEN) stop();
-      await ownTime(zk, PREPARES_MS);
-      if (choice('w1') !== NEVER && lock.signal.aborted) return say(name, 'may have lost the lock, and does not pay');
-      if (name === 'w1' && choice('w1') === JUST_THEN) stop();
-      await ownTime(zk, 1);
+      narrate(name, `has the lock, token 0x${hex(lock.token)}, and prepares batch ${batch}`);
+      if (name === 'w1' && choice('w1') !== PAUSED_AFTER_CHECK) pauseWorker();
+      await sleepOnClientClock(zk, PREPARE_MS);
+      if (choice('w1') !== NO_CHECK && lock.signal.aborted)
+        return narrate(name, 'may have lost the lock, and does not pay');
+      if (name === 'w1' && choice('w1') === PAUSED_AFTER_CHECK) pauseWorker();
+      await sleepOnClientClock(zk, 1);
       pay(batch, name, lock.token);
       await zk.setData('/payout', `batch=${batch}`);
       await lock.release();
     };
 
     const workers = ['w1', 'w2'].map(async (name, index) => {
-      await wait(index * PREPARES_MS);
-      await work(name).catch((error: Error) => say(name, error.message));
+      await wait(index * PREPARE_MS);
+      await work(name).catch((error: Error) => narrate(name, error.message));
     });
     await Promise.all(workers);
     return `batch 8 is paid ${paid.length === 1 ? 'once' : `${paid.length} times`}`;

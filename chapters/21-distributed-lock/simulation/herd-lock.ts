@@ -6,7 +6,7 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 
 export class HerdLock {
   private readonly client: ZooKeeper;
@@ -23,9 +23,9 @@ export class HerdLock {
         await this.client.create(this.path, '', { mode: CreateMode.ephemeral });
         return;
       } catch (error) {
-        if (!isCode(error, ErrorCode.NodeExists)) throw error;
+        if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
       }
-      await this.untilGone();
+      await this.waitForDeletion();
     }
   }
 
@@ -33,10 +33,10 @@ export class HerdLock {
     await this.client.delete(this.path);
   }
 
-  private untilGone(): Promise<void> {
+  private waitForDeletion(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const look = this.client.exists(this.path, { watch: () => resolve() });
-      look.then((stat) => stat ?? resolve(), reject);
+      const existsCall = this.client.exists(this.path, { watch: () => resolve() });
+      existsCall.then((stat) => stat ?? resolve(), reject);
     });
   }
 }

@@ -7,31 +7,31 @@
 import { Buffer } from 'node:buffer';
 
 const VERSION = 0x0001_0001;
-const ITEM = 1;
-const END = 2;
+const ITEM_OPCODE = 1;
+const EOF_OPCODE = 2;
 
 /** What stands before an item: a 1, and its length. */
-const HEAD_BYTES = 5;
+const ITEM_HEADER_BYTES = 5;
 
-export function writeCuratorItem(item: Uint8Array): Buffer {
-  const head = Buffer.alloc(4 + HEAD_BYTES);
-  head.writeInt32BE(VERSION);
-  head.writeUInt8(ITEM, 4);
-  head.writeInt32BE(item.length, 5);
-  return Buffer.concat([head, item, Buffer.from([END])]);
+export function serializeCuratorItem(item: Uint8Array): Buffer {
+  const header = Buffer.alloc(4 + ITEM_HEADER_BYTES);
+  header.writeInt32BE(VERSION);
+  header.writeUInt8(ITEM_OPCODE, 4);
+  header.writeInt32BE(item.length, 5);
+  return Buffer.concat([header, item, Buffer.from([EOF_OPCODE])]);
 }
 
 /** @returns null when it is something else */
-export function readCuratorItems(data: Buffer): Buffer[] | null {
+export function deserializeCuratorItems(data: Buffer): Buffer[] | null {
   if (data.length < 5 || data.readInt32BE() !== VERSION) return null;
   const items: Buffer[] = [];
-  let at = 4;
-  while (data[at] === ITEM && at + HEAD_BYTES <= data.length) {
-    const start = at + HEAD_BYTES;
-    const lengthBytes = data.readInt32BE(at + 1);
-    at = start + lengthBytes;
-    if (lengthBytes < 0 || at > data.length) return null;
-    items.push(data.subarray(start, at));
+  let offset = 4;
+  while (data[offset] === ITEM_OPCODE && offset + ITEM_HEADER_BYTES <= data.length) {
+    const start = offset + ITEM_HEADER_BYTES;
+    const lengthBytes = data.readInt32BE(offset + 1);
+    offset = start + lengthBytes;
+    if (lengthBytes < 0 || offset > data.length) return null;
+    items.push(data.subarray(start, offset));
   }
-  return data[at] === END ? items : null;
+  return data[offset] === EOF_OPCODE ? items : null;
 }

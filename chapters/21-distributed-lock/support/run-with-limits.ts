@@ -1,12 +1,12 @@
 /** What takes many requests, within the limits that a caller has for one. */
 
 import { type FailedOperation, OperationError, type Outcome } from '#10-client-cnxn/client-errors.js';
-import type { CallOptions, Limited } from '#10-client-cnxn/requests/call-limits.js';
-import { limitCall } from '#10-client-cnxn/requests/call-limits.js';
+import type { CallOptions, CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
+import { applyCallLimits } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
 /** What is known of the whole, as long as it is not done. Whoever sends a write that may not be repeated says so here. */
-export interface Attempt {
+export interface WriteStatus {
   isSent: boolean;
   outcome: Outcome;
 }
@@ -16,25 +16,25 @@ export interface Attempt {
  * @param run is to end soon when the signal is aborted
  * @throws {AbortError | OperationError} (as a rejection) the caller's signal, or RequestTimeout
  */
-export async function withinLimits<T>(
+export async function runWithLimits<T>(
   client: ZooKeeper,
   { operation, path }: { readonly operation: string; readonly path: string },
   limits: CallOptions,
-  run: (signal: AbortSignal, attempt: Attempt) => Promise<T>,
+  run: (signal: AbortSignal, writeStatus: WriteStatus) => Promise<T>,
 ): Promise<T> {
   const controller = new AbortController();
-  const status: FailedOperation & Attempt = { operation, path, isSent: false, outcome: 'notDone' };
-  const call: Limited = { status, release: null, giveUp: (error) => controller.abort(error) };
-  limitCall(call, limits, client.world.clock);
+  const status: FailedOperation & WriteStatus = { operation, path, isSent: false, outcome: 'notDone' };
+  const call: CancelableCall = { status, cleanup: null, cancel: (error) => controller.abort(error) };
+  applyCallLimits(call, limits, client.world.clock);
   try {
     return await run(controller.signal, status);
   } catch (error) {
     if (controller.signal.aborted) throw controller.signal.reason;
     // One of its requests has failed; what counts is what became of the whole.
-    const isUnknown = status.outcome === 'unknown' && error instanceof OperationError;
-    throw isUnknown ? new OperationError(error.code, status) : error;
+    const hasUnknownOutcome = status.outcome === 'unknown' && error instanceof OperationError;
+    throw hasUnknownOutcome ? new OperationError(error.code, status) : error;
   } finally {
-    call.release?.();
+    call.cleanup?.();
   }
 }
 
@@ -42,7 +42,7 @@ export async function withinLimits<T>(
  * Waits for something that has no limits of its own.
  * @throws the signal's reason
  */
-export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+export function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason);
     signal.addEventListener('abort', abort);

@@ -11,42 +11,42 @@ import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { randomUuid } from '#13-curator/protected-create.js';
 import { retry } from '#13-curator/retry.js';
-import { deleteSurely } from '#13-curator/retry-loop.js';
-import { pathIn } from '#21-distributed-lock/lock-internals.js';
-import type { Attempt } from '#21-distributed-lock/support/run-with-limits.js';
+import { guaranteedDelete } from '#13-curator/retry-loop.js';
+import { makePath } from '#21-distributed-lock/lock-internals.js';
+import type { WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 
 /** The longest pause after a lost connection. */
-export const MAX_PAUSE_MS = 1000;
+export const MAX_BACKOFF_MS = 1000;
 
 /**
  * Does several things, all or none, and once, however often the connection breaks meanwhile.
  * @param directory where the receipt is for a moment
- * @param attempt is told what is known of it
+ * @param writeStatus is told what is known of it
  * @throws {OperationError} (as a rejection) what `multi` is rejected with. Only when the session is lost, the outcome is unknown
  */
 export async function writeOnce(
   client: ZooKeeper,
   directory: string,
   steps: readonly Step[],
-  attempt: Attempt,
+  writeStatus: WriteStatus,
   signal: AbortSignal,
 ): Promise<void> {
-  const path = pathIn(directory, `_c_${randomUuid(client.world.random)}`);
+  const path = makePath(directory, `_c_${randomUuid(client.world.random)}`);
   const write = async (): Promise<void> => {
     await client.multi([...steps, { op: 'create', path, mode: CreateMode.ephemeral }], { signal });
   };
   const find = async () => ((await client.exists(path, { signal })) ? { result: undefined } : null);
-  attempt.isSent = true;
-  attempt.outcome = 'unknown';
+  writeStatus.isSent = true;
+  writeStatus.outcome = 'unknown';
   try {
-    await retry(client, write, { find, signal, maxPauseMs: MAX_PAUSE_MS });
+    await retry(client, write, { find, signal, maxPauseMs: MAX_BACKOFF_MS });
   } catch (error) {
-    if (error instanceof OperationError) attempt.outcome = error.outcome;
+    if (error instanceof OperationError) writeStatus.outcome = error.outcome;
     throw error;
   } finally {
-    if (attempt.outcome === 'unknown') {
+    if (writeStatus.outcome === 'unknown') {
       // Nobody waits for it: it goes with the session at the latest.
-      deleteSurely(client, path).catch(() => {});
+      guaranteedDelete(client, path).catch(() => {});
     }
   }
 }

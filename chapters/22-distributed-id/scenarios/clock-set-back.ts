@@ -1,15 +1,15 @@
 /** A worker makes ids out of the time, and its clock is set back. */
 import type { Clock } from '#00-introduction/world.js';
-import { snowflakeOf, snowflakeParts, tickAt } from '#22-distributed-id/snowflake.js';
+import { composeSnowflake, snowflakeParts, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 const PAYMENTS = 8;
-const PAUSE_MS = 2;
+const PAYMENT_INTERVAL_MS = 2;
 
 export const clockSetBack: EnsembleScenario = {
   title: 'The clock is set back',
-  about:
+  description:
     'w1 pays eight times, and gives each payment an id that has the time in it. After the fourth, its clock is corrected. Choose which time it takes.',
   clients: { w1: 1 },
   servers: 1,
@@ -17,30 +17,33 @@ export const clockSetBack: EnsembleScenario = {
     'w1 takes': ['the time of its clock', 'time that it has reserved'],
     'its clock': ['is set back by 6 ms', 'stays as it is'],
   },
-  async play({ zoo, choice, client, wait, say }) {
+  async run({ zoo, choice, client, wait, narrate }) {
     const { clock } = client('w1').world;
     const ids =
       choice('w1 takes') === 'the time of its clock'
-        ? new ClockIds(clock)
+        ? new NaiveSnowflakeIds(clock)
         : new SnowflakeIds(client('w1'), '/payout/ids');
     const isSetBack = choice('its clock') === 'is set back by 6 ms';
     const payments = new Map<bigint, number>();
-    let doubles = 0;
+    let duplicates = 0;
     for (let payment = 1; payment <= PAYMENTS; payment++) {
       if (payment === PAYMENTS / 2 + 1 && isSetBack) zoo.simulation.machine('w1').jumpWallClock(-6);
       const id = await ids.next();
-      const before = payments.get(id);
-      if (before !== undefined) doubles++;
-      say('w1', `payment ${payment}: ${inWords(id)}${before === undefined ? '' : `, as payment ${before}`}`);
+      const earlierPayment = payments.get(id);
+      if (earlierPayment !== undefined) duplicates++;
+      narrate(
+        'w1',
+        `payment ${payment}: ${describeId(id)}${earlierPayment === undefined ? '' : `, as payment ${earlierPayment}`}`,
+      );
       payments.set(id, payment);
-      await wait(PAUSE_MS);
+      await wait(PAYMENT_INTERVAL_MS);
     }
-    return doubles === 0 ? 'each payment has an id of its own' : `${doubles} payments have the id of another`;
+    return duplicates === 0 ? 'each payment has an id of its own' : `${duplicates} payments have the id of another`;
   },
 };
 
 /** As one writes it first. */
-class ClockIds {
+class NaiveSnowflakeIds {
   private readonly clock: Clock;
   private lastMs = 0;
   private count = 0;
@@ -53,11 +56,11 @@ class ClockIds {
     const nowMs = this.clock.wallMs();
     this.count = nowMs === this.lastMs ? this.count + 1 : 0;
     this.lastMs = nowMs;
-    return snowflakeOf(tickAt(nowMs) + this.count, 7);
+    return composeSnowflake(tickAt(nowMs) + this.count, 7);
   }
 }
 
-function inWords(id: bigint): string {
+function describeId(id: bigint): string {
   const { madeAt, worker, count } = snowflakeParts(id);
   return `${madeAt.toISOString().slice(11, 23)}, worker ${worker}, ${count}`;
 }

@@ -1,7 +1,7 @@
 /** The same questions, divided by different strategies among three workers, one of which is not well. */
 
-import { askWorkers, type Trouble } from '#23-load-balancing/simulation/payout-service.js';
-import type { Answers } from '#23-load-balancing/simulation/request-workload.js';
+import { runPayoutService, type WorkerFault } from '#23-load-balancing/simulation/payout-service.js';
+import type { RequestStats } from '#23-load-balancing/simulation/request-workload.js';
 import type { StrategyName } from '#23-load-balancing/strategies.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
@@ -12,38 +12,38 @@ const STRATEGIES: Readonly<Record<string, StrategyName>> = {
   'the better of two': 'twoChoices',
   'always the same for a seller': 'consistentHash',
 };
-const TROUBLES: readonly Trouble[] = ['is five times as slow', 'crashes', 'is well'];
+const FAULTS: readonly WorkerFault[] = ['is five times as slow', 'crashes', 'is well'];
 
-const SHOWN_MS = 2000;
-const TELL_MS = 250;
+const DURATION_MS = 2000;
+const REPORT_INTERVAL_MS = 250;
 
-export const whoAnswers: EnsembleScenario = {
+export const strategyComparison: EnsembleScenario = {
   title: 'Who answers?',
-  about:
+  description:
     'Two shops ask the workers 150 questions a second, and each worker answers about 100. Choose whom the shops ask, and what is the matter with w3.',
   clients: { shop1: 1, shop2: 1, w1: 1, w2: 1, w3: 1 },
   servers: 1,
-  choices: { 'the shops ask': Object.keys(STRATEGIES), w3: TROUBLES },
-  async play({ zoo, choice, client, wait, say }) {
+  choices: { 'the shops ask': Object.keys(STRATEGIES), w3: FAULTS },
+  async run({ zoo, choice, client, wait, narrate }) {
     const service = {
       simulation: zoo.simulation,
       connect: async (name: string) => (client(name).status === 'lost' ? zoo.connect(name) : client(name)),
       shops: ['shop1', 'shop2'],
       options: { strategy: STRATEGIES[choice('the shops ask')] ?? 'random' },
-      trouble: choice('w3') as Trouble,
+      fault: choice('w3') as WorkerFault,
     };
-    const answers = await askWorkers(service, SHOWN_MS, async (workers) => {
-      for (let toldMs = 0; toldMs < SHOWN_MS; toldMs += TELL_MS) {
-        await wait(TELL_MS);
-        for (const [name, { waiting }] of workers) say(name, `${waiting} wait`);
+    const stats = await runPayoutService(service, DURATION_MS, async (workers) => {
+      for (let elapsedMs = 0; elapsedMs < DURATION_MS; elapsedMs += REPORT_INTERVAL_MS) {
+        await wait(REPORT_INTERVAL_MS);
+        for (const [name, { queueLength }] of workers) narrate(name, `${queueLength} wait`);
       }
     });
-    return inWords(answers);
+    return summarizeLatency(stats);
   },
 };
 
-function inWords({ tookMs, asked }: Answers): string {
-  const late = asked - tookMs.filter((ms) => ms <= 100).length;
-  if (late * 100 <= asked) return '99 of 100 answers within 100 ms';
-  return `${late * 10 <= asked ? 'less' : 'more'} than 1 of 10 answers takes more than 100 ms`;
+function summarizeLatency({ latenciesMs, total }: RequestStats): string {
+  const slowCount = total - latenciesMs.filter((ms) => ms <= 100).length;
+  if (slowCount * 100 <= total) return '99 of 100 answers within 100 ms';
+  return `${slowCount * 10 <= total ? 'less' : 'more'} than 1 of 10 answers takes more than 100 ms`;
 }

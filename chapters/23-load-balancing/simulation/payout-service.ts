@@ -3,42 +3,42 @@
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { Balancer, BalancerOptions } from '#23-load-balancing/balancer.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { type Answers, askAll, Worker } from '#23-load-balancing/simulation/request-workload.js';
+import { type RequestStats, runWorkload, Worker } from '#23-load-balancing/simulation/request-workload.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 
 export const WORKERS = ['w1', 'w2', 'w3'];
 
 /** What may be the matter with w3. */
-export type Trouble = 'is well' | 'is five times as slow' | 'crashes';
+export type WorkerFault = 'is well' | 'is five times as slow' | 'crashes';
 
-export interface PayoutService {
+export interface PayoutServiceOptions {
   readonly simulation: Simulation;
   /** A client on the machine of that name. */
   readonly connect: (name: string) => Promise<ZooKeeper>;
   readonly shops: readonly string[];
   readonly options: BalancerOptions;
-  readonly trouble: Trouble;
+  readonly fault: WorkerFault;
 }
 
 /**
  * Registers the workers, and lets the shops ask for a while; the trouble begins with the questions.
- * @param begun is called when the first question comes
+ * @param onStart is called when the first question comes
  */
-export async function askWorkers(
-  { simulation, connect, shops: names, options, trouble }: PayoutService,
+export async function runPayoutService(
+  { simulation, connect, shops: names, options, fault }: PayoutServiceOptions,
   durationMs: number,
-  begun: (workers: ReadonlyMap<string, Worker>, shops: readonly Balancer[]) => void = () => {},
-): Promise<Answers> {
+  onStart: (workers: ReadonlyMap<string, Worker>, shops: readonly Balancer[]) => void = () => {},
+): Promise<RequestStats> {
   const open = (name: string) => openDiscovery(() => connect(name), '/services');
   const random = simulation.random.fork('workers');
   const workers = new Map<string, Worker>();
   for (const name of WORKERS) {
     await (await open(name)).register({ name: 'payout', address: name, port: 8080 });
-    const slowness = name === 'w3' && trouble === 'is five times as slow' ? 5 : 1;
-    workers.set(name, new Worker(simulation.machine(name), random.fork(name), slowness));
+    const slowdown = name === 'w3' && fault === 'is five times as slow' ? 5 : 1;
+    workers.set(name, new Worker(simulation.machine(name), random.fork(name), slowdown));
   }
   const shops = await Promise.all(names.map(async (name) => (await open(name)).find('payout', options)));
-  if (trouble === 'crashes') simulation.machine('w3').crash();
-  begun(workers, shops);
-  return askAll(simulation, shops, workers, durationMs);
+  if (fault === 'crashes') simulation.machine('w3').crash();
+  onStart(workers, shops);
+  return runWorkload(simulation, shops, workers, durationMs);
 }

@@ -18,10 +18,10 @@ export interface AdminCommand {
   readonly names: readonly [string, ...string[]];
   readonly method: 'GET' | 'POST';
   /** Whether only those may ask who have all rights on the root. Default: everybody may. */
-  readonly isGuarded?: boolean;
-  run(server: ZooKeeperServer, request: AdminRequest): AdminAnswer | Promise<AdminAnswer>;
+  readonly requiresAuth?: boolean;
+  run(server: ZooKeeperServer, request: AdminRequest): CommandResponse | Promise<CommandResponse>;
   /** In the place of `run` while no clients are served, for everybody. Default: an error that says so. */
-  readonly withoutServer?: () => AdminAnswer;
+  readonly runWhenNotServing?: () => CommandResponse;
 }
 
 export interface AdminRequest {
@@ -36,7 +36,7 @@ export interface AdminRequest {
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-export interface AdminAnswer {
+export interface CommandResponse {
   /** Of HTTP. Default: 200 */
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
@@ -53,11 +53,11 @@ export type Fields = Readonly<Record<string, unknown>>;
 /** One that everybody may ask, and that can't go wrong. */
 export const command = (
   names: AdminCommand['names'],
-  look: (server: MonitoredServer) => Fields | Promise<Fields>,
+  getFields: (server: MonitoredServer) => Fields | Promise<Fields>,
 ): AdminCommand => ({
   names,
   method: 'GET',
-  run: async (server) => ({ fields: await look(server) }),
+  run: async (server) => ({ fields: await getFields(server) }),
 });
 
 /**
@@ -65,18 +65,18 @@ export const command = (
  * @param server who serves the clients; null while nobody does
  * @returns the answer, with the name that stands in it
  */
-export async function answerCommand(
+export async function runCommand(
   commands: readonly AdminCommand[],
   name: string,
   server: ZooKeeperServer | null,
   request: AdminRequest,
-): Promise<AdminAnswer & { readonly command: string }> {
+): Promise<CommandResponse & { readonly command: string }> {
   const command = commands.find(({ names }) => names.includes(name));
   if (!command) return { command: name, error: `Unknown command: ${name}` };
-  const run = server === null ? command.withoutServer : () => command.run(server, request);
+  const run = server === null ? command.runWhenNotServing : () => command.run(server, request);
   if (!run) return { command: name, error: 'This ZooKeeper instance is not currently serving requests' };
-  const refusal = server !== null && command.isGuarded ? await refusalOf(server, request) : null;
-  if (refusal !== null) return { command: name, ...refusal };
+  const authError = server !== null && command.requiresAuth ? await checkAuthorization(server, request) : null;
+  if (authError !== null) return { command: name, ...authError };
   const [primary] = command.names;
   if (command.method !== request.method) {
     return { command: primary, status: 405, headers: { Allow: command.method }, error: `Ask by ${command.method}` };
@@ -85,24 +85,24 @@ export async function answerCommand(
 }
 
 /** One right after the other: another entry of the root's list may give each. */
-const ALL_RIGHTS = [Perms.read, Perms.write, Perms.create, Perms.delete, Perms.admin];
+const ALL_PERMS = [Perms.read, Perms.write, Perms.create, Perms.delete, Perms.admin];
 
 /** @returns null for who may do everything with the root */
-async function refusalOf(
+async function checkAuthorization(
   { access, tree }: ZooKeeperServer,
   { authorization, host, certificate: peerCertificate }: AdminRequest,
-): Promise<AdminAnswer | null> {
+): Promise<CommandResponse | null> {
   if (authorization === null) return { status: 401, error: 'Auth info is missing for the command' };
-  const [scheme = '', proof, ...more] = authorization.split(' ');
+  const [scheme = '', credentials, ...extra] = authorization.split(' ');
   const identities =
-    more.length > 0
+    extra.length > 0
       ? null
-      : await access.authenticate(scheme, proof === undefined ? null : Buffer.from(proof), {
+      : await access.authenticate(scheme, credentials === undefined ? null : Buffer.from(credentials), {
           remote: { host },
           peerCertificate,
         });
   if (identities === null) return { status: 401, error: 'Not authenticated' };
   const acl = tree.acls.list(tree.require('/').aclId);
-  if (ALL_RIGHTS.every((right) => access.permits(acl, right, identities))) return null;
+  if (ALL_PERMS.every((perm) => access.permits(acl, perm, identities))) return null;
   return { status: 403, error: 'Not authorized' };
 }

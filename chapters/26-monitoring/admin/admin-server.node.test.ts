@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { digestOf } from '#03-acl/auth-providers.js';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
@@ -17,7 +17,7 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
 import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
@@ -114,7 +114,7 @@ test('a snapshot that it hands out takes the place of all data again', async () 
 test('only who has all rights on the root may ask', async () => {
   const { server, ask } = await start();
   const owner = await client(server);
-  const acl = (perms: number) => [{ perms, id: { scheme: 'digest', id: digestOf(ROOT) } }];
+  const acl = (perms: number) => [{ perms, id: { scheme: 'digest', id: generateDigest(ROOT) } }];
   expect((await ask('/commands/snapshot?streaming=false', { user: null })).status).toBe(401);
   expect((await ask('/commands/snapshot?streaming=false', { user: 'some:body' })).status).toBe(200);
   await owner.setACL('/', acl(Perms.all));
@@ -194,12 +194,12 @@ describeWithPeers([peers.apacheServer], "Apache's servers", () => {
     const port = await freePort();
     const settings = { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1', initLimit: '40' };
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...settings, syncLimit: '20' });
-    await Promise.all([zoo.startOurs(3), zoo.startApache(1)]);
-    await zoo.allServe();
+    await Promise.all([zoo.startZoowalk(3), zoo.startApache(1)]);
+    await zoo.waitUntilServing();
     await zoo.startApache(2);
-    expect(await zoo.allServe()).toBe(3);
+    expect(await zoo.waitUntilServing()).toBe(3);
     const create = async (path: string): Promise<void> => {
-      await zoo.allServe();
+      await zoo.waitUntilServing();
       const writer = await connect(zoo.connectString);
       await writer.create(path);
       await writer.close();
@@ -214,9 +214,9 @@ describeWithPeers([peers.apacheServer], "Apache's servers", () => {
     for (const id of [1, 2, 3]) await zoo.kill(id);
     await Promise.all([zoo.startApache(1), zoo.startApache(2)]);
     await create('/last');
-    await zoo.startOurs(3);
-    await zoo.allServe();
-    const paths = Object.keys(await treeOfAll(zoo)).filter((path) => !path.startsWith('/zookeeper'));
+    await zoo.startZoowalk(3);
+    await zoo.waitUntilServing();
+    const paths = Object.keys(await readConvergedTree(zoo)).filter((path) => !path.startsWith('/zookeeper'));
     expect(paths.sort()).toEqual(['/', '/before', '/last', '/later']);
     expect(zoo.logText()).not.toMatch(/digest.*(mismatch|not matching|should have)/i);
   });

@@ -8,29 +8,32 @@ import type { Address } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import type { ReportedLearner } from '#12-request-processors/request-chain.js';
+import type { LearnerStats } from '#12-request-processors/request-chain.js';
 import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import { type AdminAnswer, type AdminCommand, command, type Fields } from '#26-monitoring/admin/admin-command.js';
+import { type AdminCommand, type CommandResponse, command, type Fields } from '#26-monitoring/admin/admin-command.js';
 import { epochOf } from '#29-zab/epochs.js';
 
 /** A server alone has neither. */
-export interface AskedMember {
+export interface QuorumPeerView {
   /** The configuration in force. */
   readonly verifier?: QuorumVerifier;
   /** Under whom it is; null while it is looking. */
   readonly currentVote?: Vote | null;
 }
 
-const NO_ZAB = { voting: false, zabstate: '' };
+const EMPTY_ZAB_STATE = { voting: false, zabstate: '' };
 
-export function ensembleCommands(member: AskedMember): readonly AdminCommand[] {
+export function ensembleCommands(member: QuorumPeerView): readonly AdminCommand[] {
   return [
     { names: ['leader', 'lead'], method: 'GET', run: (server) => leader(server, member) },
     command(['voting_view'], () => votingView(member)),
-    { ...command(['zabstate'], (server) => zabState(server, member)), withoutServer: () => ({ fields: NO_ZAB }) },
+    {
+      ...command(['zabstate'], (server) => zabState(server, member)),
+      runWhenNotServing: () => ({ fields: EMPTY_ZAB_STATE }),
+    },
     command(['observers', 'obsr'], ({ report }) => {
       const observers = report?.observers ?? [];
       return { synced_observers: observers.length, observers: observers.map(observerFields) };
@@ -42,7 +45,7 @@ export function ensembleCommands(member: AskedMember): readonly AdminCommand[] {
   ];
 }
 
-function leader({ mode, report }: MonitoredServer, { verifier, currentVote }: AskedMember): AdminAnswer {
+function leader({ mode, report }: MonitoredServer, { verifier, currentVote }: QuorumPeerView): CommandResponse {
   if (!verifier || !currentVote) return { error: 'server is not initialized' };
   // An observer names the server that it learns from, also when that is a follower.
   const id = serverId(BigInt(report?.metrics?.get('observer_master_id') ?? currentVote.leader));
@@ -50,7 +53,7 @@ function leader({ mode, report }: MonitoredServer, { verifier, currentVote }: As
   return { fields: { is_leader: mode === 'leader', leader_id: id, leader_ip: [...new Set(hosts)].join('|') } };
 }
 
-function votingView({ verifier, currentVote }: AskedMember): Fields {
+function votingView({ verifier, currentVote }: QuorumPeerView): Fields {
   const voters = verifier && currentVote ? [...verifier.votingMembers.values()] : [];
   return { current_config: Object.fromEntries(voters.map((voter) => [voter.id, voterFields(voter)])) };
 }
@@ -62,8 +65,8 @@ const voterFields = ({ addresses, clientAddress, role }: QuorumServer): Fields =
   learner_type: role,
 });
 
-function zabState(server: MonitoredServer, { verifier, currentVote }: AskedMember): Fields {
-  if (!verifier || !currentVote) return NO_ZAB;
+function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeerView): Fields {
+  if (!verifier || !currentVote) return EMPTY_ZAB_STATE;
   const { config, clientPort: port, mode, tree } = server;
   const id = serverId(server.serverId);
   // One that was taken out of the ensemble has no line any more.
@@ -95,7 +98,7 @@ const addressFields = (all: readonly Address[]): Fields => ({
 });
 
 /** @apache server.quorum.LearnerHandler#getLearnerHandlerInfo */
-const observerFields = (observer: ReportedLearner): Fields => ({
+const observerFields = (observer: LearnerStats): Fields => ({
   remote_socket_address: `/${observer.channel.remoteText}`,
   sid: observer.id,
   established: Math.floor(observer.establishedMs),

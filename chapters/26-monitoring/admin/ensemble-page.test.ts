@@ -4,14 +4,14 @@ import { chromium } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Connection } from '#00-introduction/world.js';
 import { AdminServer } from '#26-monitoring/admin/admin-server.node.js';
-import { ensemblePage } from '#26-monitoring/admin/ensemble-page.js';
+import { renderEnsemblePage } from '#26-monitoring/admin/ensemble-page.js';
 import { EnsembleView, type MemberView } from '#26-monitoring/ensemble-view.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { chromiumBinary, peers } from '#testing/peers/peers.node.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 async function start(): Promise<SimulatedEnsemble> {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1, server: { fourLetterWordsWhitelist: ['srvr', 'mntr'] } });
@@ -33,13 +33,13 @@ const untilAllServe = (zoo: SimulatedEnsemble): Promise<void> =>
 function seenBy(zoo: SimulatedEnsemble, id: number): Promise<readonly MemberView[]> {
   const { machine, peer } = zoo.member(id);
   if (peer === null) throw new Error(`server ${id} does not run`);
-  const view = new EnsembleView(machine.world, peer, { words: fourLetterWords(), clientPort: CLIENT_PORT });
+  const view = new EnsembleView(machine.world, peer, { words: createFourLetterWords(), clientPort: CLIENT_PORT });
   return zoo.settle(view.members());
 }
 
 /** The sentence on top of the page, and whether it is a good one. */
 function verdictOf(members: readonly MemberView[]): string[] {
-  const page = ensemblePage({ members, commandUrl: '/commands' });
+  const page = renderEnsemblePage({ members, commandUrl: '/commands' });
   return /<p id="verdict" role="status" class="(\w+)">([^<]*)</.exec(page)?.slice(1) ?? [];
 }
 
@@ -48,8 +48,8 @@ test('each member sees who leads, and that all are in step', async () => {
   for (const id of [1, 3, 4]) {
     const members = await seenBy(zoo, id);
     expect(members.map(({ mode }) => mode)).toEqual(['follower', 'follower', 'leader', 'observer']);
-    expect(members.map(({ isInStep }) => isInStep)).toEqual([true, true, true, true]);
-    expect(members.map(({ numbers }) => numbers.get('zk_znode_count'))).toEqual(['6', '6', '6', '6']);
+    expect(members.map(({ isSynced }) => isSynced)).toEqual([true, true, true, true]);
+    expect(members.map(({ metrics }) => metrics.get('zk_znode_count'))).toEqual(['6', '6', '6', '6']);
     expect(verdictOf(members)).toEqual(['well', 'Server 3 leads, and all are in step']);
   }
 });
@@ -62,7 +62,7 @@ test('it sees who is dead, who is cut off, and who is behind', async () => {
   await untilAllServe(zoo);
   const members = await seenBy(zoo, 1);
   expect(members.map(({ mode }) => mode)).toEqual(['follower', 'leader', null, 'observer']);
-  expect(members[2]?.silence).toMatch(/zoo3:2181/);
+  expect(members[2]?.unavailableReason).toMatch(/zoo3:2181/);
   expect(verdictOf(members)).toEqual(['ill', 'Server 2 leads, server 3 does not serve']);
 
   // For a while, the observer takes the silence of the leader for peace.
@@ -70,14 +70,14 @@ test('it sees who is dead, who is cut off, and who is behind', async () => {
   const client = await zoo.settle(zoo.connect('w1', { to: 1 }));
   await zoo.settle(client.setData('/payout', 'batch=8'));
   const torn = await seenBy(zoo, 1);
-  expect(torn.map(({ isInStep }) => isInStep)).toEqual([true, true, null, false]);
+  expect(torn.map(({ isSynced }) => isSynced)).toEqual([true, true, null, false]);
   expect(verdictOf(torn)).toEqual(['ill', 'Server 2 leads, server 3 does not serve, server 4 is behind']);
 
   for (const other of ['zoo2', 'zoo3', 'zoo4']) network.partition('zoo1', other);
   await zoo.simulation.runUntil(() => zoo.member(1).peer?.server === null);
   const alone = await seenBy(zoo, 1);
   expect(alone.map(({ mode }) => mode)).toEqual([null, null, null, null]);
-  expect(alone[0]?.silence).toBe('it serves nobody: it has found no leader');
+  expect(alone[0]?.unavailableReason).toBe('it serves nobody: it has found no leader');
   expect(verdictOf(alone)).toEqual(['ill', 'No leader is known here, servers 1 and 2 and 3 and 4 do not serve']);
 });
 
@@ -101,7 +101,7 @@ test('what another one says stays text, and has an end', async () => {
   });
   const members = await seenBy(zoo, 3);
   expect(members[0]?.mode).toBe(evil);
-  const page = ensemblePage({ members, commandUrl: '/commands' });
+  const page = renderEnsemblePage({ members, commandUrl: '/commands' });
   expect(page).not.toContain('<img');
   expect(page).toContain('&lt;img src=x onerror=&quot;alert(1)&quot;&gt;');
 
@@ -112,7 +112,7 @@ test('what another one says stays text, and has an end', async () => {
   });
   const [, endless] = await seenBy(zoo, 3);
   expect(sentBytes).toBeGreaterThan(0);
-  expect([endless?.mode, endless?.silence]).toEqual([null, 'its answer has no end']);
+  expect([endless?.mode, endless?.unavailableReason]).toEqual([null, 'its answer has no end']);
 });
 
 describeWithPeers([peers.chromium], 'Chromium', () => {
@@ -121,8 +121,8 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     const { log } = zoo.member(1).machine.world;
     let members = await seenBy(zoo, 1);
     const server = new AdminServer({
-      config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: GUARD_MS },
-      ...{ log, administered: { server: null }, tls: null, commands: [], view: { members: async () => members } },
+      config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: HANG_TIMEOUT_MS },
+      ...{ log, target: { server: null }, tls: null, commands: [], view: { members: async () => members } },
     });
     const port = await freePort();
     await server.listen(port, '127.0.0.1');
@@ -133,7 +133,7 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     const browser = await chromium.launch({ executablePath: chromiumBinary, args });
     onTestFinished(() => browser.close());
     const page = await browser.newPage();
-    page.setDefaultTimeout(GUARD_MS);
+    page.setDefaultTimeout(HANG_TIMEOUT_MS);
     const complaints: string[] = [];
     page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(String(error)));
@@ -142,7 +142,9 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     expect(await verdict.textContent()).toBe('Server 3 leads, and all are in step');
 
     const evil = '<img src=x onerror="document.title=1">';
-    members = members.map((member, index) => (index === 1 ? { ...member, mode: null, silence: evil } : member));
+    members = members.map((member, index) =>
+      index === 1 ? { ...member, mode: null, unavailableReason: evil } : member,
+    );
     await verdict.filter({ hasText: 'Server 3 leads, server 2 does not serve' }).waitFor();
     expect(await page.locator('section.ill').innerText()).toContain(evil);
     expect(await page.locator('img').count()).toBe(0);

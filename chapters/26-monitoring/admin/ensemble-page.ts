@@ -2,7 +2,7 @@
  * The page that a browser shows of an ensemble: whole HTML, made by the server, and a few lines of script that fetch the same
  * page again and take over what has changed. Without script, the browser does that itself.
  *
- * Whatever others have a say in, such as a host's name or an answer, goes through `escaped`.
+ * Whatever others have a say in, such as a host's name or an answer, goes through `escapeHtml`.
  */
 import type { MemberView } from '#26-monitoring/ensemble-view.js';
 
@@ -14,28 +14,28 @@ export interface EnsemblePage {
   readonly commandUrl: string;
 }
 
-export function ensemblePage({ members, commandUrl }: EnsemblePage): string {
-  const { text, isWell } = verdict(members);
+export function renderEnsemblePage({ members, commandUrl }: EnsemblePage): string {
+  const { text, isHealthy } = summarizeHealth(members);
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escaped(text)} – ZooKeeper</title>
+<title>${escapeHtml(text)} – ZooKeeper</title>
 <noscript><meta http-equiv="refresh" content="${REFRESH_MS / 1000}"></noscript>
 <style>${STYLE}</style>
 </head>
 <body>
 <header>
 <h1>ZooKeeper</h1>
-<p id="verdict" role="status" class="${isWell ? 'well' : 'ill'}">${escaped(text)}</p>
+<p id="verdict" role="status" class="${isHealthy ? 'well' : 'ill'}">${escapeHtml(text)}</p>
 </header>
 <main id="members">
-${members.map(card).join('\n')}
+${members.map(renderMemberCard).join('\n')}
 </main>
 <footer>
 <button id="pause" type="button" hidden>Pause</button>
-<a href="${escaped(commandUrl)}">All that this server tells</a>
+<a href="${escapeHtml(commandUrl)}">All that this server tells</a>
 </footer>
 <script>${SCRIPT}</script>
 </body>
@@ -46,42 +46,42 @@ ${members.map(card).join('\n')}
 // ------------------------------------------------------------------------------------------- in one sentence
 
 /** What matters most comes first: whether there is a leader, then who is missing. */
-function verdict(members: readonly MemberView[]): { readonly text: string; readonly isWell: boolean } {
-  const [only] = members;
-  if (only?.id === null) {
-    return only.mode === null
-      ? { text: 'It serves nobody', isWell: false }
-      : { text: 'It serves, alone', isWell: true };
+function summarizeHealth(members: readonly MemberView[]): { readonly text: string; readonly isHealthy: boolean } {
+  const [first] = members;
+  if (first?.id === null) {
+    return first.mode === null
+      ? { text: 'It serves nobody', isHealthy: false }
+      : { text: 'It serves, alone', isHealthy: true };
   }
   const leader = members.find(({ mode }) => mode === 'leader');
-  const unasked = members.filter(({ isAsked }) => !isAsked);
-  const silent = members.filter(({ mode, isAsked }) => isAsked && mode === null);
-  const behind = members.filter(({ isInStep }) => isInStep === false);
+  const unqueried = members.filter(({ isQueried }) => !isQueried);
+  const notServing = members.filter(({ mode, isQueried }) => isQueried && mode === null);
+  const lagging = members.filter(({ isSynced }) => isSynced === false);
   // It may be one of those that can't be asked.
-  const hasLeader = members.some(({ mode }) => mode !== null && UNDER_A_LEADER.has(mode));
+  const hasLeader = members.some(({ mode }) => mode !== null && QUORUM_MODES.has(mode));
   const sentences = [
     leader ? `Server ${leader.id} leads` : hasLeader ? 'There is a leader' : 'No leader is known here',
-    ...named(silent, 'does not serve', 'do not serve'),
-    ...named(behind, 'is behind', 'are behind'),
-    ...named(unasked, 'could not be asked', 'could not be asked'),
+    ...describeMembers(notServing, 'does not serve', 'do not serve'),
+    ...describeMembers(lagging, 'is behind', 'are behind'),
+    ...describeMembers(unqueried, 'could not be asked', 'could not be asked'),
   ];
-  const isWell = hasLeader && silent.length + behind.length === 0;
+  const isHealthy = hasLeader && notServing.length + lagging.length === 0;
   return {
-    text: sentences.length === 1 && isWell ? `${sentences[0]}, and all are in step` : sentences.join(', '),
-    isWell,
+    text: sentences.length === 1 && isHealthy ? `${sentences[0]}, and all are in step` : sentences.join(', '),
+    isHealthy,
   };
 }
 
-const UNDER_A_LEADER: ReadonlySet<string> = new Set(['leader', 'follower', 'observer']);
+const QUORUM_MODES: ReadonlySet<string> = new Set(['leader', 'follower', 'observer']);
 
-function named(members: readonly MemberView[], does: string, doThey: string): string[] {
+function describeMembers(members: readonly MemberView[], singular: string, plural: string): string[] {
   const ids = members.map(({ id }) => id).join(' and ');
-  return members.length === 0 ? [] : [members.length === 1 ? `server ${ids} ${does}` : `servers ${ids} ${doThey}`];
+  return members.length === 0 ? [] : [members.length === 1 ? `server ${ids} ${singular}` : `servers ${ids} ${plural}`];
 }
 
 // ------------------------------------------------------------------------------------------------ each member
 
-const DOES: Readonly<Record<string, string>> = {
+const MODE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   leader: 'leads',
   follower: 'follows',
   observer: 'observes',
@@ -89,47 +89,54 @@ const DOES: Readonly<Record<string, string>> = {
   'read-only': 'has lost the others, and answers reads only',
 };
 
-function card(member: MemberView): string {
-  const { id, place, isSelf, isAsked, mode, silence, isInStep } = member;
+function renderMemberCard(member: MemberView): string {
+  const { id, displayAddress, isSelf, isQueried, mode, unavailableReason, isSynced } = member;
   const name = id === null ? 'This server' : `Server ${id}`;
-  const state = mode === null ? (silence ?? '') : (DOES[mode] ?? mode);
-  const step = isInStep === null || mode === 'leader' ? '' : isInStep ? ', in step' : ', behind the leader';
-  const isIll = (mode === null && isAsked) || mode === 'read-only' || isInStep === false;
-  return `<section class="${isIll ? 'ill' : 'well'}">
-<h2>${escaped(name)} <small>${escaped(place)}${isSelf && id !== null ? ', this one' : ''}</small></h2>
-<p>${escaped(state + step)}</p>
-${mode === null ? '' : figures(member)}</section>`;
+  const state = mode === null ? (unavailableReason ?? '') : (MODE_DESCRIPTIONS[mode] ?? mode);
+  const syncStatus = isSynced === null || mode === 'leader' ? '' : isSynced ? ', in step' : ', behind the leader';
+  const isUnhealthy = (mode === null && isQueried) || mode === 'read-only' || isSynced === false;
+  return `<section class="${isUnhealthy ? 'ill' : 'well'}">
+<h2>${escapeHtml(name)} <small>${escapeHtml(displayAddress)}${isSelf && id !== null ? ', this one' : ''}</small></h2>
+<p>${escapeHtml(state + syncStatus)}</p>
+${mode === null ? '' : renderMetrics(member)}</section>`;
 }
 
-function figures({ numbers }: MemberView): string {
-  const [, average, most] = numbers.get('Latency min/avg/max')?.split('/') ?? [];
-  const of = (name: string): string | undefined => numbers.get(name);
-  const sizeBytes = of('zk_approximate_data_size');
+function renderMetrics({ metrics }: MemberView): string {
+  const [, average, max] = metrics.get('Latency min/avg/max')?.split('/') ?? [];
+  const metric = (name: string): string | undefined => metrics.get(name);
+  const sizeBytes = metric('zk_approximate_data_size');
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['Latency, average', average && `${average} ms`],
-    ['Latency, longest', most && `${most} ms`],
-    ['Requests in work', of('Outstanding')],
-    ['Connections', of('Connections')],
-    ['Sessions', of('zk_global_sessions')],
-    ['Nodes', of('Node count')],
-    ['Data', sizeBytes && bytesText(Number(sizeBytes))],
-    ['Last transaction', of('Zxid')],
+    ['Latency, longest', max && `${max} ms`],
+    ['Requests in work', metric('Outstanding')],
+    ['Connections', metric('Connections')],
+    ['Sessions', metric('zk_global_sessions')],
+    ['Nodes', metric('Node count')],
+    ['Data', sizeBytes && formatBytes(Number(sizeBytes))],
+    ['Last transaction', metric('Zxid')],
   ];
   // A server that may not answer mntr does not say all of it.
-  const known = rows.filter(([, value]) => value !== undefined);
-  return `<dl>${known.map(([name, value]) => `<div><dt>${name}</dt><dd>${escaped(value ?? '')}</dd></div>`).join('')}</dl>\n`;
+  const availableRows = rows.filter(([, value]) => value !== undefined);
+  return `<dl>${availableRows.map(([name, value]) => `<div><dt>${name}</dt><dd>${escapeHtml(value ?? '')}</dd></div>`).join('')}</dl>\n`;
 }
 
-function bytesText(bytes: number): string {
+function formatBytes(bytes: number): string {
   const units = ['bytes', 'kB', 'MB', 'GB'];
-  const step = Math.min(units.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, bytes)) / 3)));
-  return `${step === 0 ? bytes : (bytes / 1000 ** step).toFixed(1)} ${units[step]}`;
+  const exponent = Math.min(units.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, bytes)) / 3)));
+  return `${exponent === 0 ? bytes : (bytes / 1000 ** exponent).toFixed(1)} ${units[exponent]}`;
 }
 
-const SIGNS: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
+const HTML_ENTITIES: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&#39;',
+};
 
 /** Text as HTML that shows it, between tags and in quotes. */
-export const escaped = (text: string): string => text.replace(/[&<>"']/g, (sign) => SIGNS[sign] as string);
+export const escapeHtml = (text: string): string =>
+  text.replace(/[&<>"']/g, (character) => HTML_ENTITIES[character] as string);
 
 // ------------------------------------------------------------------------------------------ style and script
 

@@ -1,19 +1,19 @@
 /** JSON as people read it, with numbers of 64 bits in full: `JSON.stringify` can't write those. */
-export function jsonText(value: unknown, indent = ''): string {
+export function formatJson(value: unknown, indent = ''): string {
   const inner = `${indent}  `;
   if (typeof value === 'bigint') return String(value);
   if (Array.isArray(value))
-    return between(
+    return enclose(
       '[',
-      value.map((item) => inner + jsonText(item, inner)),
+      value.map((item) => inner + formatJson(item, inner)),
       `${indent}]`,
     );
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
   const entries = Object.entries(value).map(
-    ([name, item]) => `${inner}${JSON.stringify(name)}: ${jsonText(item, inner)}`,
+    ([name, item]) => `${inner}${JSON.stringify(name)}: ${formatJson(item, inner)}`,
   );
-  return between('{', entries, `${indent}}`);
+  return enclose('{', entries, `${indent}}`);
 }
 
-const between = (start: string, items: readonly string[], end: string): string =>
+const enclose = (start: string, items: readonly string[], end: string): string =>
   items.length === 0 ? start + end.trimStart() : `${start}\n${items.join(',\n')}\n${end}`;

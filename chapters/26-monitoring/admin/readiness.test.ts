@@ -8,7 +8,7 @@ import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ense
 async function readiness({ machine, peer }: SimulatedMember): Promise<string> {
   const server = new AdminServer({
     ...{ log: machine.world.log, config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: 30_000 } },
-    ...{ administered: { server: peer?.server ?? null }, tls: null, commands: [], view: { members: async () => [] } },
+    ...{ target: { server: peer?.server ?? null }, tls: null, commands: [], view: { members: async () => [] } },
   });
   const port = await freePort();
   await server.listen(port, '127.0.0.1');

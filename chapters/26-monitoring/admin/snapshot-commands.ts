@@ -12,12 +12,12 @@ import { type Clock, type Disk, DiskError } from '#00-introduction/world.js';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import { parseSnapshotName, type SnapshotFileName, VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { parseSnapshotName, type SnapshotFileName, VERSION_DIR } from '#20-data-files/file-names.js';
 import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
 import { isPlausibleSnapshot } from '#20-data-files/snapshot-format.js';
-import type { AdminAnswer, AdminCommand, AdminRequest } from '#26-monitoring/admin/admin-command.js';
+import type { AdminCommand, AdminRequest, CommandResponse } from '#26-monitoring/admin/admin-command.js';
 import { RestoreError } from '#29-zab/member/ensemble-restore.js';
-import { UNFINISHED } from '#32-storage/snapshot-task.js';
+import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 
 type Settings = Pick<
@@ -29,57 +29,62 @@ export interface Restorable {
   /** Puts a snapshot in the place of all data. */
   restore(snapshot: SnapshotFileName): Promise<Zxid>;
   /** Why it would not, as a member of an ensemble that does not lead. */
-  readonly restoreRefusal?: string | null;
+  readonly restoreRejectionReason?: string | null;
 }
 
 export function snapshotCommands(settings: Settings, clock: Clock, restorable: Restorable): readonly AdminCommand[] {
   const { adminRateLimiterIntervalMs: intervalMs, adminSnapshotEnabled, adminRestoreEnabled } = settings;
-  const guarded =
+  const whenEnabled =
     (isEnabled: boolean, run: AdminCommand['run']): AdminCommand['run'] =>
     (server, request) => {
       if (!isEnabled) return { status: 503, error: 'This command is disabled' };
       if (settings.serializeLastProcessedZxid) return run(server, request);
       return { status: 500, error: 'This command needs serializeLastProcessedZxid.enabled=true' };
     };
-  const restore = oneAtATime(clock, intervalMs, restoreBy(restorable));
+  const restore = rateLimited(clock, intervalMs, createRestoreHandler(restorable));
   return [
     {
       names: ['snapshot', 'snap'],
       method: 'GET',
-      isGuarded: true,
-      run: guarded(adminSnapshotEnabled, oneAtATime(clock, intervalMs, takeSnapshot)),
+      requiresAuth: true,
+      run: whenEnabled(adminSnapshotEnabled, rateLimited(clock, intervalMs, takeSnapshot)),
     },
     {
       names: ['restore', 'rest'],
       method: 'POST',
-      isGuarded: true,
-      run: guarded(adminRestoreEnabled, (server, request) =>
-        restorable.restoreRefusal ? { status: 409, error: restorable.restoreRefusal } : restore(server, request),
+      requiresAuth: true,
+      run: whenEnabled(adminRestoreEnabled, (server, request) =>
+        restorable.restoreRejectionReason
+          ? { status: 409, error: restorable.restoreRejectionReason }
+          : restore(server, request),
       ),
     },
   ];
 }
 
 /** Who asks too often is told so, and also who asks while another one is still served. */
-function oneAtATime(clock: Clock, intervalMs: number, run: AdminCommand['run']): AdminCommand['run'] {
-  let nextMs = Number.NEGATIVE_INFINITY;
-  let isUnderWay = false;
+function rateLimited(clock: Clock, intervalMs: number, run: AdminCommand['run']): AdminCommand['run'] {
+  let nextAllowedMs = Number.NEGATIVE_INFINITY;
+  let isInFlight = false;
   return async (server, request) => {
     const nowMs = clock.monotonicMs();
-    if (isUnderWay || nowMs < nextMs)
+    if (isInFlight || nowMs < nextAllowedMs)
       return { status: 429, error: 'This command was used a moment ago; try again later' };
-    nextMs = nowMs + intervalMs;
-    isUnderWay = true;
+    nextAllowedMs = nowMs + intervalMs;
+    isInFlight = true;
     try {
       return await run(server, request);
     } finally {
-      isUnderWay = false;
+      isInFlight = false;
     }
   };
 }
 
-async function takeSnapshot({ database, world }: ZooKeeperServer, { parameters }: AdminRequest): Promise<AdminAnswer> {
-  const file = await world.disk.openAsync(await database.takeSnapshotInTurn(), 'read');
+async function takeSnapshot(
+  { database, world }: ZooKeeperServer,
+  { parameters }: AdminRequest,
+): Promise<CommandResponse> {
+  const file = await world.disk.openAsync(await database.takePointInTimeSnapshot(), 'read');
   const last = parseSnapshotName(file.path.slice(file.path.lastIndexOf('/') + 1))?.zxid ?? 0n;
   const headers = { last_zxid: `0x${hex(last)}`, snapshot_size: String(file.sizeBytes()) };
   if ((parameters.get('streaming') ?? 'true').toLowerCase() === 'true') return { headers, file };
@@ -87,15 +92,15 @@ async function takeSnapshot({ database, world }: ZooKeeperServer, { parameters }
   return { headers };
 }
 
-const restoreBy =
+const createRestoreHandler =
   (restorable: Restorable): AdminCommand['run'] =>
   async ({ world, config }, { body }) => {
     const { disk, log } = world;
-    const name = `${UNFINISHED}restore`;
-    const path = `${config.dataDir}/${VERSION_FOLDER}/${name}`;
+    const name = `${UNFINISHED_PREFIX}restore`;
+    const path = `${config.dataDir}/${VERSION_DIR}/${name}`;
     try {
-      await save(disk, path, body);
-      const compression = await packedBy(disk, path);
+      await saveUpload(disk, path, body);
+      const compression = await detectCompression(disk, path);
       if (compression === undefined) return { status: 500, error: `What was sent is no whole snapshot; ${UNCHANGED}` };
       const last = await restorable.restore({ name, zxid: zxid(0n), compression });
       log.info(`a snapshot that somebody has sent has taken the place of all data, from transaction 0x${hex(last)} on`);
@@ -103,26 +108,26 @@ const restoreBy =
     } catch (error) {
       if (!(error instanceof RecoveryError || error instanceof RestoreError || error instanceof DiskError)) throw error;
       log.warn('a snapshot that somebody has sent could not be restored', error);
-      const isDamaged = error instanceof RecoveryError;
-      return { status: 500, error: isDamaged ? `The snapshot is damaged; ${UNCHANGED}` : error.message };
+      const isCorrupt = error instanceof RecoveryError;
+      return { status: 500, error: isCorrupt ? `The snapshot is damaged; ${UNCHANGED}` : error.message };
     } finally {
-      await disk.removeAsync(path).catch(unlessMissing);
+      await disk.removeAsync(path).catch(ignoreMissingFile);
     }
   };
 
 const UNCHANGED = 'nothing has changed';
 
-function unlessMissing(error: unknown): void {
+function ignoreMissingFile(error: unknown): void {
   if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
 }
 
-async function save(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
+async function saveUpload(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
   const file = await disk.openAsync(path, 'create');
   try {
-    let at = 0;
-    for await (const piece of body) {
-      await file.write(piece, at);
-      at += piece.length;
+    let offset = 0;
+    for await (const chunk of body) {
+      await file.write(chunk, offset);
+      offset += chunk.length;
     }
   } finally {
     file.close();
@@ -130,12 +135,12 @@ async function save(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): 
 }
 
 /** A server that packs its snapshots hands them out like that. */
-async function packedBy(disk: Disk, path: string): Promise<SnapshotFileName['compression'] | undefined> {
+async function detectCompression(disk: Disk, path: string): Promise<SnapshotFileName['compression'] | undefined> {
   const file = await disk.openAsync(path, 'read');
   try {
-    const ends = new PrefetchedFile(file);
-    await ends.prefetch(1);
-    return (['gz', 'snappy', 'none'] as const).find((compression) => isPlausibleSnapshot(ends, compression));
+    const prefetched = new PrefetchedFile(file);
+    await prefetched.prefetch(1);
+    return (['gz', 'snappy', 'none'] as const).find((compression) => isPlausibleSnapshot(prefetched, compression));
   } finally {
     file.close();
   }

@@ -9,28 +9,35 @@ import { hex, NO_SESSION } from '#06-network-protocol/ids.js';
 import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
-import { type AdminAnswer, type AdminCommand, command, type Fields } from '#26-monitoring/admin/admin-command.js';
-import { type ProcessView, resetConnections, resetServer } from '#26-monitoring/four-letter-words/command-table.js';
+import { type AdminCommand, type CommandResponse, command, type Fields } from '#26-monitoring/admin/admin-command.js';
+import {
+  type ProcessView,
+  resetConnectionStats,
+  resetServerStats,
+} from '#26-monitoring/four-letter-words/command-table.js';
 import { interestOps, operationName } from '#26-monitoring/four-letter-words/connection-commands.js';
-import { directorySizes, folders } from '#26-monitoring/four-letter-words/server-commands.js';
+import { dataDirs, directorySizes } from '#26-monitoring/four-letter-words/server-commands.js';
 import { watches } from '#26-monitoring/four-letter-words/watch-commands.js';
-import { type Measured, memberMetrics, metrics } from '#26-monitoring/metrics.js';
-import { addressText } from '#runtime/network-error.js';
+import { type MetricsSource, memberMetrics, metrics } from '#26-monitoring/metrics.js';
+import { formatAddress } from '#runtime/network-error.js';
 
-const SHOWS_PASSWORDS =
+const EXPOSES_PASSWORDS_ERROR =
   'This would show passwords to whoever asks: the command configuration has settings without them';
-const NO_TRACES = 'The log of this server has no traces to choose from: the mask stays 0';
+const NO_TRACING_ERROR = 'The log of this server has no traces to choose from: the mask stays 0';
 
-export function stateCommands(process: ProcessView, measured: Measured): readonly AdminCommand[] {
+export function stateCommands(process: ProcessView, source: MetricsSource): readonly AdminCommand[] {
   return [
     command(['ruok'], () => ({})),
     command(['is_read_only', 'isro'], ({ isReadOnly }) => ({ read_only: isReadOnly })),
     command(['server_stats', 'srvr'], serverStats),
-    command(['stats', 'stat'], async (server) => ({ ...(await serverStats(server)), ...connections(server, briefly) })),
-    command(['connections', 'cons'], (server) => connections(server, inFull)),
+    command(['stats', 'stat'], async (server) => ({
+      ...(await serverStats(server)),
+      ...connections(server, briefConnectionFields),
+    })),
+    command(['connections', 'cons'], (server) => connections(server, fullConnectionFields)),
     command(['configuration', 'conf', 'config'], configuration),
-    always(['monitor', 'mntr'], () => ({ fields: monitor(measured, process) })),
-    always(['environment', 'env', 'envi'], () => ({
+    alwaysAvailable(['monitor', 'mntr'], () => ({ fields: monitor(source, process) })),
+    alwaysAvailable(['environment', 'env', 'envi'], () => ({
       fields: { 'zookeeper.version': FULL_VERSION, ...Object.fromEntries(process.environment?.() ?? []) },
     })),
     command(['dirs'], async (server) => {
@@ -52,42 +59,42 @@ export function stateCommands(process: ProcessView, measured: Measured): readonl
       num_total_watches: data.watchCount,
     })),
     command(['watches', 'wchc'], (server) => ({
-      session_id_to_watched_paths: grouped([...watches(server)].map(([path, session]) => [String(session), path])),
+      session_id_to_watched_paths: groupByKey([...watches(server)].map(([path, session]) => [String(session), path])),
     })),
-    command(['watches_by_path', 'wchp'], (server) => ({ path_to_session_ids: grouped([...watches(server)]) })),
+    command(['watches_by_path', 'wchp'], (server) => ({ path_to_session_ids: groupByKey([...watches(server)]) })),
     command(['connection_stat_reset', 'crst'], (server) => {
-      resetConnections(server);
+      resetConnectionStats(server);
       return {};
     }),
     command(['stat_reset', 'srst'], (server) => {
-      resetServer(server);
+      resetServerStats(server);
       return {};
     }),
-    always(['get_trace_mask', 'gtmk'], () => ({ fields: { tracemask: 0 } })),
-    always(['set_trace_mask', 'stmk'], () => ({ error: NO_TRACES })),
-    always(['initial_configuration', 'icfg'], () => ({ error: SHOWS_PASSWORDS })),
-    always(['system_properties', 'sysp'], () => ({ error: SHOWS_PASSWORDS })),
+    alwaysAvailable(['get_trace_mask', 'gtmk'], () => ({ fields: { tracemask: 0 } })),
+    alwaysAvailable(['set_trace_mask', 'stmk'], () => ({ error: NO_TRACING_ERROR })),
+    alwaysAvailable(['initial_configuration', 'icfg'], () => ({ error: EXPOSES_PASSWORDS_ERROR })),
+    alwaysAvailable(['system_properties', 'sysp'], () => ({ error: EXPOSES_PASSWORDS_ERROR })),
   ];
 }
 
 /** One that a member without a leader answers, too. */
-const always = (names: AdminCommand['names'], run: () => AdminAnswer): AdminCommand => ({
+const alwaysAvailable = (names: AdminCommand['names'], run: () => CommandResponse): AdminCommand => ({
   names,
   method: 'GET',
   run,
-  withoutServer: run,
+  runWhenNotServing: run,
 });
 
-function monitor({ server, metrics: ofMember }: Measured, process: ProcessView): Fields {
-  const ofProcess = process.metrics?.();
+function monitor({ server, metrics: peerMetrics }: MetricsSource, process: ProcessView): Fields {
+  const processMetrics = process.metrics?.();
   const all = server
-    ? [['server_state', server.mode] as const, ...(server.report?.metrics ?? []), ...metrics(server, ofProcess)]
-    : [...(ofProcess ?? []), ...(ofMember ? memberMetrics(ofMember) : [])];
-  return { version: FULL_VERSION, ...Object.fromEntries(all.map(asNumber)) };
+    ? [['server_state', server.mode] as const, ...(server.report?.metrics ?? []), ...metrics(server, processMetrics)]
+    : [...(processMetrics ?? []), ...(peerMetrics ? memberMetrics(peerMetrics) : [])];
+  return { version: FULL_VERSION, ...Object.fromEntries(all.map(toNumericEntry)) };
 }
 
 /** Some are written with a decimal point, for those who read texts. */
-const asNumber = ([name, value]: readonly [string, string | number]): [string, string | number] => [
+const toNumericEntry = ([name, value]: readonly [string, string | number]): [string, string | number] => [
   name,
   typeof value === 'string' && value.trim() !== '' && !Number.isNaN(Number(value)) ? Number(value) : value,
 ];
@@ -131,9 +138,9 @@ const proposalStats = ({ report }: MonitoredServer): Fields => ({
 
 /** What is not known is -1, in hex as well. */
 async function lastSnapshot({ config, world }: MonitoredServer, process: ProcessView): Promise<Fields> {
-  const { data } = folders(config);
+  const { data } = dataDirs(config);
   const [newest] = sortSnapshotNames(await world.disk.listAsync(data));
-  const writtenMs = newest && (await process.writtenMs?.(`${data}/${newest.name}`));
+  const writtenMs = newest && (await process.modifiedMs?.(`${data}/${newest.name}`));
   return {
     zxid: newest ? hex(newest.zxid) : 'ffffffffffffffff',
     timestamp: writtenMs === undefined ? -1 : Math.floor(writtenMs / 1000),
@@ -141,7 +148,7 @@ async function lastSnapshot({ config, world }: MonitoredServer, process: Process
 }
 
 function configuration({ config, clientPort, mode, serverId }: MonitoredServer): Fields {
-  const { data, log } = folders(config);
+  const { data, log } = dataDirs(config);
   return {
     client_port: clientPort,
     data_dir: data,
@@ -165,18 +172,18 @@ function connections(server: MonitoredServer, describe: (connection: MonitoredCo
   };
 }
 
-const briefly = (connection: MonitoredConnection): Fields => ({
-  remote_socket_address: addressText(connection.remote),
+const briefConnectionFields = (connection: MonitoredConnection): Fields => ({
+  remote_socket_address: formatAddress(connection.remote),
   interest_ops: interestOps(connection),
   outstanding_requests: connection.outstanding,
   packets_received: connection.packetsReceived,
   packets_sent: connection.packetsSent,
 });
 
-function inFull(connection: MonitoredConnection): Fields {
+function fullConnectionFields(connection: MonitoredConnection): Fields {
   const { session, latencies } = connection;
   return {
-    ...briefly(connection),
+    ...briefConnectionFields(connection),
     session_id: session?.id ?? NO_SESSION,
     last_operation: operationName(connection.lastOpcode),
     established: Math.floor(connection.establishedMs),
@@ -201,7 +208,7 @@ function dump({ sessions, tree, world: { clock } }: MonitoredServer): Fields {
   };
 }
 
-function grouped(pairs: readonly (readonly [group: string, member: unknown])[]): Fields {
+function groupByKey(pairs: readonly (readonly [group: string, member: unknown])[]): Fields {
   const groups = new Map<string, unknown[]>();
   for (const [group, member] of pairs) {
     const members = groups.get(group);

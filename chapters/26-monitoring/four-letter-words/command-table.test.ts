@@ -6,26 +6,26 @@ import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import {
   type FourLetterWord,
-  fourLetterAnswer,
   type MonitoredConnection,
   type MonitoredServer,
+  runFourLetterWord,
 } from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { SessionTracker } from '#11-session-buckets/session-tracker.js';
 import { Latencies } from '#12-request-processors/stats/latencies.js';
 import { ServerStats } from '#12-request-processors/stats/server-stats.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { Summary } from '#runtime/summary.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { connectRaw } from '#testing/clients/raw-connection.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
 import { createNode } from '#testing/clients/requests.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
@@ -44,14 +44,14 @@ function monitored(shown: Partial<MonitoredServer> = {}): MonitoredServer {
     startedMs: 0,
     stats: new ServerStats(),
     connections: [],
-    connectionThrottle: { dropChance: 0 },
+    connectionThrottle: { dropProbability: 0 },
     outstanding: 0,
     database: {
       commitTimes: new Summary(),
       commitSizes: new Summary(),
       snapshotTimes: new Summary(),
-      startTimes: new Summary(),
-      startTxns: new Summary(),
+      loadTimes: new Summary(),
+      replayedTxns: new Summary(),
       digestMismatches: 0,
     },
     tree: DataTree.fresh({ extendedTypes: false }),
@@ -65,8 +65,8 @@ function monitored(shown: Partial<MonitoredServer> = {}): MonitoredServer {
 /** Of requests that took so long, whose replies left together. */
 function statsOf(...latenciesMs: number[]): ServerStats {
   const stats = new ServerStats();
-  for (const latencyMs of latenciesMs) stats.readLatencies.answered(100 - latencyMs);
-  stats.repliesLeft({ monotonicMs: () => 100 });
+  for (const latencyMs of latenciesMs) stats.readLatencies.onReplyWritten(100 - latencyMs);
+  stats.onRepliesFlushed({ monotonicMs: () => 100 });
   return stats;
 }
 
@@ -79,7 +79,7 @@ function connection(shown: Partial<MonitoredConnection> = {}): MonitoredConnecti
     packetsReceived: 5,
     packetsSent: 4,
     outstanding: 1,
-    isRead: true,
+    isReading: true,
     hasUnsentBytes: false,
     lastOpcode: null,
     lastXid: null,
@@ -92,7 +92,7 @@ function connection(shown: Partial<MonitoredConnection> = {}): MonitoredConnecti
 }
 
 const answer = (word: string, shown?: Partial<MonitoredServer>, allowed: readonly string[] = ['*']) =>
-  fourLetterAnswer(fourLetterWords(), allowed, word, monitored(shown));
+  runFourLetterWord(createFourLetterWords(), allowed, word, monitored(shown));
 
 describe('the answer to a word', () => {
   test('needs the word in the whitelist, or a star there', () => {
@@ -111,9 +111,9 @@ describe('the answer to a word', () => {
 
   test('may come from a table with more words', () => {
     const mode: FourLetterWord = (server) => server?.mode ?? 'none';
-    const words = new Map([...fourLetterWords(), ['mode', mode]]);
-    expect(fourLetterAnswer(words, ['mode'], 'mode', monitored())).toBe('standalone');
-    expect(fourLetterAnswer(words, ['mode'], 'mode', null)).toBe('none');
+    const words = new Map([...createFourLetterWords(), ['mode', mode]]);
+    expect(runFourLetterWord(words, ['mode'], 'mode', monitored())).toBe('standalone');
+    expect(runFourLetterWord(words, ['mode'], 'mode', null)).toBe('none');
   });
 
   test('srvr shows numbers, those of latency rounded away from its mean', () => {
@@ -141,7 +141,7 @@ describe('the answer to a word', () => {
       .replace('Connections: 0', 'Connections: 3') as string;
     const connections = [
       connection(),
-      connection({ remote: { host: '10.0.0.2', port: 2000 }, isRead: false }),
+      connection({ remote: { host: '10.0.0.2', port: 2000 }, isReading: false }),
       connection({ remote: { host: '::1', port: 3000 }, hasUnsentBytes: true }),
     ];
     expect(answer('stat', { connections })).toBe(
@@ -181,8 +181,8 @@ describe('the answer to a word', () => {
   });
 
   test('of a server that serves nobody is that, but for the few words that need no server', () => {
-    const words = fourLetterWords();
-    const answers = [...words.keys()].map((word) => [word, fourLetterAnswer(words, ['*'], word, null)]);
+    const words = createFourLetterWords();
+    const answers = [...words.keys()].map((word) => [word, runFourLetterWord(words, ['*'], word, null)]);
     const others = answers.filter(([, text]) => text !== 'This ZooKeeper instance is not currently serving requests\n');
     expect(others).toEqual([
       ['ruok', 'imok'],
@@ -199,7 +199,7 @@ describe('the answer to a word', () => {
       ['host.name', 'here'],
       ['user.dir', '/srv/a=b'],
     ]);
-    expect(fourLetterAnswer(fourLetterWords({ environment: () => environment }), ['*'], 'envi', null)).toBe(
+    expect(runFourLetterWord(createFourLetterWords({ environment: () => environment }), ['*'], 'envi', null)).toBe(
       `Environment:\nzookeeper.version=${FULL_VERSION}\nhost.name=here\nuser.dir=/srv/a=b\n`,
     );
   });
@@ -209,17 +209,17 @@ describe('the answer to a word', () => {
 const withoutInterest = (line: string) => line.replace(/\[\d\]/, '');
 
 describeServers('a word on a connection', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   /** Everything that comes back until the server closes the connection. */
   async function answerTo(bytes: string | Buffer): Promise<string> {
     using connection = await connectRaw(running.port);
     connection.sendBytes(Buffer.from(bytes));
-    return (await connection.receiveRest()).toString();
+    return (await connection.receiveRemaining()).toString();
   }
 
   /** Other words are answered: by then the server has read what was sent before. */
-  const untilRead = () => fourLetterWord(running.port, 'ruok');
+  const untilRead = () => sendFourLetterWord(running.port, 'ruok');
 
   test('is answered, and the connection closed', async () => {
     expect(await answerTo('ruok')).toBe('imok');
@@ -239,7 +239,7 @@ describeServers('a word on a connection', (server) => {
       connection.sendBytes(Buffer.from(piece));
       await untilRead();
     }
-    expect((await connection.receiveRest()).toString()).toBe('imok');
+    expect((await connection.receiveRemaining()).toString()).toBe('imok');
   });
 
   test('that there is not closes the connection without an answer', async () => {
@@ -253,7 +253,7 @@ describeServers('a word on a connection', (server) => {
   test('is no word after the handshake: it is the length of a frame that nobody sends', async () => {
     using session = await openSession(running.port);
     session.connection.sendBytes(Buffer.from('ruok'));
-    expect((await session.connection.receiveRest()).toString()).toBe('');
+    expect((await session.connection.receiveRemaining()).toString()).toBe('');
     proves('FR-01', 'FR-02');
   });
 
@@ -274,7 +274,7 @@ describeServers('a word on a connection', (server) => {
     };
     // Apache's counts a reply after it has sent it: it may be asked before it has counted the last one.
     await expect
-      .poll(async () => (await connections()).map(withoutInterest), { timeout: GUARD_MS })
+      .poll(async () => (await connections()).map(withoutInterest), { timeout: HANG_TIMEOUT_MS })
       .toEqual([' /client(queued=0,recved=1,sent=0)', ' /client(queued=0,recved=3,sent=3)']);
     if (server.name === 'zoowalk')
       expect((await connections()).map((line) => line.slice(0, 11))).toEqual([' /client[0]', ' /client[1]']);
@@ -283,13 +283,13 @@ describeServers('a word on a connection', (server) => {
 });
 
 describeServers('the whitelist', (server) => {
-  const running = startedOnce(server, { config: { '4lw.commands.whitelist': 'ruok, envi' } });
+  const running = useSharedServer(server, { config: { '4lw.commands.whitelist': 'ruok, envi' } });
 
   test('lets its words pass, and srvr always', async () => {
-    expect(await fourLetterWord(running.port, 'ruok')).toBe('imok');
-    expect(await fourLetterWord(running.port, 'envi')).toMatch(/^Environment:\n/);
-    expect(await fourLetterWord(running.port, 'srvr')).toMatch(/^Zookeeper version: /);
-    expect(await fourLetterWord(running.port, 'stat')).toBe(
+    expect(await sendFourLetterWord(running.port, 'ruok')).toBe('imok');
+    expect(await sendFourLetterWord(running.port, 'envi')).toMatch(/^Environment:\n/);
+    expect(await sendFourLetterWord(running.port, 'srvr')).toMatch(/^Zookeeper version: /);
+    expect(await sendFourLetterWord(running.port, 'stat')).toBe(
       'stat is not executed because it is not in the whitelist.\n',
     );
     proves('CF-20');
@@ -312,10 +312,10 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
     await createNode(session, '/same');
     // Apache's server counts a reply only after it has sent it.
     await eventually('both replies are counted', async () =>
-      (await fourLetterWord(running.port, 'stat')).includes('sent=2)'),
+      (await sendFourLetterWord(running.port, 'stat')).includes('sent=2)'),
     );
     const answers: Partial<Answers> = {};
-    for (const word of words) answers[word] = await fourLetterWord(running.port, word);
+    for (const word of words) answers[word] = await sendFourLetterWord(running.port, word);
     return answers as Answers;
   }
 

@@ -4,18 +4,27 @@
  * @apache server.command.CommandExecutor
  */
 import type {
+  FourLetterResponse,
   FourLetterWord,
   FourLetterWords,
   MonitoredServer,
-  WordAnswer,
 } from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { connections } from '#26-monitoring/four-letter-words/connection-commands.js';
-import { dump } from '#26-monitoring/four-letter-words/dump-command.js';
-import { configuration, digests, folderSizes, serverText } from '#26-monitoring/four-letter-words/server-commands.js';
-import { watchesByPath, watchesBySession, watchSummary } from '#26-monitoring/four-letter-words/watch-commands.js';
+import { formatDump } from '#26-monitoring/four-letter-words/dump-command.js';
+import {
+  formatConfiguration,
+  formatDigests,
+  formatDirectorySizes,
+  formatServerStats,
+} from '#26-monitoring/four-letter-words/server-commands.js';
+import {
+  formatWatchesByPath,
+  formatWatchesBySession,
+  formatWatchSummary,
+} from '#26-monitoring/four-letter-words/watch-commands.js';
 import { metrics } from '#26-monitoring/metrics.js';
-import { lines } from '#26-monitoring/text-format.js';
+import { joinLines } from '#26-monitoring/text-format.js';
 
 /** What the words say of the process and its machine; each is asked anew every time. */
 export interface ProcessView {
@@ -24,27 +33,27 @@ export interface ProcessView {
   /** Names and values for `mntr`. */
   readonly metrics?: () => ReadonlyMap<string, number>;
   /** When a file was last written to, if it is there: the disk of a world keeps no times. */
-  readonly writtenMs?: (path: string) => Promise<number | undefined>;
+  readonly modifiedMs?: (path: string) => Promise<number | undefined>;
 }
 
-export function fourLetterWords(process: ProcessView = {}): FourLetterWords {
+export function createFourLetterWords(process: ProcessView = {}): FourLetterWords {
   return new Map<string, FourLetterWord>([
     ['ruok', () => 'imok'],
-    ['srvr', whenServing((server) => serverText(server))],
-    ['stat', whenServing((server) => serverText(server, { withClients: true }))],
-    ['conf', whenServing(configuration)],
+    ['srvr', whenServing((server) => formatServerStats(server))],
+    ['stat', whenServing((server) => formatServerStats(server, { withClients: true }))],
+    ['conf', whenServing(formatConfiguration)],
     ['cons', whenServing(connections)],
-    ['crst', whenServing(resetConnections)],
-    ['srst', whenServing(resetServer)],
-    ['dirs', whenServing(folderSizes)],
-    ['dump', whenServing(dump)],
+    ['crst', whenServing(resetConnectionStats)],
+    ['srst', whenServing(resetServerStats)],
+    ['dirs', whenServing(formatDirectorySizes)],
+    ['dump', whenServing(formatDump)],
     ['envi', () => environment(process)],
-    ['hash', whenServing(digests)],
+    ['hash', whenServing(formatDigests)],
     ['isro', (server) => (server === null ? 'null' : server.isReadOnly ? 'ro' : 'rw')],
-    ['mntr', whenServing((server) => monitor(server, process))],
-    ['wchs', whenServing(watchSummary)],
-    ['wchp', whenServing(watchesByPath)],
-    ['wchc', whenServing(watchesBySession)],
+    ['mntr', whenServing((server) => formatMntr(server, process))],
+    ['wchs', whenServing(formatWatchSummary)],
+    ['wchp', whenServing(formatWatchesByPath)],
+    ['wchc', whenServing(formatWatchesBySession)],
     // The mask says what is traced in the log. Here nothing is, and nobody can change that.
     ['gtmk', () => '0'],
     ['stmk', () => '0'],
@@ -52,32 +61,33 @@ export function fourLetterWords(process: ProcessView = {}): FourLetterWords {
 }
 
 /** A member of an ensemble that has no leader yet has nothing to say to most words. */
-function whenServing(answer: (server: MonitoredServer) => WordAnswer): FourLetterWord {
-  return (server) => (server === null ? 'This ZooKeeper instance is not currently serving requests\n' : answer(server));
+function whenServing(handler: (server: MonitoredServer) => FourLetterResponse): FourLetterWord {
+  return (server) =>
+    server === null ? 'This ZooKeeper instance is not currently serving requests\n' : handler(server);
 }
 
 function environment({ environment: entries }: ProcessView): string {
   const all = [['zookeeper.version', FULL_VERSION], ...(entries?.() ?? [])];
-  return lines('Environment:', ...all.map(([name, value]) => `${name}=${value}`));
+  return joinLines('Environment:', ...all.map(([name, value]) => `${name}=${value}`));
 }
 
 /** The best known come first: collectd reads 4096 bytes, and no more. */
-function monitor(server: MonitoredServer, process: ProcessView): string {
+function formatMntr(server: MonitoredServer, process: ProcessView): string {
   const all = [
     ['version', FULL_VERSION],
     ['server_state', server.mode],
     ...(server.report?.metrics ?? []),
     ...metrics(server, process.metrics?.()),
   ];
-  return lines(...all.map(([name, value]) => `zk_${name}\t${value}`));
+  return joinLines(...all.map(([name, value]) => `zk_${name}\t${value}`));
 }
 
-export function resetConnections(server: MonitoredServer): string {
+export function resetConnectionStats(server: MonitoredServer): string {
   for (const connection of server.connections) connection.resetStats();
   return 'Connection stats reset.\n';
 }
 
-export function resetServer({ stats, database }: MonitoredServer): string {
+export function resetServerStats({ stats, database }: MonitoredServer): string {
   stats.reset();
   for (const summary of [database.commitTimes, database.commitSizes, database.snapshotTimes]) summary.reset();
   return 'Server stats reset.\n';

@@ -8,32 +8,32 @@ import { hex } from '#06-network-protocol/ids.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { lines } from '#26-monitoring/text-format.js';
-import { addressText } from '#runtime/network-error.js';
+import { joinLines } from '#26-monitoring/text-format.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 export function connections({ connections: all }: MonitoredServer): string {
   const texts = all.map((connection) => {
     const { session } = connection;
-    return ` ${start(connection)}${session === null ? '' : `,${sessionPart(connection, session)}`})`;
+    return ` ${formatConnectionPrefix(connection)}${session === null ? '' : `,${formatSessionInfo(connection, session)}`})`;
   });
-  return lines(...texts, '');
+  return joinLines(...texts, '');
 }
 
-export function briefConnections({ connections: all }: MonitoredServer): string {
-  return lines(...all.map((connection) => ` ${start(connection)})`), '');
+export function formatBriefConnections({ connections: all }: MonitoredServer): string {
+  return joinLines(...all.map((connection) => ` ${formatConnectionPrefix(connection)})`), '');
 }
 
-function start(connection: MonitoredConnection): string {
+function formatConnectionPrefix(connection: MonitoredConnection): string {
   const { remote, outstanding, packetsReceived, packetsSent } = connection;
   const counts = `queued=${outstanding},recved=${packetsReceived},sent=${packetsSent}`;
-  return `/${addressText(remote)}[${interestOps(connection)}](${counts}`;
+  return `/${formatAddress(remote)}[${interestOps(connection)}](${counts}`;
 }
 
 /** What a selector of Java waits for: 1 is bytes to read, 4 is room to write. */
-export const interestOps = ({ isRead, hasUnsentBytes }: MonitoredConnection): number =>
-  (isRead ? 1 : 0) | (hasUnsentBytes ? 4 : 0);
+export const interestOps = ({ isReading, hasUnsentBytes }: MonitoredConnection): number =>
+  (isReading ? 1 : 0) | (hasUnsentBytes ? 4 : 0);
 
-function sessionPart(connection: MonitoredConnection, { id, timeoutMs }: Session): string {
+function formatSessionInfo(connection: MonitoredConnection, { id, timeoutMs }: Session): string {
   const { lastOpcode, lastXid, lastZxid, latencies } = connection;
   return [
     `sid=0x${hex(id)}`,
@@ -56,10 +56,10 @@ function sessionPart(connection: MonitoredConnection, { id, timeoutMs }: Session
  */
 export function operationName(opcode: number | null): string {
   if (opcode === null) return 'NA';
-  return otherNames.get(opcode) ?? opCodeName(opcode).slice(0, 4).toUpperCase();
+  return IRREGULAR_OPERATION_NAMES.get(opcode) ?? opCodeName(opcode).slice(0, 4).toUpperCase();
 }
 
-const otherNames: ReadonlyMap<number, string> = new Map([
+const IRREGULAR_OPERATION_NAMES: ReadonlyMap<number, string> = new Map([
   [OpCode.error, 'NA'],
   [OpCode.createSession, 'SESS'],
   [OpCode.multiRead, 'MLTR'],

@@ -3,18 +3,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
 import { createNode } from '#testing/clients/requests.js';
-import { describeServers, describeWithPeers, startedOnce } from '#testing/harness/describe-servers.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { collectdBinary, collectdPlugins, peers } from '#testing/peers/peers.node.js';
-import { spawnTied } from '#testing/processes/child-process.node.js';
+import { spawnManaged } from '#testing/processes/child-process.node.js';
 
 describeServers('what others read', (server) => {
-  const running = startedOnce(server);
+  const running = useSharedServer(server);
 
   test('srvr, as go-zookeeper and Metricbeat take it apart', async () => {
-    const text = await fourLetterWord(running.port, 'srvr');
+    const text = await sendFourLetterWord(running.port, 'srvr');
     // Debian's package has `${mvngit.commit.id}` where Apache's own builds have a number.
     expect(text.replace(/\$\{[a-z.]+\}/, '0')).toMatch(
       /^Zookeeper version: [A-Za-z0-9.-]+, built on \d{4}-\d\d-\d\d \d\d:\d\d [A-Z]{3}\nLatency min\/avg\/max: \d+\/[0-9.]+\/\d+\nReceived: \d+\nSent: \d+\nConnections: \d+\nOutstanding: \d+\nZxid: 0x[0-9a-f]+\nMode: \w+\nNode count: \d+\n$/,
@@ -22,7 +22,7 @@ describeServers('what others read', (server) => {
   });
 
   test('each line of mntr, as Telegraf takes it apart, and all that Metricbeat must have', async () => {
-    const lines = (await fourLetterWord(running.port, 'mntr\n')).trimEnd().split('\n');
+    const lines = (await sendFourLetterWord(running.port, 'mntr\n')).trimEnd().split('\n');
     const names = lines.map((line) => /^(zk_\w+)\s+[\w.-]+/.exec(line)?.[1]);
     expect(names).not.toContain(undefined);
     const latency = ['zk_avg_latency', 'zk_min_latency', 'zk_max_latency'];
@@ -40,7 +40,7 @@ describeServers('what others read', (server) => {
       const folder = mkdtempSync(join(tmpdir(), 'zoowalk-collectd-'));
       const configFile = join(folder, 'collectd.conf');
       writeFileSync(configFile, collectdConfig(folder, running.port));
-      const collectd = spawnTied(collectdBinary, ['-f', '-C', configFile], { stdio: ['ignore', 'ignore', 'pipe'] });
+      const collectd = spawnManaged(collectdBinary, ['-f', '-C', configFile], { stdio: ['ignore', 'ignore', 'pipe'] });
       const seen = new Map<string, number>();
       try {
         let text = '';

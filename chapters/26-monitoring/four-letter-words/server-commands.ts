@@ -4,23 +4,23 @@ import { hex } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { briefConnections } from '#26-monitoring/four-letter-words/connection-commands.js';
-import { fraction, lines } from '#26-monitoring/text-format.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { formatBriefConnections } from '#26-monitoring/four-letter-words/connection-commands.js';
+import { formatDecimal, joinLines } from '#26-monitoring/text-format.js';
 
 /**
  * `srvr`, and `stat` with a line for each client.
  * @apache server.command.StatCommand
  */
-export function serverText(server: MonitoredServer, { withClients = false } = {}): string {
+export function formatServerStats(server: MonitoredServer, { withClients = false } = {}): string {
   const { stats, connections, outstanding, tree, mode, report } = server;
   const { min, average, max } = stats.latencies;
   return (
-    lines(`Zookeeper version: ${FULL_VERSION}`) +
-    (server.isReadOnly ? lines('READ-ONLY mode; serving only read-only clients') : '') +
-    (withClients ? `Clients:\n${briefConnections(server)}` : '') +
-    lines(
-      `Latency min/avg/max: ${Math.floor(min)}/${fraction(average)}/${Math.ceil(max)}`,
+    joinLines(`Zookeeper version: ${FULL_VERSION}`) +
+    (server.isReadOnly ? joinLines('READ-ONLY mode; serving only read-only clients') : '') +
+    (withClients ? `Clients:\n${formatBriefConnections(server)}` : '') +
+    joinLines(
+      `Latency min/avg/max: ${Math.floor(min)}/${formatDecimal(average)}/${Math.ceil(max)}`,
       `Received: ${stats.packetsReceived}`,
       `Sent: ${stats.packetsSent}`,
       `Connections: ${connections.length}`,
@@ -34,13 +34,13 @@ export function serverText(server: MonitoredServer, { withClients = false } = {}
 }
 
 /** @apache server.ZooKeeperServer#dumpConf */
-export async function configuration(server: MonitoredServer): Promise<string> {
+export async function formatConfiguration(server: MonitoredServer): Promise<string> {
   const { config, clientPort, secureClientPort, mode, report } = server;
-  const { data, log } = folders(config);
+  const { data, log } = dataDirs(config);
   const { dataBytes, logBytes } = await directorySizes(server);
   // Alone it has no number, though its sessions do as if it were 1.
   const serverId = mode === 'standalone' ? 0 : server.serverId;
-  return lines(
+  return joinLines(
     `clientPort=${clientPort}`,
     `secureClientPort=${secureClientPort}`,
     `dataDir=${data}`,
@@ -58,37 +58,37 @@ export async function configuration(server: MonitoredServer): Promise<string> {
 }
 
 /** @apache server.command.DirsCommand */
-export async function folderSizes(server: MonitoredServer): Promise<string> {
+export async function formatDirectorySizes(server: MonitoredServer): Promise<string> {
   const { dataBytes, logBytes } = await directorySizes(server);
-  return lines(`datadir_size: ${dataBytes}`, `logdir_size: ${logBytes}`);
+  return joinLines(`datadir_size: ${dataBytes}`, `logdir_size: ${logBytes}`);
 }
 
 /**
  * The digests of the tree after every 128th transaction, to find out when two servers parted.
  * @apache server.command.DigestCommand
  */
-export function digests({ tree }: MonitoredServer): string {
+export function formatDigests({ tree }: MonitoredServer): string {
   const history = tree.digest?.history ?? [];
-  return lines(...history.map(({ zxid, digest }) => `${hex(zxid)}: ${BigInt.asIntN(64, digest)}`));
+  return joinLines(...history.map(({ zxid, digest }) => `${hex(zxid)}: ${BigInt.asIntN(64, digest)}`));
 }
 
-export const folders = ({ dataDir, dataLogDir }: ServerConfig) => ({
-  data: `${dataDir}/${VERSION_FOLDER}`,
-  log: `${dataLogDir}/${VERSION_FOLDER}`,
+export const dataDirs = ({ dataDir, dataLogDir }: ServerConfig) => ({
+  data: `${dataDir}/${VERSION_DIR}`,
+  log: `${dataLogDir}/${VERSION_DIR}`,
 });
 
 export async function directorySizes({
   config,
   world,
 }: MonitoredServer): Promise<{ dataBytes: number; logBytes: number }> {
-  const { data, log } = folders(config);
-  const dataBytes = await sizeBytes(world.disk, data);
-  return { dataBytes, logBytes: log === data ? dataBytes : await sizeBytes(world.disk, log) };
+  const { data, log } = dataDirs(config);
+  const dataBytes = await directorySizeBytes(world.disk, data);
+  return { dataBytes, logBytes: log === data ? dataBytes : await directorySizeBytes(world.disk, log) };
 }
 
-async function sizeBytes(disk: Disk, folder: string): Promise<number> {
+async function directorySizeBytes(disk: Disk, dir: string): Promise<number> {
   let sum = 0;
-  for (const name of await disk.listAsync(folder)) sum += await fileSizeBytes(disk, `${folder}/${name}`);
+  for (const name of await disk.listAsync(dir)) sum += await fileSizeBytes(disk, `${dir}/${name}`);
   return sum;
 }
 

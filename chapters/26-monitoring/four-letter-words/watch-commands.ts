@@ -7,18 +7,21 @@
 import type { Watcher } from '#02-watch/watch-manager.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import { lines } from '#26-monitoring/text-format.js';
+import { joinLines } from '#26-monitoring/text-format.js';
 
-export function watchSummary({ watches: { data } }: MonitoredServer): string {
-  return lines(`${data.watcherCount} connections watching ${data.pathCount} paths`, `Total watches:${data.watchCount}`);
+export function formatWatchSummary({ watches: { data } }: MonitoredServer): string {
+  return joinLines(
+    `${data.watcherCount} connections watching ${data.pathCount} paths`,
+    `Total watches:${data.watchCount}`,
+  );
 }
 
-export function watchesByPath(server: MonitoredServer): string {
-  return groups([...watches(server)].map(([path, session]) => [path, `0x${hex(session)}`]));
+export function formatWatchesByPath(server: MonitoredServer): string {
+  return formatGroups([...watches(server)].map(([path, session]) => [path, `0x${hex(session)}`]));
 }
 
-export function watchesBySession(server: MonitoredServer): string {
-  return groups([...watches(server)].map(([path, session]) => [`0x${hex(session)}`, path]));
+export function formatWatchesBySession(server: MonitoredServer): string {
+  return formatGroups([...watches(server)].map(([path, session]) => [`0x${hex(session)}`, path]));
 }
 
 /** Each path with each session that watches it. */
@@ -32,12 +35,12 @@ export function* watches({
   }
 }
 
-function groups(pairs: readonly (readonly [group: string, member: string])[]): string {
+function formatGroups(pairs: readonly (readonly [group: string, member: string])[]): string {
   const membersOf = new Map<string, string[]>();
   for (const [group, member] of pairs) {
     const members = membersOf.get(group);
     if (members) members.push(`\t${member}`);
     else membersOf.set(group, [`\t${member}`]);
   }
-  return lines(...[...membersOf].flat(2), '');
+  return joinLines(...[...membersOf].flat(2), '');
 }

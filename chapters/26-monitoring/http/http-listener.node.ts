@@ -8,34 +8,34 @@ import type net from 'node:net';
 export interface HttpLimits {
   readonly maxConnections: number;
   /** A connection that is silent for longer is closed, unless `isBusy` says that its request is being answered. */
-  readonly idleMs: number;
+  readonly idleTimeoutMs: number;
   /** For all that a client sends at a time. Default: Node's. */
-  readonly requestMs?: number;
+  readonly requestTimeoutMs?: number;
   readonly isBusy?: (socket: net.Socket) => boolean;
 }
 
 /** @param admit takes the sockets that get in */
-export type HttpDoor = (admit: (socket: net.Socket) => void) => (socket: net.Socket) => void;
+export type SocketAcceptor = (admit: (socket: net.Socket) => void) => (socket: net.Socket) => void;
 
-export class HttpPort {
+export class HttpListener {
   private readonly http: http.Server;
   private readonly sockets = new Set<net.Socket>();
 
-  /** @param door default: everybody gets in */
+  /** @param acceptor default: everybody gets in */
   constructor(
-    answer: http.RequestListener,
-    { maxConnections, idleMs, requestMs, isBusy }: HttpLimits,
-    door: HttpDoor | null = null,
+    handler: http.RequestListener,
+    { maxConnections, idleTimeoutMs, requestTimeoutMs, isBusy }: HttpLimits,
+    acceptor: SocketAcceptor | null = null,
   ) {
-    this.http = http.createServer(answer);
-    if (door !== null) this.standAtDoor(door);
+    this.http = http.createServer(handler);
+    if (acceptor !== null) this.installAcceptor(acceptor);
     this.http.prependListener('connection', (socket) => {
       this.sockets.add(socket);
       socket.once('close', () => this.sockets.delete(socket));
     });
     this.http.maxConnections = maxConnections;
-    if (requestMs !== undefined) this.http.requestTimeout = requestMs;
-    this.http.setTimeout(idleMs, (socket) => {
+    if (requestTimeoutMs !== undefined) this.http.requestTimeout = requestTimeoutMs;
+    this.http.setTimeout(idleTimeoutMs, (socket) => {
       if (!isBusy?.(socket)) socket.destroy();
     });
   }
@@ -62,12 +62,12 @@ export class HttpPort {
   }
 
   /** Node's HTTP server serves whatever socket its first listener is handed. */
-  private standAtDoor(door: HttpDoor): void {
+  private installAcceptor(acceptor: SocketAcceptor): void {
     const [serve] = this.http.listeners('connection') as [(socket: net.Socket) => void];
     this.http.removeAllListeners('connection');
     this.http.on(
       'connection',
-      door((socket) => serve.call(this.http, socket)),
+      acceptor((socket) => serve.call(this.http, socket)),
     );
   }
 }

@@ -26,7 +26,7 @@ const FORCE_ABOVE = 0.95;
 const FORCE_SMALL_HEAP_ABOVE = 0.75;
 const SMALL_HEAP_BYTES = 0x1000_0000;
 /** V8 aborts when collections of a nearly full heap take most of the time, so a forced one is followed by a longer break. */
-const BREAK_PER_FORCED_MS = 3;
+const FORCED_GC_COOLDOWN_FACTOR = 3;
 
 export class LiveHeap {
   private readonly limitBytes: number;
@@ -66,7 +66,7 @@ export class LiveHeap {
     if (hasWarned && (!mayPause || startMs < this.nextForcedMs)) return null;
     collectGarbage();
     const endMs = performance.now();
-    this.nextForcedMs = endMs + BREAK_PER_FORCED_MS * (endMs - startMs);
+    this.nextForcedMs = endMs + FORCED_GC_COOLDOWN_FACTOR * (endMs - startMs);
     return getHeapStatistics().used_heap_size;
   }
 

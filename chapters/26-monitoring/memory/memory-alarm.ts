@@ -42,7 +42,7 @@ export class MemoryAlarm {
     if (fraction < HEAP_WARNING) return;
     const isError = fraction >= HEAP_ERROR;
     if (!this.isDue(isError ? 'heap error' : 'heap warning')) return;
-    const message = `${this.heapUse(liveBytes)}, and the process aborts when it is full. ${this.heapAdvice()}`;
+    const message = `${this.formatHeapUsage(liveBytes)}, and the process aborts when it is full. ${this.formatHeapAdvice()}`;
     if (isError) this.log.error(message);
     else this.log.warn(message);
   }
@@ -52,16 +52,16 @@ export class MemoryAlarm {
     const fraction = liveBytes / this.limits.heapBytes;
     if (fraction < SECOND_TREE_WARNING || fraction >= HEAP_WARNING || !this.isDue('second tree warning')) return;
     this.log.warn(
-      `${this.heapUse(liveBytes)}. Synchronizing with a leader can take a second copy of the tree, which would not fit. ` +
-        this.heapAdvice(),
+      `${this.formatHeapUsage(liveBytes)}. Synchronizing with a leader can take a second copy of the tree, which would not fit. ` +
+        this.formatHeapAdvice(),
     );
   }
 
   /** @returns why the server must stop loading its data, or null if the heap still has room */
   reasonToStopLoading(liveBytes: number): string | null {
     if (liveBytes < HEAP_EXHAUSTED * this.limits.heapBytes) return null;
-    const what = `the data does not fit in memory: ${this.heapUse(liveBytes)} and the server is still loading`;
-    return `${what}. The files on disk are intact. ${this.heapAdvice()}`;
+    const summary = `the data does not fit in memory: ${this.formatHeapUsage(liveBytes)} and the server is still loading`;
+    return `${summary}. The files on disk are intact. ${this.formatHeapAdvice()}`;
   }
 
   checkResidentSize(residentBytes: number): void {
@@ -69,17 +69,17 @@ export class MemoryAlarm {
     if (containerBytes === null || residentBytes < CONTAINER_WARNING * containerBytes) return;
     if (!this.isDue('container warning')) return;
     this.log.warn(
-      `the process uses ${share(residentBytes, containerBytes)} of its container's memory limit, and the kernel kills it ` +
+      `the process uses ${formatUsage(residentBytes, containerBytes)} of its container's memory limit, and the kernel kills it ` +
         "at that limit. Raise the container's memory limit, or delete znodes. Znode data and network buffers are outside " +
         'the heap, so --max-old-space-size does not limit them.',
     );
   }
 
-  private heapUse(liveBytes: number): string {
-    return `the heap is at ${share(liveBytes, this.limits.heapBytes)} after garbage collection`;
+  private formatHeapUsage(liveBytes: number): string {
+    return `the heap is at ${formatUsage(liveBytes, this.limits.heapBytes)} after garbage collection`;
   }
 
-  private heapAdvice(): string {
+  private formatHeapAdvice(): string {
     const { heapBytes, containerBytes } = this.limits;
     const current = containerBytes === null ? '' : ` (now ${mebibytes(containerBytes)} MiB)`;
     return (
@@ -99,5 +99,5 @@ export class MemoryAlarm {
 
 const mebibytes = (bytes: number): number => Math.round(bytes / MEBIBYTE);
 
-const share = (usedBytes: number, limitBytes: number): string =>
+const formatUsage = (usedBytes: number, limitBytes: number): string =>
   `${Math.round((100 * usedBytes) / limitBytes)}% (${mebibytes(usedBytes)} of ${mebibytes(limitBytes)} MiB)`;

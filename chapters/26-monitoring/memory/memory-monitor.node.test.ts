@@ -2,14 +2,14 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode } from '#testing/clients/requests.js';
 import { programArguments, startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
-const folder = makeThrowawayFolder();
-afterAll(() => removeThrowawayFolder(folder));
+const folder = createTempDirectory();
+afterAll(() => removeTempDirectory(folder));
 
 const HEAP_WARNING = /the heap is at \d+% \(\d+ of 48 MiB\).*NODE_OPTIONS=--max-old-space-size=96/;
 const pathOf = (i: number): string => `/${i}`.padEnd(4000, 'ñ€');
@@ -28,7 +28,7 @@ test('a filling heap causes a warning, and a restart that cannot fit says what t
   using session = await connect(server);
   // Without a warning, this goes on until the server aborts and the request fails.
   for (let i = 0; !HEAP_WARNING.test(server.logText()); i++) await createNode(session, pathOf(i));
-  const mntr = await fourLetterWord(server.port, 'mntr');
+  const mntr = await sendFourLetterWord(server.port, 'mntr');
   expect(mntr).toContain(`zk_heap_limit_bytes\t${48 * 0x10_0000}\n`);
   expect(Number(/zk_heap_used_bytes\t(\d+)/.exec(mntr)?.[1])).toBeGreaterThan(24 * 0x10_0000);
   await server.kill();

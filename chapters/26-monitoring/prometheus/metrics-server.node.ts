@@ -8,13 +8,13 @@
  */
 import type { Log } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { Administered } from '#26-monitoring/admin/admin-server.node.js';
-import { HttpPort } from '#26-monitoring/http/http-listener.node.js';
+import type { AdminTarget } from '#26-monitoring/admin/admin-server.node.js';
+import { HttpListener } from '#26-monitoring/http/http-listener.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
-import { prometheusText } from '#26-monitoring/prometheus/prometheus-format.js';
+import { formatPrometheus } from '#26-monitoring/prometheus/prometheus-format.js';
 
 const MAX_CONNECTIONS = 20;
-const MAX_SILENCE_MS = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 
 /**
  * If its port can't be used, clients are served without it, and the log says why.
@@ -23,10 +23,10 @@ const MAX_SILENCE_MS = 30_000;
 export async function startMetricsServer(
   { log }: { readonly log: Log },
   { metricsProviderClass, metricsHttpHost, metricsHttpPort }: ServerConfig,
-  measured: Administered,
+  source: AdminTarget,
 ): Promise<MetricsServer | null> {
   if (!metricsProviderClass.endsWith('PrometheusMetricsProvider')) return null;
-  const server = new MetricsServer(measured);
+  const server = new MetricsServer(source);
   try {
     await server.listen(metricsHttpPort, metricsHttpHost);
   } catch (error) {
@@ -37,20 +37,20 @@ export async function startMetricsServer(
   return server;
 }
 
-export class MetricsServer extends HttpPort {
-  constructor(measured: Administered) {
-    const limits = { maxConnections: MAX_CONNECTIONS, idleMs: MAX_SILENCE_MS };
+export class MetricsServer extends HttpListener {
+  constructor(source: AdminTarget) {
+    const limits = { maxConnections: MAX_CONNECTIONS, idleTimeoutMs: IDLE_TIMEOUT_MS };
     super(({ url, method }, response) => {
-      const isAsked = url?.split('?')[0] === '/metrics' && (method === 'GET' || method === 'HEAD');
-      if (!isAsked) return void response.writeHead(404).end();
+      const isMetricsRequest = url?.split('?')[0] === '/metrics' && (method === 'GET' || method === 'HEAD');
+      if (!isMetricsRequest) return void response.writeHead(404).end();
       response.writeHead(200, { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' });
-      response.end(prometheusText(measured, ofProcess()));
+      response.end(formatPrometheus(source, collectProcessMetrics()));
     }, limits);
   }
 }
 
 /** Under the names that the libraries of Prometheus have for them. */
-function ofProcess(): ReadonlyMap<string, number> {
+function collectProcessMetrics(): ReadonlyMap<string, number> {
   const { user, system } = process.cpuUsage();
   return new Map([
     ...(processView.metrics?.() ?? []),

@@ -11,24 +11,27 @@
  * @apache metrics.prometheus.PrometheusMetricsProvider
  */
 import type { NamedSummary } from '#12-request-processors/request-chain.js';
-import { counters, gauges, type Measured, summaries } from '#26-monitoring/metrics.js';
+import { counters, gauges, type MetricsSource, summaries } from '#26-monitoring/metrics.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 const QUANTILES = [0.5, 0.9, 0.99];
 
-/** @param ofProcess those of the process, which the server does not know */
-export function prometheusText({ server, metrics }: Measured, ofProcess: ReadonlyMap<string, number>): string {
-  const families = [...ofProcess].map(([name, value]) =>
-    family(name, name.endsWith('_total') ? 'counter' : 'gauge', [[name, value]]),
+/** @param processMetrics those of the process, which the server does not know */
+export function formatPrometheus(
+  { server, metrics }: MetricsSource,
+  processMetrics: ReadonlyMap<string, number>,
+): string {
+  const families = [...processMetrics].map(([name, value]) =>
+    formatFamily(name, name.endsWith('_total') ? 'counter' : 'gauge', [[name, value]]),
   );
   if (server === null) return [...(metrics ? memberFamilies(metrics) : []), ...families].join('');
   // What is no number, such as the state of a member, is for people.
-  const now = [...gauges(server), ...(server.report?.metrics ?? [])].filter(
+  const numericGauges = [...gauges(server), ...(server.report?.metrics ?? [])].filter(
     ([, value]) => !Number.isNaN(Number(value)),
   );
   return [
-    ...now.map((metric) => family(metric[0], 'gauge', [metric])),
-    ...counters(server).map((metric) => family(metric[0], 'counter', [metric])),
+    ...numericGauges.map((metric) => formatFamily(metric[0], 'gauge', [metric])),
+    ...counters(server).map((metric) => formatFamily(metric[0], 'counter', [metric])),
     ...summaryFamilies(summaries(server), server.world.clock.monotonicMs()),
     ...families,
   ].join('');
@@ -36,7 +39,7 @@ export function prometheusText({ server, metrics }: Measured, ofProcess: Readonl
 
 /** Nothing of the tree: an alarm knows a member that serves nobody by the lack of `znode_count`. */
 const memberFamilies = (member: MemberMetrics): string[] => [
-  ...member.counters.map((metric) => family(metric[0], 'counter', [metric])),
+  ...member.counters.map((metric) => formatFamily(metric[0], 'counter', [metric])),
   ...summaryFamilies(member.summaries, member.clock.monotonicMs()),
 ];
 
@@ -44,29 +47,29 @@ const memberFamilies = (member: MemberMetrics): string[] => [
 function summaryFamilies(all: readonly NamedSummary[], nowMs: number): string[] {
   const names = [...new Set(all.map(({ name }) => name))];
   return names.map((name) => {
-    const samples = all.filter((one) => one.name === name).flatMap((one) => samplesOf(one, nowMs));
-    return family(name, 'summary', samples);
+    const samples = all.filter((entry) => entry.name === name).flatMap((entry) => samplesOf(entry, nowMs));
+    return formatFamily(name, 'summary', samples);
   });
 }
 
 function samplesOf({ name, key, summary }: NamedSummary, nowMs: number): Sample[] {
   const { spread, count, sum } = summary;
-  const ofKey = key === undefined ? [] : [`key="${key}"`];
-  const labelled = (...labels: string[]): string => (labels.length === 0 ? '' : `{${labels.join()}}`);
+  const keyLabels = key === undefined ? [] : [`key="${key}"`];
+  const formatLabels = (...labels: string[]): string => (labels.length === 0 ? '' : `{${labels.join()}}`);
   const values = spread?.percentiles(
-    QUANTILES.map((part) => part * 100),
+    QUANTILES.map((quantile) => quantile * 100),
     nowMs,
   );
   return [
     ...(values ?? []).map(
-      (value, index): Sample => [`${name}${labelled(...ofKey, `quantile="${QUANTILES[index]}"`)}`, value],
+      (value, index): Sample => [`${name}${formatLabels(...keyLabels, `quantile="${QUANTILES[index]}"`)}`, value],
     ),
-    [`${name}_count${labelled(...ofKey)}`, count],
-    [`${name}_sum${labelled(...ofKey)}`, sum],
+    [`${name}_count${formatLabels(...keyLabels)}`, count],
+    [`${name}_sum${formatLabels(...keyLabels)}`, sum],
   ];
 }
 
 type Sample = readonly [name: string, value: string | number];
 
-const family = (name: string, type: 'gauge' | 'counter' | 'summary', samples: readonly Sample[]): string =>
+const formatFamily = (name: string, type: 'gauge' | 'counter' | 'summary', samples: readonly Sample[]): string =>
   `# TYPE ${name} ${type}\n${samples.map(([sample, value]) => `${sample} ${value}\n`).join('')}`;

@@ -6,42 +6,44 @@ import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 /** Of each client. */
 const WRITES = 3;
-const SHOWN = /^max_(updatelatency|fsynctime|\d_ack_latency)$/;
+const REPORTED_METRICS = /^max_(updatelatency|fsynctime|\d_ack_latency)$/;
 
 function slowDisk(zoo: SimulatedEnsemble): void {
   zoo.member(1).machine.disk.faults.syncMs = [30, 90];
 }
 
-const PATIENTS: Readonly<Record<string, { readonly ails: (zoo: SimulatedEnsemble) => void; readonly what: string }>> = {
-  A: { ails: slowDisk, what: 'the disk of zoo1 is slow, and nobody waits for it' },
+const CASES: Readonly<
+  Record<string, { readonly injectFault: (zoo: SimulatedEnsemble) => void; readonly diagnosis: string }>
+> = {
+  A: { injectFault: slowDisk, diagnosis: 'the disk of zoo1 is slow, and nobody waits for it' },
   B: {
-    ails({ simulation: { network } }) {
+    injectFault({ simulation: { network } }) {
       for (const other of ['zoo2', 'zoo3']) {
         network.setLatency('zoo1', other, [25, 35]);
         network.setLatency(other, 'zoo1', [25, 35]);
       }
     },
-    what: 'zoo1 is far away, and its clients wait for the line',
+    diagnosis: 'zoo1 is far away, and its clients wait for the line',
   },
   C: {
-    ails(zoo) {
+    injectFault(zoo) {
       slowDisk(zoo);
       zoo.member(2).crash();
     },
-    what: 'zoo2 is away, and everybody waits for the slow disk of zoo1',
+    diagnosis: 'zoo2 is away, and everybody waits for the slow disk of zoo1',
   },
-  D: { ails: () => {}, what: 'nothing is wrong' },
+  D: { injectFault: () => {}, diagnosis: 'nothing is wrong' },
 };
 
 export const whichIsSick: EnsembleScenario = {
   title: 'What ails it?',
-  about:
+  description:
     'w1 writes through zoo1, then w2 through zoo3, which leads. At the end the servers say the longest times that they have measured, in milliseconds. Choose a patient.',
   clients: { w1: 1, w2: 3 },
-  choices: { patient: Object.keys(PATIENTS) },
-  async play({ zoo, choice, client, wait, say }) {
-    const patient = PATIENTS[choice('patient')];
-    patient?.ails(zoo);
+  choices: { patient: Object.keys(CASES) },
+  async run({ zoo, choice, client, wait, narrate }) {
+    const patient = CASES[choice('patient')];
+    patient?.injectFault(zoo);
     for (let write = 1; write <= WRITES; write++) {
       for (const name of ['w1', 'w2']) {
         await client(name).getData('/payout');
@@ -51,9 +53,9 @@ export const whichIsSick: EnsembleScenario = {
     // A disk that nobody waits for has not finished yet.
     await wait(200);
     for (const { machine, peer } of zoo.members) {
-      const numbers = peer?.server ? metrics(peer.server).filter(([name]) => SHOWN.test(name)) : [];
-      if (numbers.length > 0) say(machine.name, numbers.map((number) => number.join(' ')).join(', '));
+      const reported = peer?.server ? metrics(peer.server).filter(([name]) => REPORTED_METRICS.test(name)) : [];
+      if (reported.length > 0) narrate(machine.name, reported.map((metric) => metric.join(' ')).join(', '));
     }
-    return patient?.what ?? '';
+    return patient?.diagnosis ?? '';
   },
 };

@@ -17,21 +17,21 @@ export function findGap(
 ): { readonly snapshot: string; readonly zxid: number } | null {
   const logs = sortLogNames(disk.list(logDirectory));
   for (const { name, zxid } of sortSnapshotNames(disk.list(snapshotDirectory))) {
-    const logged = new Set(logsFrom(logs, zxid).flatMap((log) => zxidsIn(disk, `${logDirectory}/${log.name}`)));
+    const logged = new Set(logsFrom(logs, zxid).flatMap((log) => readZxids(disk, `${logDirectory}/${log.name}`)));
     for (let next = Number(zxid) + 1; next <= last; next++)
       if (!logged.has(next)) return { snapshot: name, zxid: next };
   }
   return null;
 }
 
-function zxidsIn(disk: Disk, path: string): number[] {
+function readZxids(disk: Disk, path: string): number[] {
   const source = bufferSource(path, disk.readFile(path));
   const log = readTxnLog(source, { isLastLog: true, onTornTail: 'cut', checkPadding: false });
   return [...log].map(({ transaction }) => Number(transaction.header.zxid));
 }
 
 /** Changes a bit of a snapshot, as a disk does that grows old. */
-export function damage(
+export function corruptSnapshot(
   disk: Disk,
   { snapshotDirectory }: DataDirectories,
   { name }: SnapshotFileName,

@@ -15,14 +15,14 @@ export class Journal<Entry> {
       disk.open(PATH, 'create').close();
       disk.syncDirectory('/');
     }
-    const { entries, sizeBytes } = wholeLines<Entry>(disk.readFile(PATH).toString('latin1'));
+    const { entries, sizeBytes } = parseCompleteLines<Entry>(disk.readFile(PATH).toString('latin1'));
     this.entries = entries;
     this.sizeBytes = sizeBytes;
     this.file = disk.open(PATH, 'write');
     this.file.truncate(this.sizeBytes);
   }
 
-  async keep(entry: Entry): Promise<void> {
+  async append(entry: Entry): Promise<void> {
     const line = Buffer.from(`${JSON.stringify(entry)}\n`, 'latin1');
     this.file.writeNow(line, this.sizeBytes);
     this.sizeBytes += line.length;
@@ -32,7 +32,7 @@ export class Journal<Entry> {
 }
 
 /** Up to the first line that the power has cut: it was never kept, and neither was what stands behind it. Any part of it may be missing. */
-function wholeLines<Entry>(text: string): { readonly entries: Entry[]; readonly sizeBytes: number } {
+function parseCompleteLines<Entry>(text: string): { readonly entries: Entry[]; readonly sizeBytes: number } {
   const entries: Entry[] = [];
   let sizeBytes = 0;
   for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', sizeBytes)) {

@@ -5,14 +5,14 @@
 import { Buffer } from 'node:buffer';
 import type { Connection, ConnectionHandler, Network } from '#00-introduction/world.js';
 
-const POST_PORT = 2888;
+const TRANSPORT_PORT = 2888;
 
-interface Envelope<Letter> {
+interface Envelope<Message> {
   readonly from: string;
-  readonly letter: Letter;
+  readonly message: Message;
 }
 
-export class Post<Letter> {
+export class MessageTransport<Message> {
   private readonly network: Network;
   private readonly name: string;
   private readonly outgoing = new Map<string, Connection>();
@@ -23,20 +23,20 @@ export class Post<Letter> {
   }
 
   /** @param receive is called when a letter has arrived */
-  static async open<Letter>(
+  static async open<Message>(
     network: Network,
     name: string,
-    receive: (from: string, letter: Letter) => void,
-  ): Promise<Post<Letter>> {
-    await network.listen({ host: '', port: POST_PORT }, (connection) => {
+    receive: (from: string, message: Message) => void,
+  ): Promise<MessageTransport<Message>> {
+    await network.listen({ host: '', port: TRANSPORT_PORT }, (connection) => {
       connection.setHandler(
         new LineReader((line) => {
-          const { from, letter } = JSON.parse(line) as Envelope<Letter>;
-          receive(from, letter);
+          const { from, message } = JSON.parse(line) as Envelope<Message>;
+          receive(from, message);
         }),
       );
     });
-    return new Post(network, name);
+    return new MessageTransport(network, name);
   }
 
   /** Makes the connections, so that the first letter does not take longer than others. */
@@ -44,8 +44,8 @@ export class Post<Letter> {
     for (const name of names) this.connectionTo(name);
   }
 
-  send(to: string, letter: Letter): void {
-    const envelope: Envelope<Letter> = { from: this.name, letter };
+  send(to: string, message: Message): void {
+    const envelope: Envelope<Message> = { from: this.name, message };
     this.connectionTo(to).write(Buffer.from(`${JSON.stringify(envelope)}\n`));
   }
 
@@ -53,7 +53,7 @@ export class Post<Letter> {
     let connection = this.outgoing.get(to);
     if (connection === undefined) {
       const closed = (): void => void this.outgoing.delete(to);
-      connection = this.network.connect({ host: to, port: POST_PORT }, { data: () => {}, closed });
+      connection = this.network.connect({ host: to, port: TRANSPORT_PORT }, { data: () => {}, closed });
       this.outgoing.set(to, connection);
     }
     return connection;
@@ -62,17 +62,17 @@ export class Post<Letter> {
 
 /** Cuts what arrives into lines. */
 class LineReader implements ConnectionHandler {
-  private readonly take: (line: string) => void;
-  private rest = '';
+  private readonly onLine: (line: string) => void;
+  private partialLine = '';
 
-  constructor(take: (line: string) => void) {
-    this.take = take;
+  constructor(onLine: (line: string) => void) {
+    this.onLine = onLine;
   }
 
   data(chunk: Buffer): void {
-    const lines = (this.rest + chunk.toString('latin1')).split('\n');
-    this.rest = lines.pop() ?? '';
-    for (const line of lines) this.take(line);
+    const lines = (this.partialLine + chunk.toString('latin1')).split('\n');
+    this.partialLine = lines.pop() ?? '';
+    for (const line of lines) this.onLine(line);
   }
 
   closed(): void {}

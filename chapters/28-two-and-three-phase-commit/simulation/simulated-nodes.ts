@@ -2,31 +2,33 @@
  * A few machines that speak a small protocol, in a simulation: each with a disk of its own, and letters between them. Any of them can
  * die at any moment of what it does, be cut off, and come back with what it has kept.
  *
- *     const parties = new SimulatedParties({ seed: 7, cast: { w1: (place) => new Coordinator(place), … }, textOf });
+ *     const parties = new SimulatedNodes({ seed: 7, cast: { w1: (place) => new Coordinator(place), … }, formatMessage });
  *     await parties.start();
- *     parties.dieAfter('w1', 3);
+ *     parties.crashAfter('w1', 3);
  */
 
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 import { Journal } from '#28-two-and-three-phase-commit/simulation/journal.js';
-import { Post } from '#28-two-and-three-phase-commit/simulation/message-transport.js';
-import { CALM_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
+import { MessageTransport } from '#28-two-and-three-phase-commit/simulation/message-transport.js';
+import { IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
 
 /** Makes who lives on a machine, at its start and after each crash. */
-export type MakeParty<Letter, P extends Party<Letter> = Party<Letter>> = (place: Surroundings<Letter, never>) => P;
+export type NodeFactory<Message, P extends ProtocolNode<Message> = ProtocolNode<Message>> = (
+  deps: NodeDependencies<Message, never>,
+) => P;
 
-export interface PartiesOptions<Letter> {
+export interface SimulatedNodesOptions<Message> {
   readonly seed: number;
   /** By the names of their machines. */
-  readonly cast: Readonly<Record<string, MakeParty<Letter>>>;
+  readonly factories: Readonly<Record<string, NodeFactory<Message>>>;
   /** A letter, as people read it: `PREPARE batch=7`. */
-  readonly textOf: (letter: Letter) => string;
+  readonly formatMessage: (message: Message) => string;
   /** Default: a calm one. */
   readonly network?: Partial<NetworkConditions>;
 }
 
-export type PartyEntry =
+export type ProtocolEntry =
   | {
       readonly kind: 'letter';
       readonly atMs: number;
@@ -43,46 +45,46 @@ export type PartyEntry =
       readonly text: string;
     };
 
-type LetterEntry = Extract<PartyEntry, { kind: 'letter' }>;
+type MessageEntry = Extract<ProtocolEntry, { kind: 'letter' }>;
 
-interface Numbered<Letter> {
-  readonly number: number;
-  readonly letter: Letter;
+interface Sequenced<Message> {
+  readonly sequence: number;
+  readonly message: Message;
 }
 
-const CONNECTING_MS = 10;
+const CONNECT_TIME_MS = 10;
 
-export class SimulatedParties<Letter> {
+export class SimulatedNodes<Message> {
   readonly simulation: Simulation;
-  readonly entries: readonly PartyEntry[] = [];
-  private readonly options: PartiesOptions<Letter>;
-  private readonly parties = new Map<string, Party<Letter>>();
+  readonly entries: readonly ProtocolEntry[] = [];
+  private readonly options: SimulatedNodesOptions<Message>;
+  private readonly nodes = new Map<string, ProtocolNode<Message>>();
   /** What was done on each machine: letters sent, and entries kept. */
   private readonly actions = new Map<string, string[]>();
-  private readonly deaths = new Map<string, number>();
-  private readonly away = new Set<string>();
-  private readonly letters: LetterEntry[] = [];
+  private readonly crashPoints = new Map<string, number>();
+  private readonly partitioned = new Set<string>();
+  private readonly messages: MessageEntry[] = [];
   private readonly journals = new Map<string, Journal<never>>();
-  private onEntry: (entry: PartyEntry) => void = () => {};
+  private onEntry: (entry: ProtocolEntry) => void = () => {};
 
-  constructor(options: PartiesOptions<Letter>) {
+  constructor(options: SimulatedNodesOptions<Message>) {
     this.options = options;
     this.simulation = new Simulation({ seed: options.seed });
-    Object.assign(this.simulation.network.conditions, CALM_NETWORK, options.network);
+    Object.assign(this.simulation.network.conditions, IDEAL_NETWORK, options.network);
   }
 
   /** Is told of everything from now on. */
-  listen(listener: (entry: PartyEntry) => void): void {
+  listen(listener: (entry: ProtocolEntry) => void): void {
     this.onEntry = listener;
   }
 
   get names(): readonly string[] {
-    return Object.keys(this.options.cast);
+    return Object.keys(this.options.factories);
   }
 
   /** Null while its machine is dead. */
-  party(name: string): Party<Letter> | null {
-    return this.isRunning(name) ? (this.parties.get(name) ?? null) : null;
+  node(name: string): ProtocolNode<Message> | null {
+    return this.isRunning(name) ? (this.nodes.get(name) ?? null) : null;
   }
 
   isRunning(name: string): boolean {
@@ -91,25 +93,25 @@ export class SimulatedParties<Letter> {
 
   /** All of them. */
   async start(): Promise<void> {
-    const posts: Post<Numbered<Letter>>[] = [];
-    for (const name of this.names) posts.push(await this.simulation.settle(this.bringUp(name)));
-    for (const [index, post] of posts.entries()) post.connect(this.names.toSpliced(index, 1));
-    await this.simulation.runFor(CONNECTING_MS);
+    const transports: MessageTransport<Sequenced<Message>>[] = [];
+    for (const name of this.names) transports.push(await this.simulation.settle(this.startNode(name)));
+    for (const [index, transport] of transports.entries()) transport.connect(this.names.toSpliced(index, 1));
+    await this.simulation.runFor(CONNECT_TIME_MS);
   }
 
   crash(name: string): void {
     if (!this.isRunning(name)) return;
     this.simulation.machine(name).crash();
-    this.note(name, 'crash', 'loses its power');
+    this.recordEvent(name, 'crash', 'loses its power');
   }
 
   /** Its machine dies as soon as it has done so many things, from its start on. */
-  dieAfter(name: string, actionCount: number): void {
-    this.deaths.set(name, actionCount);
+  crashAfter(name: string, actionCount: number): void {
+    this.crashPoints.set(name, actionCount);
   }
 
   /** All that a machine has on its disk by now, oldest first. */
-  keptBy(name: string): readonly { readonly kind: string; readonly transaction: string }[] {
+  persistedBy(name: string): readonly { readonly kind: string; readonly transaction: string }[] {
     return this.journals.get(name)?.entries ?? [];
   }
 
@@ -119,82 +121,89 @@ export class SimulatedParties<Letter> {
   }
 
   async restart(name: string): Promise<void> {
-    this.deaths.delete(name);
+    this.crashPoints.delete(name);
     this.simulation.machine(name).restart();
-    this.note(name, 'restart', 'starts again');
-    await this.bringUp(name);
+    this.recordEvent(name, 'restart', 'starts again');
+    await this.startNode(name);
   }
 
-  isCutOff(name: string): boolean {
-    return this.away.has(name);
+  isPartitioned(name: string): boolean {
+    return this.partitioned.has(name);
   }
 
   /** These reach each other, and nobody else. */
-  cutOff(...names: readonly string[]): void {
+  partition(...names: readonly string[]): void {
     const { network } = this.simulation;
     for (const name of names) {
-      this.away.add(name);
+      this.partitioned.add(name);
       for (const other of this.names) if (!names.includes(other)) network.partition(name, other);
-      this.note(name, 'partition', 'is cut off');
+      this.recordEvent(name, 'partition', 'is cut off');
     }
   }
 
   heal(): void {
     this.simulation.network.heal();
-    for (const name of this.away) this.note(name, 'heal', 'can be reached again');
-    this.away.clear();
+    for (const name of this.partitioned) this.recordEvent(name, 'heal', 'can be reached again');
+    this.partitioned.clear();
   }
 
   // ------------------------------------------------------------------------------------------ a machine
 
-  private async bringUp(name: string): Promise<Post<Numbered<Letter>>> {
-    const make = this.options.cast[name];
-    if (make === undefined) throw new Error(`nobody is called ${name}`);
+  private async startNode(name: string): Promise<MessageTransport<Sequenced<Message>>> {
+    const createNode = this.options.factories[name];
+    if (createNode === undefined) throw new Error(`nobody is called ${name}`);
     const { network, disk, clock } = this.simulation.machine(name).world;
     const journal = new Journal<never>(disk);
     this.journals.set(name, journal);
-    const post = await Post.open<Numbered<Letter>>(network, name, (from, { number, letter }) => {
-      Object.assign(this.letters[number] as LetterEntry, { arrivedMs: this.simulation.nowMs });
-      this.parties.get(name)?.receive(from, letter);
+    const transport = await MessageTransport.open<Sequenced<Message>>(network, name, (from, { sequence, message }) => {
+      Object.assign(this.messages[sequence] as MessageEntry, { arrivedMs: this.simulation.nowMs });
+      this.nodes.get(name)?.receive(from, message);
     });
-    const place: Surroundings<Letter, never> = {
+    const deps: NodeDependencies<Message, never> = {
       name,
       clock,
-      kept: [...journal.entries],
-      send: (to, letter) => {
+      recoveredEntries: [...journal.entries],
+      send: (to, message) => {
         if (!this.isRunning(name)) return;
         // What one says to itself needs no post, and nobody sees it.
-        if (to === name) return void clock.schedule(0, () => this.parties.get(name)?.receive(name, letter));
-        const { textOf } = this.options;
+        if (to === name) return void clock.schedule(0, () => this.nodes.get(name)?.receive(name, message));
+        const { formatMessage } = this.options;
         const { nowMs: atMs } = this.simulation;
-        const entry: LetterEntry = { kind: 'letter', atMs, arrivedMs: null, from: name, to, text: textOf(letter) };
-        post.send(to, { number: this.letters.push(entry) - 1, letter });
+        const entry: MessageEntry = {
+          kind: 'letter',
+          atMs,
+          arrivedMs: null,
+          from: name,
+          to,
+          text: formatMessage(message),
+        };
+        transport.send(to, { sequence: this.messages.push(entry) - 1, message });
         this.add(entry);
-        this.did(name, `sends ${entry.text} to ${to}`);
+        this.recordAction(name, `sends ${entry.text} to ${to}`);
       },
-      keep: async (entry) => {
-        await journal.keep(entry);
+      persist: async (entry) => {
+        await journal.append(entry);
         const { kind } = entry as { readonly kind: string };
-        this.note(name, 'disk', `keeps ${kind}`);
-        this.did(name, `keeps ${kind}`);
+        this.recordEvent(name, 'disk', `keeps ${kind}`);
+        this.recordAction(name, `keeps ${kind}`);
       },
     };
-    this.parties.set(name, make(place));
-    return post;
+    this.nodes.set(name, createNode(deps));
+    return transport;
   }
 
-  private did(name: string, action: string): void {
+  private recordAction(name: string, action: string): void {
     const actions = [...this.actionsOf(name), action];
     this.actions.set(name, actions);
-    if (actions.length === this.deaths.get(name)) this.crash(name);
+    if (actions.length === this.crashPoints.get(name)) this.crash(name);
   }
 
-  private note(machine: string, kind: Exclude<PartyEntry, LetterEntry>['kind'], text: string): void {
+  private recordEvent(machine: string, kind: Exclude<ProtocolEntry, MessageEntry>['kind'], text: string): void {
     this.add({ kind, atMs: this.simulation.nowMs, machine, text });
   }
 
-  private add(entry: PartyEntry): void {
-    (this.entries as PartyEntry[]).push(entry);
+  private add(entry: ProtocolEntry): void {
+    (this.entries as ProtocolEntry[]).push(entry);
     this.onEntry(entry);
   }
 }

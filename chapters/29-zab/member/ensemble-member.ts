@@ -9,7 +9,7 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import type { QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
 import type { Epochs } from '#29-zab/epochs.js';
-import type { Restore } from '#29-zab/member/ensemble-restore.js';
+import type { EnsembleRestore } from '#29-zab/member/ensemble-restore.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import type { Database } from '#32-storage/database.js';
 
@@ -36,24 +36,24 @@ export interface EnsembleMember {
   readonly configurationStore: Pick<QueuedConfigurationStore, 'pending' | 'probe'>;
   /** How another configuration is to be read. */
   readonly quorumOptions: QuorumOptions;
-  readonly server: ServerConfig;
-  readonly limits: EnsembleLimits;
-  readonly words: FourLetterWords;
+  readonly serverConfig: ServerConfig;
+  readonly quorumConfig: QuorumConfig;
+  readonly fourLetterWords: FourLetterWords;
   readonly cnxns: ServerCnxnFactory;
   readonly database: Database;
   readonly epochs: Epochs;
   readonly metrics: MemberMetrics;
   /** The snapshot with which it has to begin its epoch, if it leads for that. */
-  readonly restore: Restore | null;
+  readonly restore: EnsembleRestore | null;
   /** Clients are turned away from now on, and those that are connected have to go. */
-  serveNobody(): void;
+  stopServing(): void;
   /** A quorum follows in this epoch, and this server is part of it: its vote says so from now on. */
-  established(epoch: bigint): void;
+  onEpochEstablished(epoch: bigint): void;
   /** When the present role has ended, nobody has to be elected: this server leads. */
-  designate(leader: ServerId): void;
+  designateLeader(leaderId: ServerId): void;
 }
 
-export interface EnsembleLimits {
+export interface QuorumConfig {
   /** Whether clients may change who is in the ensemble. */
   readonly reconfigEnabled: boolean;
   /** Whether a single participant would be no ensemble. */

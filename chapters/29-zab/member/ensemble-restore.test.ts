@@ -55,7 +55,7 @@ const contents = (zoo: SimulatedEnsemble): string[] =>
     ['/before', '/after', '/later'].filter((path) => peerOf(member).database.tree.get(path)).join(' '),
   );
 
-async function cutAllPower(zoo: SimulatedEnsemble): Promise<void> {
+async function powerOffAll(zoo: SimulatedEnsemble): Promise<void> {
   for (const member of zoo.members) if (member.peer) member.crash();
   await zoo.settle(zoo.startAll());
   await untilAllServe(zoo);
@@ -68,7 +68,7 @@ test('followers and observers take it over, writes go on behind it, and it outli
   // The session of the writer is the second one.
   expect(await write(zoo, '/later')).toBe(0x2_0000_0003n);
   expect(contents(zoo)).toEqual(Array(4).fill('/before /later'));
-  await cutAllPower(zoo);
+  await powerOffAll(zoo);
   expect(contents(zoo)).toEqual(Array(4).fill('/before /later'));
 });
 
@@ -101,12 +101,12 @@ test('a server that was away takes it over when it is back, from whoever leads t
 
 test('a new ensemble takes the snapshot of an older one, and its zxids go on behind those', async () => {
   const { zoo: old } = await ensemble();
-  for (let elections = 0; elections < 4; elections++) await cutAllPower(old);
+  for (let elections = 0; elections < 4; elections++) await powerOffAll(old);
   const latest = await write(old, '/later');
   const { zoo } = await ensemble({ seed: 8 });
   const first = await zoo.settle(restore(zoo.member(2), await takeSnapshot(old)));
   expect(epochOf(first)).toBe(epochOf(latest) + 1n);
-  await cutAllPower(zoo);
+  await powerOffAll(zoo);
   expect(contents(zoo)).toEqual(Array(3).fill('/before /after /later'));
 });
 

@@ -20,26 +20,26 @@ export class RestoreError extends Error {
 }
 
 /** An epoch has 31 bits, and elections to come need some of them. */
-const LATEST_EPOCH = 0x7000_0000n;
+const MAX_SNAPSHOT_EPOCH = 0x7000_0000n;
 
-export class Restore {
+export class EnsembleRestore {
   /** The new epoch has to be later: the snapshot may be of another ensemble, and no node may be from the future. */
   readonly lastEpoch: bigint;
   /** Gives the transaction that the snapshot has become, when a quorum has it. Rejects with a `RestoreError`. */
   readonly outcome: Promise<Zxid>;
-  private readonly data: TreeAndSessions;
-  private replacing: Promise<void> | null = null;
-  private resolve!: (last: Zxid) => void;
+  private readonly snapshot: TreeAndSessions;
+  private installation: Promise<void> | null = null;
+  private resolve!: (snapshotZxid: Zxid) => void;
   private reject!: (error: RestoreError) => void;
 
   /**
-   * @param data as of the latest transaction that they or this server know of
+   * @param snapshot as of the latest transaction that they or this server know of
    * @throws {RestoreError} no epoch could come after them
    */
-  constructor(data: TreeAndSessions) {
-    this.data = data;
-    this.lastEpoch = epochOf(data.tree.lastProcessedZxid);
-    if (this.lastEpoch > LATEST_EPOCH) {
+  constructor(snapshot: TreeAndSessions) {
+    this.snapshot = snapshot;
+    this.lastEpoch = epochOf(snapshot.tree.lastProcessedZxid);
+    if (this.lastEpoch > MAX_SNAPSHOT_EPOCH) {
       throw new RestoreError(
         `The snapshot is of epoch ${this.lastEpoch}, and few are left after it; nothing has changed`,
       );
@@ -54,26 +54,26 @@ export class Restore {
    * To be called when a quorum has promised the epoch, and before any learner is told what the leader has.
    * @throws {DiskError} (as a rejection)
    */
-  putInPlace(database: Database, epoch: bigint): Promise<void> {
-    this.data.tree.lastProcessedZxid = zxid(epochZxid(epoch) + 1n);
-    this.replacing = database.replaceBy(this.data);
-    return this.replacing;
+  install(database: Database, epoch: bigint): Promise<void> {
+    this.snapshot.tree.lastProcessedZxid = zxid(epochZxid(epoch) + 1n);
+    this.installation = database.replaceWith(this.snapshot);
+    return this.installation;
   }
 
   /** A quorum has it on its disks. */
   commit(): void {
-    this.resolve(this.data.tree.lastProcessedZxid);
+    this.resolve(this.snapshot.tree.lastProcessedZxid);
   }
 
   /**
    * Does nothing after `commit`.
    * @returns settles when the data no longer change, so that this server knows what to vote by
    */
-  async giveUp(why: string): Promise<void> {
-    const what = this.replacing
+  async abort(reason: string): Promise<void> {
+    const consequence = this.installation
       ? 'the next leader has either the snapshot or the old data: send it there once more'
       : 'nothing has changed';
-    this.reject(new RestoreError(`${why}; ${what}`));
-    await this.replacing?.catch(() => {});
+    this.reject(new RestoreError(`${reason}; ${consequence}`));
+    await this.installation?.catch(() => {});
   }
 }

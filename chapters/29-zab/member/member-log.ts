@@ -23,34 +23,34 @@ export class LogStalledError extends Error {
 
 export interface MemberLogCallbacks {
   /** A transaction is on disk, and all before it. */
-  readonly durable: (txn: LoggedTxn) => void;
-  /** Called after `durable` was called for all that one sync has made so. */
+  readonly onLogged: (txn: LoggedTxn) => void;
+  /** Called after `onLogged` was called for all that one sync has made so. */
   readonly batchDone?: () => void;
   /** Called when the log can't be written. Nothing is durable after that. */
-  readonly failed: (error: unknown) => void;
+  readonly onFailure: (error: unknown) => void;
 }
 
 export class MemberLog {
   private readonly clock: Clock;
   private readonly database: Database;
   private readonly syncLimitMs: number;
-  private readonly sync: SyncRequestProcessor<LoggedTxn>;
+  private readonly syncProcessor: SyncRequestProcessor<LoggedTxn>;
   /** When the commit that is in flight began; null when there is none. */
   private commitStartMs: number | null = null;
   /** Of the transactions that were added and are not durable yet. */
   private unloggedBytes = 0;
 
   constructor(member: EnsembleMember, settings: BatchSettings, callbacks: MemberLogCallbacks) {
-    const { durable, batchDone = () => {}, failed } = callbacks;
+    const { onLogged, batchDone: onBatchDone = () => {}, onFailure } = callbacks;
     this.clock = member.world.clock;
     this.database = member.database;
-    this.syncLimitMs = member.limits.syncLimitTicks * member.server.tickTimeMs;
+    this.syncLimitMs = member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs;
     const process = (txn: LoggedTxn): void => {
       this.unloggedBytes -= txn.bytes.length;
-      durable(txn);
+      onLogged(txn);
     };
-    this.sync = new SyncRequestProcessor<LoggedTxn>(
-      { clock: this.clock, leavesWork: () => false, readsAnswered: () => 0, batchDone, failed },
+    this.syncProcessor = new SyncRequestProcessor<LoggedTxn>(
+      { clock: this.clock, hasConcurrentWork: () => false, readCount: () => 0, onBatchDone, onFailure },
       // A commit writes everything that was added, so a smaller batch would only delay the ACKs of durable transactions.
       // The limit still ends a flush delay early.
       settings.flushDelayMs > 0 ? settings : { ...settings, maxBatchSize: 0 },
@@ -63,25 +63,25 @@ export class MemberLog {
   add(txn: LoggedTxn): void {
     this.unloggedBytes += txn.bytes.length;
     this.database.appendSerialized(txn);
-    this.sync.process(txn);
+    this.syncProcessor.process(txn);
   }
 
   /**
    * Why this server should leave the ensemble because of its disk; null while the log keeps up.
    * @param uncommittedBytes the size of the transactions that were added and are not committed yet
    */
-  stall(uncommittedBytes: number): string | null {
+  stallReason(uncommittedBytes: number): string | null {
     if (this.unloggedBytes - uncommittedBytes > MAX_LAG_BYTES) {
-      return `the transaction log is more than ${MAX_LAG_BYTES >> 20} MiB behind the ensemble; ${ADVICE}`;
+      return `the transaction log is more than ${MAX_LAG_BYTES >> 20} MiB behind the ensemble; ${DISK_ADVICE}`;
     }
     if (this.commitStartMs !== null && this.clock.monotonicMs() - this.commitStartMs > this.syncLimitMs) {
-      return `a write or fsync of the transaction log has exceeded syncLimit (${this.syncLimitMs} ms); ${ADVICE}`;
+      return `a write or fsync of the transaction log has exceeded syncLimit (${this.syncLimitMs} ms); ${DISK_ADVICE}`;
     }
     return null;
   }
 
   stop(): void {
-    this.sync.stop();
+    this.syncProcessor.stop();
   }
 
   private async commit(): Promise<void> {
@@ -91,4 +91,4 @@ export class MemberLog {
   }
 }
 
-const ADVICE = 'check the disk that holds dataLogDir. This server rejoins when the disk has caught up';
+const DISK_ADVICE = 'check the disk that holds dataLogDir. This server rejoins when the disk has caught up';

@@ -6,7 +6,7 @@
  */
 
 import type { Clock } from '#00-introduction/world.js';
-import type { ReportedLearner, RoleReport } from '#12-request-processors/request-chain.js';
+import type { LearnerStats, RoleReport } from '#12-request-processors/request-chain.js';
 import { Summary } from '#runtime/summary.js';
 
 export class MemberMetrics {
@@ -14,63 +14,63 @@ export class MemberMetrics {
   readonly followerSyncTimes = Summary.spread();
   readonly observerSyncTimes = Summary.spread();
   /** From the moment when the leader made a transaction, by its clock, until it has taken effect here. */
-  readonly propagationTimes = Summary.spread();
+  readonly propagationLatencies = Summary.spread();
   /** What the leader has sent. */
   proposalsReceived = 0;
   commitsReceived = 0;
   /** As a leader: learners that were sent the whole tree, or the transactions that they lacked. */
-  treesSent = 0;
-  historiesSent = 0;
+  snapCount = 0;
+  diffCount = 0;
   /** Sessions that came back by way of a learner. */
   sessionsRevalidated = 0;
 
   /** While it follows: which observers learn from this server. Null where they may not. */
-  listObservers: (() => readonly ReportedLearner[]) | null = null;
+  listObservers: (() => readonly LearnerStats[]) | null = null;
 
   readonly clock: Clock;
   private readonly electionTimes = Summary.spread();
   private readonly unavailableTimes = Summary.spread();
   private readonly leaderUnavailableTimes = Summary.spread();
-  private searches = 0;
-  private searchingSinceMs: number | null = null;
-  private idleSinceMs: number | null = null;
+  private lookingCount = 0;
+  private electionStartMs: number | null = null;
+  private unavailableSinceMs: number | null = null;
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
-  searchBegins(): void {
-    this.searches++;
-    this.searchingSinceMs ??= this.clock.monotonicMs();
+  onElectionStart(): void {
+    this.lookingCount++;
+    this.electionStartMs ??= this.clock.monotonicMs();
   }
 
-  searchEnds(): void {
-    this.addSince(this.searchingSinceMs, this.electionTimes);
-    this.searchingSinceMs = null;
+  onElectionEnd(): void {
+    this.recordElapsed(this.electionStartMs, this.electionTimes);
+    this.electionStartMs = null;
   }
 
-  servesNobody(): void {
-    this.idleSinceMs ??= this.clock.monotonicMs();
+  onStopServing(): void {
+    this.unavailableSinceMs ??= this.clock.monotonicMs();
   }
 
-  serves(isLeader: boolean): void {
-    this.addSince(this.idleSinceMs, this.unavailableTimes);
-    if (isLeader) this.addSince(this.idleSinceMs, this.leaderUnavailableTimes);
-    this.idleSinceMs = null;
+  onStartServing(isLeader: boolean): void {
+    this.recordElapsed(this.unavailableSinceMs, this.unavailableTimes);
+    if (isLeader) this.recordElapsed(this.unavailableSinceMs, this.leaderUnavailableTimes);
+    this.unavailableSinceMs = null;
   }
 
-  private addSince(sinceMs: number | null, times: Summary): void {
+  private recordElapsed(sinceMs: number | null, summary: Summary): void {
     const nowMs = this.clock.monotonicMs();
-    if (sinceMs !== null) times.add(nowMs - sinceMs, nowMs);
+    if (sinceMs !== null) summary.add(nowMs - sinceMs, nowMs);
   }
 
   get counters(): NonNullable<RoleReport['counters']> {
     return [
-      ['looking_count', this.searches],
+      ['looking_count', this.lookingCount],
       ['learner_proposal_received_count', this.proposalsReceived],
       ['learner_commit_received_count', this.commitsReceived],
-      ['snap_count', this.treesSent],
-      ['diff_count', this.historiesSent],
+      ['snap_count', this.snapCount],
+      ['diff_count', this.diffCount],
       ['revalidate_count', this.sessionsRevalidated],
     ];
   }
@@ -82,7 +82,7 @@ export class MemberMetrics {
       { name: 'leader_unavailable_time', summary: this.leaderUnavailableTimes },
       { name: 'follower_sync_time', summary: this.followerSyncTimes },
       { name: 'observer_sync_time', summary: this.observerSyncTimes },
-      { name: 'propagation_latency', summary: this.propagationTimes },
+      { name: 'propagation_latency', summary: this.propagationLatencies },
     ];
   }
 }

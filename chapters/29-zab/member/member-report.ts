@@ -2,7 +2,7 @@
 import type { NamedSummary, RoleReport } from '#12-request-processors/request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
-export interface RoleNumbers {
+export interface RoleStats {
   readonly state: 'looking' | 'leading' | 'following' | 'observing';
   readonly metrics?: readonly (readonly [name: string, value: number | string])[];
   readonly statistics?: readonly string[];
@@ -12,32 +12,32 @@ export interface RoleNumbers {
 }
 
 /** @apache server.quorum.QuorumZooKeeperServer#dumpConf */
-export function memberReport(
+export function createMemberReport(
   member: EnsembleMember,
-  { state, metrics = [], statistics = [], counters = [], summaries = [], observers = [] }: RoleNumbers,
+  { state, metrics = [], statistics = [], counters = [], summaries = [], observers = [] }: RoleStats,
 ): RoleReport {
-  const { id, verifier, limits, metrics: lived } = member;
+  const { id, verifier, quorumConfig, metrics: memberMetrics } = member;
   const self = verifier.allMembers.get(id);
-  const ofFollower = lived.listObservers?.();
-  const ports = (of: 'quorum' | 'election'): string =>
-    self?.addresses.map((address) => address[of].port).join('|') ?? '-1';
+  const relayedObservers = memberMetrics.listObservers?.();
+  const formatPorts = (portKind: 'quorum' | 'election'): string =>
+    self?.addresses.map((address) => address[portKind].port).join('|') ?? '-1';
   return {
     metrics: new Map<string, number | string>([
       ['peer_state', state === 'looking' ? state : `${state} - broadcast`],
       ['quorum_size', verifier.votingMembers.size],
-      ...(ofFollower ? [['synced_observers', ofFollower.length] as const] : []),
+      ...(relayedObservers ? [['synced_observers', relayedObservers.length] as const] : []),
       ...metrics,
     ]),
     statistics,
-    observers: ofFollower ?? observers,
-    counters: [...counters, ...lived.counters],
-    summaries: [...summaries, ...lived.summaries],
+    observers: relayedObservers ?? observers,
+    counters: [...counters, ...memberMetrics.counters],
+    summaries: [...summaries, ...memberMetrics.summaries],
     configuration: [
-      `initLimit=${limits.initLimitTicks}`,
-      `syncLimit=${limits.syncLimitTicks}`,
+      `initLimit=${quorumConfig.initLimitTicks}`,
+      `syncLimit=${quorumConfig.syncLimitTicks}`,
       'electionAlg=3',
-      `electionPort=${ports('election')}`,
-      `quorumPort=${ports('quorum')}`,
+      `electionPort=${formatPorts('election')}`,
+      `quorumPort=${formatPorts('quorum')}`,
       `peerType=${self?.role === 'observer' ? 1 : 0}`,
       'membership: ',
       ...verifier.toText().trimEnd().split('\n'),

@@ -9,29 +9,38 @@ import { LocalSessions } from '#12-request-processors/sessions/local-sessions.js
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
-/** @param failed is called when nothing can be acknowledged any more */
-export function memberServer(
+/** @param onFailure is called when nothing can be acknowledged any more */
+export function createQuorumZooKeeperServer(
   member: EnsembleMember,
-  makeChain: (owner: ChainOwner) => RequestChain,
-  failed: (error: unknown) => void,
+  createChain: (owner: ChainOwner) => RequestChain,
+  onFailure: (error: unknown) => void,
 ): ZooKeeperServer {
-  const { world, server: config, cnxns, database, words, id: serverId } = member;
-  showConfiguration(database.tree, member.verifier, world.clock.wallMs());
-  const { localSessionsEnabled, localSessionsUpgradingEnabled: isUpgradingEnabled } = member.limits;
+  const { world, serverConfig: config, cnxns, database, fourLetterWords, id: serverId } = member;
+  initConfigNode(database.tree, member.verifier, world.clock.wallMs());
+  const { localSessionsEnabled, localSessionsUpgradingEnabled: isUpgradingEnabled } = member.quorumConfig;
   const withLocalSessions = (owner: ChainOwner): RequestChain => {
     const { clock, log } = world;
     const { tickTimeMs } = config;
-    const parts = { clock, log, serverId, tickTimeMs, isUpgradingEnabled, history: database, owner };
-    return new LocalSessions(parts, makeChain(owner));
+    const dependencies = { clock, log, serverId, tickTimeMs, isUpgradingEnabled, history: database, owner };
+    return new LocalSessions(dependencies, createChain(owner));
   };
-  const chainOfRole = localSessionsEnabled ? withLocalSessions : makeChain;
-  return new ZooKeeperServer({ world, config, cnxns, database, words, serverId, makeChain: chainOfRole, failed });
+  const createRoleChain = localSessionsEnabled ? withLocalSessions : createChain;
+  return new ZooKeeperServer({
+    world,
+    config,
+    cnxns,
+    database,
+    words: fourLetterWords,
+    serverId,
+    createChain: createRoleChain,
+    onFailure,
+  });
 }
 
 /**
  * Each member writes the configuration in force into its own tree, without a transaction.
  * @apache server.ZKDatabase#initConfigInZKDatabase
  */
-function showConfiguration(tree: DataTree, verifier: QuorumVerifier, nowMs: number): void {
+function initConfigNode(tree: DataTree, verifier: QuorumVerifier, nowMs: number): void {
   tree.setData(CONFIG_PATH, Buffer.from(verifier.toText()), -1, zxid(verifier.version), nowMs);
 }

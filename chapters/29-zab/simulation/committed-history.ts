@@ -7,7 +7,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { applyTo, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction as applyTo, type TreeAndSessions } from '#32-storage/database.js';
 
 /** A node from a transaction on, until the next one that changes it. */
 export interface NodeState {
@@ -18,19 +18,19 @@ export interface NodeState {
 
 export class CommittedHistory {
   private readonly transactions: Transaction[] = [];
-  private readonly places = new Map<Zxid, number>([[NO_ZXID, -1]]);
-  private readonly states = new Map<string, NodeState[]>();
+  private readonly indexByZxid = new Map<Zxid, number>([[NO_ZXID, -1]]);
+  private readonly nodeStates = new Map<string, NodeState[]>();
   private readonly data: TreeAndSessions;
 
   constructor() {
     const tree = DataTree.fresh({ extendedTypes: false });
-    const note = (path: string, zxid: Zxid): void => {
+    const recordState = (path: string, zxid: Zxid): void => {
       const state = { zxid, data: tree.get(path)?.data };
-      const states = this.states.get(path);
-      if (states) states.push(state);
-      else this.states.set(path, [state]);
+      const versions = this.nodeStates.get(path);
+      if (versions) versions.push(state);
+      else this.nodeStates.set(path, [state]);
     };
-    tree.listener = { nodeCreated: note, nodeDeleted: note, dataChanged: note };
+    tree.listener = { nodeCreated: recordState, nodeDeleted: recordState, dataChanged: recordState };
     this.data = { tree, sessionTimeoutsMs: new Map() };
   }
 
@@ -39,7 +39,7 @@ export class CommittedHistory {
   }
 
   /** The number of the last transaction. */
-  get last(): Zxid {
+  get lastZxid(): Zxid {
     return this.transactions.at(-1)?.header.zxid ?? NO_ZXID;
   }
 
@@ -48,33 +48,33 @@ export class CommittedHistory {
   }
 
   has(zxid: Zxid): boolean {
-    return this.places.has(zxid);
+    return this.indexByZxid.has(zxid);
   }
 
   /** Null when no such transaction was committed. */
   at(zxid: Zxid): Transaction | null {
-    return this.transactions[this.places.get(zxid) ?? -1] ?? null;
+    return this.transactions[this.indexByZxid.get(zxid) ?? -1] ?? null;
   }
 
   /** The number of the one before it. */
-  before(zxid: Zxid): Zxid {
-    return this.transactions[(this.places.get(zxid) ?? 0) - 1]?.header.zxid ?? NO_ZXID;
+  previousZxid(zxid: Zxid): Zxid {
+    return this.transactions[(this.indexByZxid.get(zxid) ?? 0) - 1]?.header.zxid ?? NO_ZXID;
   }
 
   add({ zxid, bytes }: LoggedTxn): void {
     const transaction = decodeTransaction(bytes);
-    this.places.set(zxid, this.transactions.length);
+    this.indexByZxid.set(zxid, this.transactions.length);
     this.transactions.push(transaction);
     applyTo(this.data, transaction);
   }
 
   /** What a node was when a transaction had just taken effect; null before it was created first. */
   nodeAt(path: string, zxid: Zxid): NodeState | null {
-    return this.states.get(path)?.findLast((state) => state.zxid <= zxid) ?? null;
+    return this.nodeStates.get(path)?.findLast((state) => state.zxid <= zxid) ?? null;
   }
 
   /** When a node was changed next after a transaction; null when it never was. */
-  nextChange(path: string, after: Zxid): Zxid | null {
-    return this.states.get(path)?.find((state) => state.zxid > after)?.zxid ?? null;
+  nextChangeZxid(path: string, afterZxid: Zxid): Zxid | null {
+    return this.nodeStates.get(path)?.find((state) => state.zxid > afterZxid)?.zxid ?? null;
   }
 }

@@ -3,16 +3,16 @@ import type { ReplyHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { type Exchange, exchangesOf } from '#simulator/cluster/server/exchanges.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { type Exchange, extractExchanges } from '#simulator/cluster/server/exchanges.js';
 import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
-const { conversations, checker, breach } = await runEnsemblePlan(makeEnsemblePlan(1, { script: [] }));
-const { entries } = conversations;
-const exchanges = exchangesOf(entries);
+const { transcript, checker, violation } = await runEnsemblePlan(createEnsemblePlan(1, { script: [] }));
+const { entries } = transcript;
+const exchanges = extractExchanges(entries);
 
-const breachWith = (changed: readonly TranscriptEntry[]): string | undefined =>
-  checkSessions(changed, checker.history)?.promise;
+const violationWith = (changed: readonly TranscriptEntry[]): string | undefined =>
+  checkSessions(changed, checker.history)?.invariant;
 
 /** The run as it would have been had one reply told something else. */
 function withReply({ entry }: Exchange, header: Partial<ReplyHeader>, record: object = {}): TranscriptEntry[] {
@@ -28,28 +28,28 @@ const last = (isIt: (exchange: Exchange) => boolean): Exchange =>
 const isOf = (opcode: OpCode) => (exchange: Exchange) => exchange.opcode === opcode;
 
 test('nothing is wrong with what was really said', () => {
-  expect(breach).toBeNull();
+  expect(violation).toBeNull();
   expect(exchanges.length).toBeGreaterThan(200);
-  expect(breachWith(entries)).toBeUndefined();
+  expect(violationWith(entries)).toBeUndefined();
 });
 
 test('a write that is not what its answer tells was lost', () => {
   const write = last(isOf(OpCode.setData));
-  expect(breachWith(withReply(write, { zxid: (checker.history.last + 1n) as Exchange['zxid'] }))).toBe(
+  expect(violationWith(withReply(write, { zxid: (checker.history.lastZxid + 1n) as Exchange['zxid'] }))).toBe(
     'no-acknowledged-write-is-lost',
   );
 });
 
 test('a write is not committed before one that was answered when it was sent', () => {
   const write = last(isOf(OpCode.setData));
-  expect(breachWith(withReply(write, { zxid: exchanges[0]?.zxid as Exchange['zxid'] }))).toBe(
+  expect(violationWith(withReply(write, { zxid: exchanges[0]?.zxid as Exchange['zxid'] }))).toBe(
     'writes-are-linearizable',
   );
 });
 
 test('a read tells what was there, at that moment', () => {
   const read = last(isOf(OpCode.getData));
-  expect(breachWith(withReply(read, {}, { data: Buffer.from('something else') }))).toBe(
+  expect(violationWith(withReply(read, {}, { data: Buffer.from('something else') }))).toBe(
     'a-read-tells-what-was-committed',
   );
 });
@@ -57,7 +57,7 @@ test('a read tells what was there, at that moment', () => {
 test('a sync is not answered by somebody who lacks what was acknowledged before', () => {
   const sync = last(isOf(OpCode.sync));
   const before = (sync.zxid - 1n) as Exchange['zxid'];
-  expect(breachWith(withReply(sync, { zxid: before }))).toBe('a-read-after-sync-is-up-to-date');
+  expect(violationWith(withReply(sync, { zxid: before }))).toBe('a-read-after-sync-is-up-to-date');
 });
 
 /** A read of a server that has come to a transaction, and tells rightly what was there. */
@@ -77,7 +77,7 @@ test('a session sees what it has written, and nothing older than what it has see
       exchanges[i - 1]?.session === exchange.session,
   );
   const [write, read] = [exchanges[index - 1], exchanges[index]] as [Exchange, Exchange];
-  expect(breachWith(asOf(read, (write.zxid - 1n) as Exchange['zxid']))).toBe('a-session-sees-its-own-writes');
+  expect(violationWith(asOf(read, (write.zxid - 1n) as Exchange['zxid']))).toBe('a-session-sees-its-own-writes');
   const later = exchanges.findIndex(
     (exchange, i) =>
       isOf(OpCode.getData)(exchange) &&
@@ -86,7 +86,7 @@ test('a session sees what it has written, and nothing older than what it has see
       lastWriteOf(exchange, i) < exchange.zxid,
   );
   const reread = exchanges[later] as Exchange;
-  expect(breachWith(asOf(reread, lastWriteOf(reread, later)))).toBe('a-session-never-goes-back-in-time');
+  expect(violationWith(asOf(reread, lastWriteOf(reread, later)))).toBe('a-session-never-goes-back-in-time');
 });
 
 const lastWriteOf = ({ session }: Exchange, before: number): Exchange['zxid'] =>
@@ -95,5 +95,5 @@ const lastWriteOf = ({ session }: Exchange, before: number): Exchange['zxid'] =>
 
 test('who watches a node hears that it has changed', () => {
   const event = entries.find((entry) => entry.kind === 'packet' && entry.packet.kind === 'event');
-  expect(breachWith(entries.filter((entry) => entry !== event))).toBe('no-watch-is-lost');
+  expect(violationWith(entries.filter((entry) => entry !== event))).toBe('no-watch-is-lost');
 });

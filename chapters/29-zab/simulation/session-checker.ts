@@ -15,8 +15,8 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
-import type { Breach } from '#29-zab/simulation/zab-checker.js';
-import { type Exchange, exchangesOf } from '#simulator/cluster/server/exchanges.js';
+import type { Violation } from '#29-zab/simulation/zab-checker.js';
+import { type Exchange, extractExchanges } from '#simulator/cluster/server/exchanges.js';
 import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
 /**
@@ -24,10 +24,10 @@ import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/tra
  * @param history all that was committed
  * @returns the first promise that was not kept; null when all were
  */
-export function checkSessions(entries: readonly TranscriptEntry[], history: CommittedHistory): Breach | null {
-  const exchanges = exchangesOf(entries).filter(isAnswered);
-  const byReply = new Map(exchanges.map((exchange) => [exchange.entry, exchange]));
-  const newestBefore = newestWriteAnsweredBefore(exchanges);
+export function checkSessions(entries: readonly TranscriptEntry[], history: CommittedHistory): Violation | null {
+  const exchanges = extractExchanges(entries).filter(isCompleted);
+  const exchangeByReply = new Map(exchanges.map((exchange) => [exchange.entry, exchange]));
+  const latestWriteBefore = indexCompletedWrites(exchanges);
   const sessions = new Map<SessionId, SessionView>();
   const connections = new Map<number, SessionView>();
   for (const entry of entries) {
@@ -37,54 +37,60 @@ export function checkSessions(entries: readonly TranscriptEntry[], history: Comm
       const view = sessions.get(sessionId) ?? new SessionView(history);
       sessions.set(sessionId, view);
       connections.set(entry.connection, view);
-    } else if (entry.packet.kind === 'event') connections.get(entry.connection)?.hears(entry);
-    const exchange = byReply.get(entry);
-    const breach =
-      exchange && (checkOrder(exchange, newestBefore) ?? connections.get(entry.connection)?.reads(exchange));
-    if (breach) return { ...breach, atMs: entry.arrivedMs };
+    } else if (entry.packet.kind === 'event') connections.get(entry.connection)?.onWatchEvent(entry);
+    const exchange = exchangeByReply.get(entry);
+    const violation =
+      exchange &&
+      (checkRealTimeOrder(exchange, latestWriteBefore) ?? connections.get(entry.connection)?.checkReply(exchange));
+    if (violation) return { ...violation, atMs: entry.arrivedMs };
   }
   return null;
 }
 
-type Answered = Exchange & { readonly answeredMs: number };
+type CompletedExchange = Exchange & { readonly repliedMs: number };
 
-const isAnswered = (exchange: Exchange): exchange is Answered => exchange.answeredMs !== null;
+const isCompleted = (exchange: Exchange): exchange is CompletedExchange => exchange.repliedMs !== null;
 
 /** What is asked of a write or a sync because of what others were told before. */
-function checkOrder(exchange: Exchange, newestBefore: (ms: number) => Exchange | null): Breach | null {
+function checkRealTimeOrder(exchange: Exchange, latestWriteBefore: (ms: number) => Exchange | null): Violation | null {
   const isSync = exchange.opcode === OpCode.sync && exchange.error === ErrorCode.OK;
   if (!exchange.isWrite && !isSync) return null;
-  const before = newestBefore(exchange.sentMs);
-  if (before === null || before.zxid < exchange.zxid || (isSync && before.zxid === exchange.zxid)) return null;
+  const precedingWrite = latestWriteBefore(exchange.sentMs);
+  if (
+    precedingWrite === null ||
+    precedingWrite.zxid < exchange.zxid ||
+    (isSync && precedingWrite.zxid === exchange.zxid)
+  )
+    return null;
   return {
-    promise: isSync ? 'a-read-after-sync-is-up-to-date' : 'writes-are-linearizable',
-    story: `${textOf(exchange)}, though before it was sent there was an answer: ${textOf(before)}`,
+    invariant: isSync ? 'a-read-after-sync-is-up-to-date' : 'writes-are-linearizable',
+    details: `${formatExchange(exchange)}, though before it was sent there was an answer: ${formatExchange(precedingWrite)}`,
   };
 }
 
 /** @returns finds, of all writes that were answered before a time, the one that was committed last */
-function newestWriteAnsweredBefore(exchanges: readonly Answered[]): (ms: number) => Exchange | null {
-  const newest: { readonly answeredMs: number; readonly write: Exchange }[] = [];
-  for (const write of exchanges.filter(({ isWrite }) => isWrite).sort((a, b) => a.answeredMs - b.answeredMs)) {
-    const last = newest.at(-1)?.write;
-    if (!last || write.zxid > last.zxid) newest.push({ answeredMs: write.answeredMs, write });
+function indexCompletedWrites(exchanges: readonly CompletedExchange[]): (ms: number) => Exchange | null {
+  const latestWrites: { readonly answeredMs: number; readonly write: Exchange }[] = [];
+  for (const write of exchanges.filter(({ isWrite }) => isWrite).sort((a, b) => a.repliedMs - b.repliedMs)) {
+    const last = latestWrites.at(-1)?.write;
+    if (!last || write.zxid > last.zxid) latestWrites.push({ answeredMs: write.repliedMs, write });
   }
   return (ms) => {
-    let [low, high] = [0, newest.length];
+    let [low, high] = [0, latestWrites.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((newest[middle]?.answeredMs ?? ms) < ms) low = middle + 1;
+      if ((latestWrites[middle]?.answeredMs ?? ms) < ms) low = middle + 1;
       else high = middle;
     }
-    return newest[low - 1]?.write ?? null;
+    return latestWrites[low - 1]?.write ?? null;
   };
 }
 
 /** What the client of a session knows, over all its connections. */
 class SessionView {
   private readonly history: CommittedHistory;
-  private lastSeen: Zxid = NO_ZXID;
-  private lastWritten: Zxid = NO_ZXID;
+  private lastSeenZxid: Zxid = NO_ZXID;
+  private lastWrittenZxid: Zxid = NO_ZXID;
   /** The nodes that it watches, and since when. */
   private readonly watches = new Map<string, Zxid>();
 
@@ -92,49 +98,52 @@ class SessionView {
     this.history = history;
   }
 
-  hears({ packet }: PacketEntry): void {
+  onWatchEvent({ packet }: PacketEntry): void {
     this.watches.delete((packet.details.record as WatcherEvent).path ?? '');
   }
 
-  reads(exchange: Exchange): Breach | null {
-    const promise = exchange.isWrite ? this.brokenByWrite(exchange) : this.brokenByRead(exchange);
-    const broken = promise ?? this.brokenByOrder(exchange);
-    if (broken)
-      return { promise: broken, story: `${textOf(exchange)}; before it the client knew ${text(this.lastSeen)}` };
-    this.lastSeen = exchange.zxid;
-    if (exchange.isWrite) this.lastWritten = exchange.zxid;
+  checkReply(exchange: Exchange): Violation | null {
+    const invariant = exchange.isWrite ? this.checkWrite(exchange) : this.checkRead(exchange);
+    const violatedInvariant = invariant ?? this.checkSessionOrder(exchange);
+    if (violatedInvariant)
+      return {
+        invariant: violatedInvariant,
+        details: `${formatExchange(exchange)}; before it the client knew ${formatZxid(this.lastSeenZxid)}`,
+      };
+    this.lastSeenZxid = exchange.zxid;
+    if (exchange.isWrite) this.lastWrittenZxid = exchange.zxid;
     const { path, watch } = (exchange.request ?? {}) as { path?: string; watch?: boolean };
     if (watch && path && exchange.error === ErrorCode.OK) this.watches.set(path, exchange.zxid);
     return null;
   }
 
-  private brokenByOrder({ zxid }: Exchange): string | null {
-    if (zxid < this.lastWritten) return 'a-session-sees-its-own-writes';
-    if (zxid < this.lastSeen) return 'a-session-never-goes-back-in-time';
-    for (const [path, since] of this.watches) {
-      const changed = this.history.nextChange(path, since);
-      if (changed !== null && changed <= zxid) return 'no-watch-is-lost';
+  private checkSessionOrder({ zxid }: Exchange): string | null {
+    if (zxid < this.lastWrittenZxid) return 'a-session-sees-its-own-writes';
+    if (zxid < this.lastSeenZxid) return 'a-session-never-goes-back-in-time';
+    for (const [path, watchZxid] of this.watches) {
+      const changeZxid = this.history.nextChangeZxid(path, watchZxid);
+      if (changeZxid !== null && changeZxid <= zxid) return 'no-watch-is-lost';
     }
     return null;
   }
 
-  private brokenByWrite({ session, zxid, entry }: Exchange): string | null {
+  private checkWrite({ session, zxid, entry }: Exchange): string | null {
     const header = this.history.at(zxid)?.header;
-    const isThere = header?.clientId === session && header.cxid === entry.packet.details.header?.xid;
-    return isThere ? null : 'no-acknowledged-write-is-lost';
+    const isCommitted = header?.clientId === session && header.cxid === entry.packet.details.header?.xid;
+    return isCommitted ? null : 'no-acknowledged-write-is-lost';
   }
 
-  private brokenByRead({ opcode, request, reply, error, zxid }: Exchange): string | null {
+  private checkRead({ opcode, request, reply, error, zxid }: Exchange): string | null {
     if (opcode !== OpCode.getData) return null;
     const state = this.history.nodeAt((request as { path: string }).path, zxid);
-    const found = reply as { data: Buffer | null; stat: { mzxid: Zxid } } | null;
-    const isSame =
-      error === ErrorCode.NoNode || found === null
+    const response = reply as { data: Buffer | null; stat: { mzxid: Zxid } } | null;
+    const matchesHistory =
+      error === ErrorCode.NoNode || response === null
         ? state?.data === undefined
-        : state?.zxid === found.stat.mzxid && String(state.data) === String(found.data);
-    return isSame ? null : 'a-read-tells-what-was-committed';
+        : state?.zxid === response.stat.mzxid && String(state.data) === String(response.data);
+    return matchesHistory ? null : 'a-read-tells-what-was-committed';
   }
 }
 
-const text = (zxid: Zxid): string => `0x${hex(zxid)}`;
-const textOf = (exchange: Exchange): string => `${exchange.text}, at ${text(exchange.zxid)}`;
+const formatZxid = (zxid: Zxid): string => `0x${hex(zxid)}`;
+const formatExchange = (exchange: Exchange): string => `${exchange.text}, at ${formatZxid(exchange.zxid)}`;

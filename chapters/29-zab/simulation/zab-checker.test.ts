@@ -41,17 +41,17 @@ const BEFORE: readonly ZabEvent[] = [
   delivers(two, at(1, 2), at(1, 1)),
 ];
 
-function breachOf(...events: ZabEvent[]): string | undefined {
+function violationOf(...events: ZabEvent[]): string | undefined {
   const checker = new ZabChecker();
-  for (const event of [...BEFORE, ...events]) checker.note(event);
-  return checker.breach?.promise;
+  for (const event of [...BEFORE, ...events]) checker.onEvent(event);
+  return checker.violation?.invariant;
 }
 
 test('nothing is wrong with a leader that commits what the one before it had proposed', () => {
   const next = at(2, 1);
   const followed: ZabEvent = { kind: 'follows', server: three, epoch: 2n, last: at(1, 3) };
   expect(
-    breachOf(
+    violationOf(
       ...[proposes(one, at(1, 3), at(1, 2)), logs(two, at(1, 3), at(1, 2)), leads(two, 2, at(1, 3)), followed],
       ...[proposes(two, next, at(1, 3)), logs(three, next, at(1, 3)), delivers(three, next, at(1, 3))],
     ),
@@ -79,5 +79,5 @@ test.each<[string, string, ZabEvent[]]>([
   ['one-leader-an-epoch', 'two of them', [leads(two, 1, at(1, 2))]],
   ['nothing-committed-is-lost', 'a leader that lacks something', [leads(three, 2, at(1, 1))]],
 ])('%s is broken by %s', (promise, _, events) => {
-  expect(breachOf(...events)).toBe(promise);
+  expect(violationOf(...events)).toBe(promise);
 });

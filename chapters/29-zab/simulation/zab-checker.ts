@@ -19,11 +19,11 @@ import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 /** A promise that was not kept. */
-export interface Breach {
+export interface Violation {
   /** The name of the promise. */
-  readonly promise: string;
+  readonly invariant: string;
   /** What was so instead, in a sentence. */
-  readonly story: string;
+  readonly details: string;
   /** When it came to light. Default: at the end of the run. */
   readonly atMs?: number;
 }
@@ -32,100 +32,113 @@ type EventOf<K extends ZabEvent['kind']> = ZabEvent & { readonly kind: K };
 
 export class ZabChecker {
   readonly history = new CommittedHistory();
-  private readonly proposed = new Map<Zxid, LoggedTxn & { readonly previous: Zxid }>();
-  private readonly leaders = new Map<bigint, ServerId>();
-  private firstBreach: Breach | null = null;
+  private readonly proposals = new Map<Zxid, LoggedTxn & { readonly previous: Zxid }>();
+  private readonly leaderByEpoch = new Map<bigint, ServerId>();
+  private firstViolation: Violation | null = null;
 
   /** How many transactions were committed only by a leader that had not proposed them. */
-  inherited = 0;
+  inheritedCount = 0;
 
   /** The first one; after it nothing is looked at any more. */
-  get breach(): Breach | null {
-    return this.firstBreach;
+  get violation(): Violation | null {
+    return this.firstViolation;
   }
 
   /** How many were proposed, and never committed. */
-  get forgotten(): number {
-    return this.proposed.size - this.history.length;
+  get discardedCount(): number {
+    return this.proposals.size - this.history.length;
   }
 
-  note(event: ZabEvent): void {
-    if (this.firstBreach) return;
-    if (event.kind === 'leads') this.leads(event);
-    else if (event.kind === 'follows') this.follows(event);
-    else if (event.kind === 'proposes') this.proposes(event);
-    else if (event.kind === 'logs') this.logs(event);
-    else if (event.kind === 'delivers') this.delivers(event);
+  onEvent(event: ZabEvent): void {
+    if (this.firstViolation) return;
+    if (event.kind === 'leads') this.onLeading(event);
+    else if (event.kind === 'follows') this.onFollowing(event);
+    else if (event.kind === 'proposes') this.onPropose(event);
+    else if (event.kind === 'logs') this.onLog(event);
+    else if (event.kind === 'delivers') this.onDeliver(event);
   }
 
-  private check(promise: string, isKept: boolean, story: () => string): void {
-    if (!isKept) this.firstBreach ??= { promise, story: story() };
+  private check(invariant: string, holds: boolean, details: () => string): void {
+    if (!holds) this.firstViolation ??= { invariant, details: details() };
   }
 
-  private leads({ server, epoch, last }: EventOf<'leads'>): void {
-    const { history, leaders } = this;
-    const other = leaders.get(epoch);
-    this.check('one-leader-an-epoch', !other, () => `servers ${other} and ${server} both led in epoch ${epoch}`);
-    leaders.set(epoch, server);
+  private onLeading({ server, epoch, last }: EventOf<'leads'>): void {
+    const { history, leaderByEpoch } = this;
+    const otherLeader = leaderByEpoch.get(epoch);
+    this.check(
+      'one-leader-an-epoch',
+      !otherLeader,
+      () => `servers ${otherLeader} and ${server} both led in epoch ${epoch}`,
+    );
+    leaderByEpoch.set(epoch, server);
     const uncommitted: LoggedTxn[] = [];
     let zxid = last;
-    for (let txn = this.proposed.get(zxid); txn && !history.has(zxid); txn = this.proposed.get(zxid)) {
+    for (let txn = this.proposals.get(zxid); txn && !history.has(zxid); txn = this.proposals.get(zxid)) {
       uncommitted.unshift(txn);
       zxid = txn.previous;
     }
     this.check(
       'nothing-committed-is-lost',
-      zxid === history.last,
-      () => `server ${server} leads in epoch ${epoch} with ${text(last)}, but ${text(history.last)} was committed`,
+      zxid === history.lastZxid,
+      () =>
+        `server ${server} leads in epoch ${epoch} with ${formatZxid(last)}, but ${formatZxid(history.lastZxid)} was committed`,
     );
     for (const txn of uncommitted) history.add(txn);
-    this.inherited += uncommitted.length;
+    this.inheritedCount += uncommitted.length;
   }
 
-  private follows({ server, last }: EventOf<'follows'>): void {
-    const isKnown = this.history.has(last);
-    this.check('agreement', isKnown, () => `server ${server} serves with ${text(last)}, which was never committed`);
+  private onFollowing({ server, last }: EventOf<'follows'>): void {
+    const isCommitted = this.history.has(last);
+    this.check(
+      'agreement',
+      isCommitted,
+      () => `server ${server} serves with ${formatZxid(last)}, which was never committed`,
+    );
   }
 
-  private proposes({ server, txn, previous }: EventOf<'proposes'>): void {
+  private onPropose({ server, txn, previous }: EventOf<'proposes'>): void {
     const { zxid } = txn;
     const epoch = epochOf(zxid);
     this.check(
       'integrity',
-      !this.proposed.has(zxid),
-      () => `${text(zxid)} was proposed twice, now by server ${server}`,
+      !this.proposals.has(zxid),
+      () => `${formatZxid(zxid)} was proposed twice, now by server ${server}`,
     );
     const isNext = epochOf(previous) === epoch ? zxid === previous + 1n : zxid > previous;
-    this.check('primary-order', isNext && this.leaders.get(epoch) === server, () => {
-      return `server ${server} has proposed ${text(zxid)} after ${text(previous)}; epoch ${epoch} is led by ${this.leaders.get(epoch)}`;
+    this.check('primary-order', isNext && this.leaderByEpoch.get(epoch) === server, () => {
+      return `server ${server} has proposed ${formatZxid(zxid)} after ${formatZxid(previous)}; epoch ${epoch} is led by ${this.leaderByEpoch.get(epoch)}`;
     });
-    this.proposed.set(zxid, { ...txn, previous });
+    this.proposals.set(zxid, { ...txn, previous });
   }
 
-  private logs({ server, txn, previous }: EventOf<'logs'>): void {
+  private onLog({ server, txn, previous }: EventOf<'logs'>): void {
     const { zxid, bytes } = txn;
-    const proposal = this.proposed.get(zxid);
-    const isSame = proposal?.bytes.equals(bytes) === true;
-    this.check('integrity', isSame, () => `server ${server} has a ${text(zxid)} that nobody has proposed like this`);
-    const before = proposal?.previous ?? previous;
-    this.check('total-order', before === previous, () => {
-      return `server ${server} has ${text(zxid)} right after ${text(previous)}, its leader had it after ${text(before)}`;
+    const proposal = this.proposals.get(zxid);
+    const matchesProposal = proposal?.bytes.equals(bytes) === true;
+    this.check(
+      'integrity',
+      matchesProposal,
+      () => `server ${server} has a ${formatZxid(zxid)} that nobody has proposed like this`,
+    );
+    const expectedPrevious = proposal?.previous ?? previous;
+    this.check('total-order', expectedPrevious === previous, () => {
+      return `server ${server} has ${formatZxid(zxid)} right after ${formatZxid(previous)}, its leader had it after ${formatZxid(expectedPrevious)}`;
     });
   }
 
-  private delivers({ server, zxid, previous }: EventOf<'delivers'>): void {
+  private onDeliver({ server, zxid, previous }: EventOf<'delivers'>): void {
     const { history } = this;
-    const story = (): string => {
-      return `on server ${server} ${text(zxid)} took effect after ${text(previous)}; elsewhere the last was ${text(history.last)}`;
+    const details = (): string => {
+      return `on server ${server} ${formatZxid(zxid)} took effect after ${formatZxid(previous)}; elsewhere the last was ${formatZxid(history.lastZxid)}`;
     };
     if (history.has(zxid)) {
-      this.check('total-order', history.before(zxid) === previous, story);
+      this.check('total-order', history.previousZxid(zxid) === previous, details);
       return;
     }
-    const txn = this.proposed.get(zxid);
-    this.check('agreement', txn !== undefined && previous === history.last && zxid > previous, story);
+    const txn = this.proposals.get(zxid);
+    this.check('agreement', txn !== undefined && previous === history.lastZxid && zxid > previous, details);
     if (txn) history.add(txn);
   }
 }
 
-const text = (zxid: Zxid): string => `0x${hex(zxid)}`;
+const formatZxid = (zxid: Zxid): string => `0x${hex(zxid)}`;

@@ -1,11 +1,11 @@
 /**
  * What members of an ensemble do that Zab has something to say about. It is told by what they do to their data, so no
- * message has to be believed: `witnessed` stands between a role and the database that it is given.
+ * message has to be believed: `instrumentMember` stands between a role and the database that it is given.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { altered } from '#29-zab/simulation/with-overrides.js';
+import { withOverrides } from '#29-zab/simulation/with-overrides.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
 
@@ -27,42 +27,46 @@ export type ZabEvent = {
 );
 
 /** @returns the same member for a role that leads, or does not; what it does is told */
-export function witnessed(member: EnsembleMember, isLeader: boolean, tell: (event: ZabEvent) => void): EnsembleMember {
+export function instrumentMember(
+  member: EnsembleMember,
+  isLeader: boolean,
+  emit: (event: ZabEvent) => void,
+): EnsembleMember {
   const { id: server, database } = member;
   let isServing = false;
-  const delivers = (zxid: Zxid): void => {
-    if (isServing) tell({ kind: 'delivers', server, zxid, previous: database.tree.lastProcessedZxid });
+  const emitDelivery = (zxid: Zxid): void => {
+    if (isServing) emit({ kind: 'delivers', server, zxid, previous: database.tree.lastProcessedZxid });
   };
-  const changes: Partial<Database> = {
+  const overrides: Partial<Database> = {
     appendSerialized: (txn) => {
-      tell({ kind: isLeader ? 'proposes' : 'logs', server, txn, previous: database.lastLoggedZxid });
+      emit({ kind: isLeader ? 'proposes' : 'logs', server, txn, previous: database.lastLoggedZxid });
       database.appendSerialized(txn);
     },
     apply: (transaction) => {
-      delivers(transaction.header.zxid);
+      emitDelivery(transaction.header.zxid);
       return database.apply(transaction);
     },
     applyCommitted: (txn, transaction) => {
-      delivers(txn.zxid);
+      emitDelivery(txn.zxid);
       return database.applyCommitted(txn, transaction);
     },
-    cutBackTo: async (last) => {
-      const isDone = await database.cutBackTo(last);
-      if (isDone) tell({ kind: 'goes back', server, to: last });
-      return isDone;
+    truncateTo: async (last) => {
+      const isTruncated = await database.truncateTo(last);
+      if (isTruncated) emit({ kind: 'goes back', server, to: last });
+      return isTruncated;
     },
-    replaceBy: async (data) => {
-      await database.replaceBy(data);
-      tell({ kind: 'takes a tree', server, last: data.tree.lastProcessedZxid });
+    replaceWith: async (data) => {
+      await database.replaceWith(data);
+      emit({ kind: 'takes a tree', server, last: data.tree.lastProcessedZxid });
     },
   };
   return {
     ...member,
-    database: altered(database, changes),
-    established: (epoch) => {
+    database: withOverrides(database, overrides),
+    onEpochEstablished: (epoch) => {
       isServing = true;
-      tell({ kind: isLeader ? 'leads' : 'follows', server, epoch, last: database.tree.lastProcessedZxid });
-      member.established(epoch);
+      emit({ kind: isLeader ? 'leads' : 'follows', server, epoch, last: database.tree.lastProcessedZxid });
+      member.onEpochEstablished(epoch);
     },
   };
 }

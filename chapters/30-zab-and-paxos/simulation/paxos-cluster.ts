@@ -1,50 +1,50 @@
 /** Servers that have to choose one value, each of which wants another one. */
 
-import { type MakeParty, SimulatedParties } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
-import type { PaxosLetter } from '#30-zab-and-paxos/paxos-messages.js';
-import { SingleDecree } from '#30-zab-and-paxos/single-decree.js';
+import { type NodeFactory, SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
+import type { PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';
+import { SingleDecreePaxos } from '#30-zab-and-paxos/single-decree.js';
 import type { NetworkConditions } from '#simulator/world/network/network-conditions.js';
 
-export interface PaxosTrialOptions {
+export interface PaxosClusterOptions {
   readonly seed?: number;
   readonly servers?: number;
   readonly network?: Partial<NetworkConditions>;
 }
 
-export class PaxosTrial {
-  readonly parties: SimulatedParties<PaxosLetter>;
+export class PaxosCluster {
+  readonly nodes: SimulatedNodes<PaxosMessage>;
   readonly servers: readonly string[];
 
-  constructor({ seed = 1, servers = 3, network = {} }: PaxosTrialOptions = {}) {
+  constructor({ seed = 1, servers = 3, network = {} }: PaxosClusterOptions = {}) {
     this.servers = Array.from({ length: servers }, (_, index) => `zoo${index + 1}`);
-    const make: MakeParty<PaxosLetter> = (place) =>
-      new SingleDecree(place, this.servers, this.parties.simulation.random);
-    this.parties = new SimulatedParties<PaxosLetter>({
+    const createNode: NodeFactory<PaxosMessage> = (deps) =>
+      new SingleDecreePaxos(deps, this.servers, this.nodes.simulation.random);
+    this.nodes = new SimulatedNodes<PaxosMessage>({
       seed,
       network,
-      cast: Object.fromEntries(this.servers.map((name) => [name, make])),
-      textOf,
+      factories: Object.fromEntries(this.servers.map((name) => [name, createNode])),
+      formatMessage,
     });
   }
 
   /** Null while it is dead. */
-  server(name: string): SingleDecree | null {
-    return this.parties.party(name) as SingleDecree | null;
+  server(name: string): SingleDecreePaxos | null {
+    return this.nodes.node(name) as SingleDecreePaxos | null;
   }
 
   /** What they know to be chosen; more than one value is a breach. */
   get chosen(): ReadonlySet<string> {
-    const known = this.servers.map((name) => this.server(name)?.chosen ?? null);
-    return new Set(known.filter((value) => value !== null));
+    const values = this.servers.map((name) => this.server(name)?.chosen ?? null);
+    return new Set(values.filter((value) => value !== null));
   }
 }
 
-function textOf(letter: PaxosLetter): string {
-  const name = letter.kind.toUpperCase();
-  if (letter.kind === 'chosen') return `${name} ${letter.value}`;
-  if (letter.kind === 'accept') return `${name} ${letter.ballot} ${letter.value}`;
-  if (letter.kind === 'promise' && letter.accepted !== null) {
-    return `${name} ${letter.ballot}, has ${letter.accepted.value} of ${letter.accepted.ballot}`;
+function formatMessage(message: PaxosMessage): string {
+  const name = message.kind.toUpperCase();
+  if (message.kind === 'chosen') return `${name} ${message.value}`;
+  if (message.kind === 'accept') return `${name} ${message.ballot} ${message.value}`;
+  if (message.kind === 'promise' && message.accepted !== null) {
+    return `${name} ${message.ballot}, has ${message.accepted.value} of ${message.accepted.ballot}`;
   }
-  return `${name} ${letter.ballot}`;
+  return `${name} ${message.ballot}`;
 }

@@ -4,29 +4,29 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
-import { discardedFiles, prefixOf } from '#32-storage/discarded/discarded-history.js';
-import { relateHistories } from '#32-storage/discarded/history-relation.js';
-import type { Recovered } from '#32-storage/recovery.js';
-import type { UnsyncedFate } from '#simulator/world/disk/power-loss.js';
-import { DATABASE_SETTINGS, LOGS, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
-import { CHANGING_CALLS, watchedDisk } from '#testing/fixtures/intercepted-disk.js';
-import { KnownHistory } from '#testing/fixtures/model-history.js';
-import type { Choice } from '#testing/fixtures/model-tree.js';
+import { listDiscardedFiles, prefixOf } from '#32-storage/discarded/discarded-history.js';
+import { compareHistories } from '#32-storage/discarded/history-relation.js';
+import type { RecoveryResult } from '#32-storage/recovery.js';
+import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
+import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
+import { interceptDisk, MUTATING_CALLS } from '#testing/fixtures/intercepted-disk.js';
+import { ModelHistory } from '#testing/fixtures/model-history.js';
+import type { ModelOperation } from '#testing/fixtures/model-tree.js';
 
 const SETTINGS = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 300 };
-const DIRECTORIES = { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS };
+const DIRECTORIES = { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR };
 
-const create = (path: string): Choice => ({ does: 'create', path, kind: 'persistent', data: path, acl: 1 });
-const setData = (path: string): Choice => ({ does: 'setData', path, data: 'changed' });
-const creates = (name: string, count: number): Choice[] =>
+const create = (path: string): ModelOperation => ({ does: 'create', path, kind: 'persistent', data: path, acl: 1 });
+const setData = (path: string): ModelOperation => ({ does: 'setData', path, data: 'changed' });
+const creates = (name: string, count: number): ModelOperation[] =>
   Array.from({ length: count }, (_, i) => create(`/${name}${i}`));
 
-const OURS = new KnownHistory(creates('ours', 12));
-const THEIRS = new KnownHistory(['new epoch', ...creates('theirs', 40)]);
+const OURS = new ModelHistory(creates('ours', 12));
+const THEIRS = new ModelHistory(['new epoch', ...creates('theirs', 40)]);
 
-let stored: StoredData;
+let stored: DataDirFixture;
 beforeEach(() => {
-  stored = new StoredData();
+  stored = new DataDirFixture();
 });
 
 const settle = <T>(promise: Promise<T>): Promise<T> => stored.simulation.settle(promise);
@@ -48,12 +48,12 @@ async function withOurHistory(disk = stored.disk): Promise<Database> {
   return database;
 }
 
-const prefixes = (): string[] => [...new Set(discardedFiles(stored.disk, DIRECTORIES).map(prefixOf))];
+const prefixes = (): string[] => [...new Set(listDiscardedFiles(stored.disk, DIRECTORIES).map(prefixOf))];
 
 /** Loads the sets with these prefixes on another machine, together with some of the live files. */
-function recoverSets(wanted: readonly string[], liveNames: readonly string[] = []): Recovered {
-  const target = new StoredData();
-  for (const directory of [SNAPSHOTS, LOGS]) {
+function recoverSets(wanted: readonly string[], liveNames: readonly string[] = []): RecoveryResult {
+  const target = new DataDirFixture();
+  for (const directory of [SNAPSHOT_DIR, LOG_DIR]) {
     for (const name of stored.disk.list(directory)) {
       const prefix = liveNames.includes(name) ? '' : wanted.find((one) => name.startsWith(one));
       if (prefix === undefined) continue;
@@ -65,44 +65,44 @@ function recoverSets(wanted: readonly string[], liveNames: readonly string[] = [
   return target.recover();
 }
 
-function expectAllOfOurs(recovered: Recovered): void {
+function expectAllOfOurs(recovered: RecoveryResult): void {
   expect(recovered.tree.lastProcessedZxid).toBe(12n);
-  expect(OURS.makes(recovered)).toBe(true);
+  expect(OURS.matches(recovered)).toBe(true);
 }
 
 describe('replacing the data', () => {
   test('sets the old history aside and says where', async () => {
-    await settle((await withOurHistory()).replaceBy(THEIRS.dataAfter(1)));
+    await settle((await withOurHistory()).replaceWith(THEIRS.dataAfter(1)));
     expect(stored.warnings).toEqual([
-      expect.stringContaining(`${LOGS}/discarded.1.unrelated.* and ${SNAPSHOTS}/discarded.1.unrelated.*`),
+      expect.stringContaining(`${LOG_DIR}/discarded.1.unrelated.* and ${SNAPSHOT_DIR}/discarded.1.unrelated.*`),
     ]);
     expectAllOfOurs(recoverSets(['discarded.1.unrelated.']));
-    expect(THEIRS.makes(stored.recoverAfterCrash())).toBe(true);
+    expect(THEIRS.matches(stored.recoverAfterCrash())).toBe(true);
   });
 
   test('sets nothing aside on a new server', async () => {
     const database = await settle(openDatabase(stored.machine.world, SETTINGS));
-    await settle(database.replaceBy(THEIRS.dataAfter(3)));
-    expect([stored.disk.list(SNAPSHOTS), stored.warnings]).toEqual([['snapshot.100000003'], []]);
+    await settle(database.replaceWith(THEIRS.dataAfter(3)));
+    expect([stored.disk.list(SNAPSHOT_DIR), stored.warnings]).toEqual([['snapshot.100000003'], []]);
   });
 
   test('keeps only the last state of a follower that had fallen behind, and only once', async () => {
     const database = await withOurHistory();
-    await settle(database.replaceBy(THEIRS.dataAfter(1)));
+    await settle(database.replaceWith(THEIRS.dataAfter(1)));
     for (let length = 1; length < 37; length += 4) {
       write(database, THEIRS.transactions.slice(length, length + 1));
       await settle(database.takeSnapshot());
-      await settle(database.replaceBy(THEIRS.dataAfter(length + 4)));
+      await settle(database.replaceWith(THEIRS.dataAfter(length + 4)));
     }
     expect(prefixes()).toEqual(['discarded.1.unrelated.', 'discarded.10.superseded.']);
-    expect(stored.disk.list(SNAPSHOTS).filter((name) => name.includes('superseded'))).toHaveLength(1);
+    expect(stored.disk.list(SNAPSHOT_DIR).filter((name) => name.includes('superseded'))).toHaveLength(1);
     expect(recoverSets(['discarded.10.superseded.']).tree.lastProcessedZxid).toBe(0x1_0000_0022n);
     expectAllOfOurs(recoverSets(['discarded.1.unrelated.']));
   });
 
   test('keeps the oldest and the two newest histories that a restore has discarded', async () => {
     const database = await withOurHistory();
-    for (let length = 11; length > 5; length--) await settle(database.replaceBy(OURS.dataAfter(length)));
+    for (let length = 11; length > 5; length--) await settle(database.replaceWith(OURS.dataAfter(length)));
     expect(prefixes()).toEqual([1, 5, 6].map((number) => `discarded.${number}.diverged.`));
     expectAllOfOurs(recoverSets(['discarded.1.diverged.']));
   });
@@ -111,9 +111,9 @@ describe('replacing the data', () => {
 describe('truncating the log', () => {
   test.each([2, 4, 10])('after transaction %i sets the rest aside and names the files it follows on', async (last) => {
     const database = await withOurHistory();
-    expect(await settle(database.cutBackTo(zxid(BigInt(last))))).toBe(true);
+    expect(await settle(database.truncateTo(zxid(BigInt(last))))).toBe(true);
     const [warning = ''] = stored.warnings;
-    expect(warning).toContain(`${LOGS}/discarded.1.truncated.*`);
+    expect(warning).toContain(`${LOG_DIR}/discarded.1.truncated.*`);
     expectAllOfOurs(recoverSets(['discarded.1.truncated.'], /follow on (.*?)\. /.exec(warning)?.[1]?.split(', ')));
     expect(stored.recoverAfterCrash().tree.lastProcessedZxid).toBe(BigInt(last));
   });
@@ -121,22 +121,22 @@ describe('truncating the log', () => {
   test('keeps ten sets', async () => {
     const database = await withOurHistory();
     for (let round = 0; round < 15; round++) {
-      await settle(database.cutBackTo(zxid(11n)));
+      await settle(database.truncateTo(zxid(11n)));
       write(database, OURS.transactions.slice(11));
     }
     expect(prefixes()).toHaveLength(10);
   });
 });
 
-describe.each<UnsyncedFate>(['lost', 'reordered', 'any'])('a power cut (%s) at any step loses nothing', (fate) => {
+describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power cut (%s) at any step loses nothing', (fate) => {
   /** Runs `discard` once per disk call, with a power cut at that call, and restarts the server before `check`. */
   async function atEveryStep(discard: (database: Database) => Promise<unknown>, check: (database: Database) => void) {
     for (let step = 0; ; step++) {
-      stored = new StoredData(step);
+      stored = new DataDirFixture(step);
       const { machine, simulation } = stored;
       let stepsLeft = Number.POSITIVE_INFINITY;
-      const disk = watchedDisk(stored.disk, (call) => {
-        if (CHANGING_CALLS.has(call) && stepsLeft-- === 0) machine.crash(fate);
+      const disk = interceptDisk(stored.disk, (call) => {
+        if (MUTATING_CALLS.has(call) && stepsLeft-- === 0) machine.crash(fate);
       });
       const database = await withOurHistory(disk);
       stepsLeft = step;
@@ -156,7 +156,7 @@ describe.each<UnsyncedFate>(['lost', 'reordered', 'any'])('a power cut (%s) at a
 
   test('of a replacement', () =>
     atEveryStep(
-      (database) => database.replaceBy(THEIRS.dataAfter(1)),
+      (database) => database.replaceWith(THEIRS.dataAfter(1)),
       (database) => {
         const isReplaced = database.lastLoggedZxid !== 12n;
         expect(prefixes()).toEqual(isReplaced ? ['discarded.1.unrelated.'] : []);
@@ -166,27 +166,27 @@ describe.each<UnsyncedFate>(['lost', 'reordered', 'any'])('a power cut (%s) at a
 
   test('of a truncation', () =>
     atEveryStep(
-      (database) => database.cutBackTo(zxid(2n)),
+      (database) => database.truncateTo(zxid(2n)),
       () => {
-        const logs = stored.disk.list(LOGS).map((name) => stored.disk.readFile(`${LOGS}/${name}`));
+        const logs = stored.disk.list(LOG_DIR).map((name) => stored.disk.readFile(`${LOG_DIR}/${name}`));
         for (let i = 0; i < 12; i++) expect(Buffer.concat(logs).includes(`/ours${i}`)).toBe(true);
       },
     ));
 });
 
 describe('the relation of two histories', () => {
-  const relate = (old: KnownHistory, next: KnownHistory, oldLength = old.transactions.length): Promise<string> =>
-    relateHistories(old.dataAfter(oldLength).tree, next.dataAfter(next.transactions.length).tree, async () => {});
-  const base: Choice[] = [create('/a'), create('/b')];
+  const relate = (old: ModelHistory, next: ModelHistory, oldLength = old.transactions.length): Promise<string> =>
+    compareHistories(old.dataAfter(oldLength).tree, next.dataAfter(next.transactions.length).tree, async () => {});
+  const base: ModelOperation[] = [create('/a'), create('/b')];
 
   test('a prefix of a history is superseded by it', async () => {
     for (let seed = 1; seed <= 15; seed++) {
-      const history = new KnownHistory([create('/kept')]).goingOnLike(KnownHistory.drawn(seed, 60), 1);
+      const history = new ModelHistory([create('/kept')]).continueWith(ModelHistory.random(seed, 60), 1);
       for (const length of [1, 10, 30, 59]) expect(await relate(history, history, length)).toBe('superseded');
     }
   });
 
-  test.each<[string, Choice[], Choice[]]>([
+  test.each<[string, ModelOperation[], ModelOperation[]]>([
     ['a create', [create('/c')], []],
     ['a create, behind a later create', [create('/c')], [create('/d')]],
     ['a setData', [setData('/a')], []],
@@ -194,7 +194,7 @@ describe('the relation of two histories', () => {
     ['a setACL', [{ does: 'setAcl', path: '/a', acl: 2 }], []],
     ['a delete', [{ does: 'delete', path: '/b' }], []],
   ])('a history that has lost %s has diverged', async (_, lost, later) => {
-    const next = new KnownHistory([...base, 'new epoch', ...later]);
-    expect(await relate(new KnownHistory([...base, ...lost]), next)).toBe('diverged');
+    const next = new ModelHistory([...base, 'new epoch', ...later]);
+    expect(await relate(new ModelHistory([...base, ...lost]), next)).toBe('diverged');
   });
 });

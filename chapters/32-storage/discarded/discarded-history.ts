@@ -46,7 +46,7 @@ export const distinctDirectories = ({ snapshotDirectory, logDirectory }: DataDir
 ];
 
 /** @returns the files of the oldest set first */
-export function discardedFiles(disk: Disk, directories: DataDirectories): DiscardedFile[] {
+export function listDiscardedFiles(disk: Disk, directories: DataDirectories): DiscardedFile[] {
   const files: DiscardedFile[] = [];
   for (const directory of distinctDirectories(directories)) {
     for (const name of disk.list(directory)) {
@@ -58,8 +58,13 @@ export function discardedFiles(disk: Disk, directories: DataDirectories): Discar
 }
 
 /** Names a new set, and makes room for it by removing the sets of its kind that would exceed the limit. */
-export function beginSet(disk: Disk, log: Log, directories: DataDirectories, kind: DiscardKind): DiscardedSet {
-  const files = discardedFiles(disk, directories);
+export function allocateDiscardedSet(
+  disk: Disk,
+  log: Log,
+  directories: DataDirectories,
+  kind: DiscardKind,
+): DiscardedSet {
+  const files = listDiscardedFiles(disk, directories);
   const { oldest, newest } = RETENTION[kind];
   const numbers = [...new Set(files.filter((file) => file.kind === kind).map(({ number }) => number))];
   for (const number of numbers.slice(oldest, Math.max(0, numbers.length - (newest - 1)))) {
@@ -73,7 +78,7 @@ export function beginSet(disk: Disk, log: Log, directories: DataDirectories, kin
 }
 
 /** Where the files of a set are, for a log message. */
-export const locationOf = (set: DiscardedSet, directories: DataDirectories): string =>
+export const formatSetLocation = (set: DiscardedSet, directories: DataDirectories): string =>
   distinctDirectories(directories)
     .map((directory) => `${directory}/${prefixOf(set)}*`)
     .join(' and ');

@@ -21,7 +21,7 @@ export type HistoryRelation =
 const NODES_PER_SLICE = 20_000;
 
 /** @param pause is awaited between slices of a large tree; neither tree may change meanwhile */
-export async function relateHistories(
+export async function compareHistories(
   old: DataTree,
   next: DataTree,
   pause: () => Promise<void>,

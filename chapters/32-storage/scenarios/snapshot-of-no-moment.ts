@@ -1,6 +1,6 @@
 /** Orders go from one worker to the other while a snapshot is written. Then the power fails, and perhaps the log is gone. */
 
-import { sortLogNames, sortSnapshotNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
@@ -8,60 +8,60 @@ import type { Scenario } from '#simulator/player/scenario.js';
 
 const NODES = ['/payout/w1', '/payout/w2'] as const;
 /** It stands between the two, and fills a slice of the snapshot. */
-const LARGE = { path: '/payout/w1-notes', data: 'x'.repeat(300_000) };
+const LARGE_NODE = { path: '/payout/w1-notes', data: 'x'.repeat(300_000) };
 /** So long each slice takes: time enough for a write in between. */
 const SLICE_MS = 20;
 
 export const snapshotOfNoMoment: Scenario = {
   title: 'A snapshot of no moment',
-  about:
+  description:
     'w1 has 100 orders to pay, w2 has none. A snapshot is being written when 60 of them go to w2, in one transaction. Then the power fails. Is the log needed?',
   clients: ['w1', 'w2'],
   choices: { 'the log is': ['there', 'gone'] },
   // The first snapshot comes with the seventh write, or later: when the nodes are there.
   config: () => ({ snapCount: 14 }),
   shows: { disk: true },
-  async play({ zoo, choice, connect, say }) {
+  async run({ zoo, choice, connect, narrate }) {
     await zoo.start();
     const w1 = await connect('w1');
     await w1.create('/payout');
     await w1.create(NODES[0], '100');
-    await w1.create(LARGE.path, LARGE.data);
+    await w1.create(LARGE_NODE.path, LARGE_NODE.data);
     await w1.create(NODES[1], '0');
     zoo.machine.disk.faults.writeMs = [SLICE_MS, SLICE_MS];
     const snapshot = nextSnapshot(zoo);
-    while (!snapshot.isBegun) await w1.setData('/payout', 'open');
+    while (!snapshot.isStarted) await w1.setData('/payout', 'open');
     await w1.multi([
       { op: 'setData', path: NODES[0], data: '40' },
       { op: 'setData', path: NODES[1], data: '60' },
     ]);
     await snapshot.finished;
-    say('server', `the snapshot has ${ordersIn(zoo)}`);
+    narrate('server', `the snapshot has ${formatSnapshotOrders(zoo)}`);
     zoo.crash();
     zoo.machine.restart();
     if (choice('the log is') === 'gone') removeLogs(zoo);
     try {
       await zoo.start();
     } catch (error) {
-      say('server', (error as Error).message);
+      narrate('server', (error as Error).message);
       return 'the server does not start';
     }
     const w2 = await connect('w2');
     const [first, second] = await Promise.all(NODES.map((path) => w2.getData(path)));
-    say('w2', `reads ${first?.data} and ${second?.data}`);
+    narrate('w2', `reads ${first?.data} and ${second?.data}`);
     return `w1 has ${first?.data} orders, w2 has ${second?.data}`;
   },
 };
 
-function nextSnapshot(zoo: SimulatedServer): { readonly isBegun: boolean; readonly finished: Promise<void> } {
-  const snapshot = { isBegun: false, finished: Promise.resolve() };
+function nextSnapshot(zoo: SimulatedServer): { readonly isStarted: boolean; readonly finished: Promise<void> } {
+  const snapshot = { isStarted: false, finished: Promise.resolve() };
   let isRenamed = false;
   snapshot.finished = new Promise((resolve) => {
     const stop = zoo.simulation.onEvent((event) => {
-      if (event.kind === 'create' && event.path.includes('snapshot')) snapshot.isBegun = true;
+      if (event.kind === 'create' && event.path.includes('snapshot')) snapshot.isStarted = true;
       if (event.kind === 'rename') isRenamed = true;
       // The new name survives a power cut only after its directory is synced.
-      if (!isRenamed || event.kind !== 'sync' || !event.path.endsWith(VERSION_FOLDER)) return;
+      if (!isRenamed || event.kind !== 'sync' || !event.path.endsWith(VERSION_DIR)) return;
       stop();
       resolve();
     });
@@ -69,10 +69,10 @@ function nextSnapshot(zoo: SimulatedServer): { readonly isBegun: boolean; readon
   return snapshot;
 }
 
-function ordersIn(zoo: SimulatedServer): string {
-  const folder = `${zoo.config.dataDir}/${VERSION_FOLDER}`;
-  const [newest] = sortSnapshotNames(zoo.machine.world.disk.list(folder));
-  const path = `${folder}/${newest?.name}`;
+function formatSnapshotOrders(zoo: SimulatedServer): string {
+  const dir = `${zoo.config.dataDir}/${VERSION_DIR}`;
+  const [newest] = sortSnapshotNames(zoo.machine.world.disk.list(dir));
+  const path = `${dir}/${newest?.name}`;
   const orders = new Map<string, string>();
   readSnapshot(bufferSource(path, zoo.machine.world.disk.readFile(path)), {
     session() {},
@@ -85,7 +85,7 @@ function ordersIn(zoo: SimulatedServer): string {
 /** Somebody has tidied up. */
 function removeLogs(zoo: SimulatedServer): void {
   const { disk } = zoo.machine.world;
-  const folder = `${zoo.config.dataLogDir}/${VERSION_FOLDER}`;
-  for (const { name } of sortLogNames(disk.list(folder))) disk.remove(`${folder}/${name}`);
-  disk.syncDirectory(folder);
+  const dir = `${zoo.config.dataLogDir}/${VERSION_DIR}`;
+  for (const { name } of sortLogNames(disk.list(dir))) disk.remove(`${dir}/${name}`);
+  disk.syncDirectory(dir);
 }

@@ -2,12 +2,12 @@ import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import type { Clock } from '#00-introduction/world.js';
 import { openDatabase } from '#32-storage/database.js';
-import { DATABASE_SETTINGS, newTree, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 
 /** @param readMs how long the disk takes for each piece of a file */
 async function startLines(readMs: number): Promise<string[]> {
-  const stored = new StoredData();
+  const stored = new DataDirFixture();
   await stored.writeSnapshot(newTree());
   stored.writeLog(...Array.from({ length: 20 }, (_, i) => createNode(i + 1, Buffer.alloc(100_000), null)));
   const { world } = stored.machine;

@@ -5,28 +5,28 @@ import type { ByteSource } from '#20-data-files/io/byte-source.js';
 /** Between two lines, and before the first one. */
 const INTERVAL_MS = 3000;
 
-export class StartProgress {
+export class StartupProgress {
   private readonly clock: Clock;
   private readonly log: Log;
   private readonly startMs: number;
-  private lastToldMs: number;
+  private lastLoggedMs: number;
 
   constructor(clock: Clock, log: Log) {
     this.clock = clock;
     this.log = log;
     this.startMs = clock.monotonicMs();
-    this.lastToldMs = this.startMs;
+    this.lastLoggedMs = this.startMs;
   }
 
   /** The same file. Whoever reads it from front to back is watched. */
-  watch(file: Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>): ByteSource {
+  track(file: Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>): ByteSource {
     const sizeBytes = file.sizeBytes();
     return {
       path: file.path,
       read: (into, positionBytes) => {
         const nowMs = this.clock.monotonicMs();
-        if (nowMs - this.lastToldMs >= INTERVAL_MS) {
-          this.lastToldMs = nowMs;
+        if (nowMs - this.lastLoggedMs >= INTERVAL_MS) {
+          this.lastLoggedMs = nowMs;
           this.log.info(`reading ${file.path}: ${megabytes(positionBytes)} of ${megabytes(sizeBytes)} MB`);
         }
         return file.read(into, positionBytes);
@@ -34,11 +34,11 @@ export class StartProgress {
     };
   }
 
-  /** @param found what was read, in the end */
-  finish(found: string): void {
-    if (this.lastToldMs === this.startMs) return;
+  /** @param summary what was read, in the end */
+  finish(summary: string): void {
+    if (this.lastLoggedMs === this.startMs) return;
     const seconds = (this.clock.monotonicMs() - this.startMs) / 1000;
-    this.log.info(`read ${found} in ${seconds.toFixed(1)} s`);
+    this.log.info(`read ${summary} in ${seconds.toFixed(1)} s`);
   }
 }
 

@@ -7,26 +7,28 @@ import { FILE_HEADER_BYTES } from '#20-data-files/txn-log-format.js';
 
 const SPACING_BYTES = 0x10_0000;
 /** Enough for the last 8 GiB. */
-const MAX_MARKS = 8192;
+const MAX_ENTRIES = 8192;
 
-interface Mark {
+interface IndexEntry {
   readonly path: string;
   readonly zxid: Zxid;
   readonly positionBytes: number;
 }
 
 export class LogIndex {
-  private readonly marks: Mark[] = [];
+  private readonly entries: IndexEntry[] = [];
 
   /** An entry with this zxid starts at this position. To be called in the order of the log. */
   add(path: string, zxid: Zxid, positionBytes: number): void {
-    const last = this.marks.at(-1);
+    const last = this.entries.at(-1);
     if (positionBytes - (last?.path === path ? last.positionBytes : 0) < SPACING_BYTES) return;
-    if (this.marks.push({ path, zxid, positionBytes }) > MAX_MARKS) this.marks.shift();
+    if (this.entries.push({ path, zxid, positionBytes }) > MAX_ENTRIES) this.entries.shift();
   }
 
   /** The position of an entry at or before this zxid; that of the file's first entry if none is known. */
   positionBefore(path: string, zxid: Zxid): number {
-    return this.marks.findLast((mark) => mark.path === path && mark.zxid <= zxid)?.positionBytes ?? FILE_HEADER_BYTES;
+    return (
+      this.entries.findLast((entry) => entry.path === path && entry.zxid <= zxid)?.positionBytes ?? FILE_HEADER_BYTES
+    );
   }
 }

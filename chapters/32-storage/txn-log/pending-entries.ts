@@ -15,12 +15,12 @@ import { Fifo } from '#runtime/fifo.js';
 const INITIAL_BYTES = 0x1_0000;
 const SLICE_BYTES = 0x10_0000;
 /** A buffer that has grown beyond this is not reused. */
-const KEPT_MEMORY_BYTES = 0x40_0000;
+const MAX_REUSED_BUFFER_BYTES = 0x40_0000;
 
 export class PendingEntries {
   private encoded = new BinaryOutputArchive(INITIAL_BYTES);
-  /** Holds the result of the last `take`, which may still be on its way to the disk. */
-  private taken = new BinaryOutputArchive(INITIAL_BYTES);
+  /** Holds the result of the last `drainSlice`, which may still be on its way to the disk. */
+  private inFlight = new BinaryOutputArchive(INITIAL_BYTES);
   private firstEncoded: Zxid | null = null;
   /** These come after the encoded ones. */
   private readonly serialized = new Fifo<LoggedTxn>();
@@ -48,13 +48,13 @@ export class PendingEntries {
   }
 
   /** Removes the oldest entries: at least one, but not necessarily all. @returns their bytes, valid until the next call */
-  take(): Buffer {
+  drainSlice(): Buffer {
     this.encodeUpTo(SLICE_BYTES);
-    const { encoded, taken } = this;
-    if (taken.capacityBytes > KEPT_MEMORY_BYTES) taken.replaceMemory(INITIAL_BYTES);
-    else taken.reset();
-    this.encoded = taken;
-    this.taken = encoded;
+    const { encoded, inFlight } = this;
+    if (inFlight.capacityBytes > MAX_REUSED_BUFFER_BYTES) inFlight.replaceMemory(INITIAL_BYTES);
+    else inFlight.reset();
+    this.encoded = inFlight;
+    this.inFlight = encoded;
     this.firstEncoded = null;
     return encoded.bytes();
   }

@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
-import { History, readHistory } from '#32-storage/txn-log/txn-history.js';
+import { readHistory, TxnHistory } from '#32-storage/txn-log/txn-history.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
@@ -94,7 +94,11 @@ test('transactions that are committed while the log is being read follow it with
   const sources = sourcesOf(logFiles(txns.slice(0, 10)));
   const committed = new CommittedLog(3);
   for (const each of all.slice(0, 10)) committed.add(each);
-  const recent = new History(committed, () => ({ ...sources, lastZxid: committed.last?.zxid as Zxid, maxBytes: 9999 }));
+  const recent = new TxnHistory(committed, () => ({
+    ...sources,
+    lastZxid: committed.last?.zxid as Zxid,
+    maxBytes: 9999,
+  }));
   const load = (first: number) => {
     const from = all[first]?.zxid as Zxid;
     return recent.load(from, () => recent.from(from)?.map((each) => each.zxid));

@@ -8,7 +8,7 @@ import { type ByteRange, type Disk, DiskError } from '#00-introduction/world.js'
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { logsFrom, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { readEntries, TxnLogCursor } from '#20-data-files/io/txn-log-cursor.js';
-import { dueZxid } from '#20-data-files/next-zxid.js';
+import { expectedNextZxid } from '#20-data-files/next-zxid.js';
 import type { CommittedLog, LoggedTxn } from '#32-storage/committed-log.js';
 import type { LogIndex } from '#32-storage/txn-log/log-index.js';
 
@@ -21,7 +21,7 @@ export interface LogSources {
   readonly index?: LogIndex;
 }
 
-/** What `History` needs of its database. The values change over time. */
+/** What `TxnHistory` needs of its database. The values change over time. */
 export interface HistorySources extends LogSources {
   /** The last transaction that was committed. */
   readonly lastZxid: Zxid;
@@ -32,15 +32,15 @@ export interface HistorySources extends LogSources {
 /** The limit for the transactions that are committed while the log is being read. */
 const MAX_LATER_BYTES = 0x400_0000;
 
-export class History {
-  private readonly committed: CommittedLog;
+export class TxnHistory {
+  private readonly committedLog: CommittedLog;
   private readonly sources: () => HistorySources;
   /** What `load` has read, while its callback runs. */
   private loaded: LoggedTxn[] | null = null;
   private loading: Promise<unknown> | null = null;
 
-  constructor(committed: CommittedLog, sources: () => HistorySources) {
-    this.committed = committed;
+  constructor(committedLog: CommittedLog, sources: () => HistorySources) {
+    this.committedLog = committedLog;
     this.sources = sources;
   }
 
@@ -50,7 +50,7 @@ export class History {
    * @returns null when memory does not reach back that far
    */
   from(first: Zxid): LoggedTxn[] | null {
-    const txns = this.loaded ?? this.committed.all();
+    const txns = this.loaded ?? this.committedLog.toArray();
     const start = txns.findLastIndex(({ zxid }) => zxid <= first);
     return start === -1 ? null : txns.slice(start);
   }
@@ -61,7 +61,7 @@ export class History {
   }
 
   private needsLog(last: Zxid): boolean {
-    const { first } = this.committed;
+    const { first } = this.committedLog;
     return last !== this.sources().lastZxid && (first === undefined || first.zxid > last);
   }
 
@@ -82,10 +82,10 @@ export class History {
   private async readAndUse<T>(first: Zxid, use: () => T): Promise<T> {
     if (!this.needsLog(first)) return use();
     const sources = this.sources();
-    const [oldest, ...later] = this.committed.all();
+    const [oldest, ...later] = this.committedLog.toArray();
     let laterBytes = 0;
     // The committed log may drop these before the read has finished.
-    const stopWatching = this.committed.watch((txn) => {
+    const unsubscribe = this.committedLog.subscribe((txn) => {
       laterBytes += txn.bytes.length;
       if (laterBytes <= MAX_LATER_BYTES) later.push(txn);
     });
@@ -95,7 +95,7 @@ export class History {
       return use();
     } finally {
       this.loaded = null;
-      stopWatching();
+      unsubscribe();
     }
   }
 }
@@ -116,7 +116,7 @@ export async function readHistory(
   try {
     // First, because a purge may remove the snapshot that reveals a gap.
     const snapshots = sortSnapshotNames(await disk.listAsync(snapshotDirectory));
-    const ranges = await locate(sources, from, until, maxBytes);
+    const ranges = await locateRanges(sources, from, until, maxBytes);
     if (ranges === null) return null;
     const txns: LoggedTxn[] = [];
     for (const range of ranges) {
@@ -138,7 +138,12 @@ interface LogRange extends ByteRange {
 }
 
 /** Looks only at entry headers, so a history that turns out to be too large costs no memory. */
-async function locate(sources: LogSources, from: Zxid, until: Zxid, maxBytes: number): Promise<LogRange[] | null> {
+async function locateRanges(
+  sources: LogSources,
+  from: Zxid,
+  until: Zxid,
+  maxBytes: number,
+): Promise<LogRange[] | null> {
   const { disk, logDirectory, maxEntryBytes, index } = sources;
   const first = from < until ? from : until;
   const ranges: LogRange[] = [];
@@ -169,7 +174,7 @@ function hasGap(snapshots: readonly SnapshotFileName[], txns: readonly LoggedTxn
   return txns.some(({ zxid: next }, index) => {
     const last = txns[index - 1]?.zxid;
     if (last === undefined || next === last + 1n) return false;
-    if (next !== dueZxid(last, next)) return true;
+    if (next !== expectedNextZxid(last, next)) return true;
     // A counter of 0 marks the start of an epoch, not a transaction.
     return snapshots.some(({ zxid }) => zxid > last && zxid < next && (zxid & 0xffff_ffffn) !== 0n);
   });

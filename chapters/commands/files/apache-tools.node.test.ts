@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
 import { sampleLog } from '#testing/fixtures/sample-log.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
@@ -30,7 +30,7 @@ async function apache(tool: string, args: readonly string[], stdin = ''): Promis
 }
 
 async function ours(args: readonly string[], answers?: readonly string[]): Promise<string> {
-  const { out, errors } = await runFiles(args, answers);
+  const { out, errors } = await runFilesCommand(args, answers);
   expect(errors).toEqual([]);
   return `${out.join('\n')}\n`;
 }

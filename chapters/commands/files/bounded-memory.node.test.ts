@@ -10,7 +10,7 @@ import { AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/digest/tree-d
 import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { sampleLog } from '#testing/fixtures/sample-log.js';
 
 const PROGRAM = fileURLToPath(new URL('../../../dist/zoowalk.js', import.meta.url));
@@ -24,7 +24,7 @@ let snapshot: string;
 
 /** A snapshot, and behind it the first transaction of another epoch. */
 beforeAll(() => {
-  folder = makeThrowawayFolder();
+  folder = createTempDirectory();
   mkdirSync(join(folder, 'version-2'));
   const writer = new SnapshotWriter();
   const sum = new AdHash();
@@ -44,7 +44,7 @@ beforeAll(() => {
   const { bytes } = sampleLog([{ header, body: { type, record: { timeOut: 4000 } }, digest }]);
   writeFileSync(join(folder, 'version-2', 'log.200000001'), bytes);
 });
-afterAll(() => removeThrowawayFolder(folder));
+afterAll(() => removeTempDirectory(folder));
 
 test.each([
   ['compare', () => ['compare', snapshot, snapshot], 'have the same nodes'],

@@ -9,11 +9,11 @@ export interface Terminal {
   out(line: string): void;
   error(line: string): void;
   /** @returns what somebody types; null when nobody can */
-  ask(question: string): Promise<string | null>;
+  prompt(question: string): Promise<string | null>;
 }
 
 /** What a tool gets from the command that it is a part of. */
-export interface Toolbox {
+export interface CommandContext {
   readonly terminal: Terminal;
   /**
    * @param data a zoo.cfg, or the folder that dataDir names there
@@ -47,7 +47,7 @@ export function warnIfNoLog(disk: Disk, { logDirectory }: DataDirectories, termi
 }
 
 /** `console.log` keeps what a slow reader has not taken yet, which may be the whole of a large log. */
-function printNow(line: string): void {
+function printSync(line: string): void {
   const bytes = Buffer.from(`${line}\n`);
   for (let written = 0; written < bytes.length; ) {
     try {
@@ -63,13 +63,13 @@ function printNow(line: string): void {
 }
 
 /** One for all questions: it reads ahead, and a second one would miss that. */
-let typed: AsyncIterator<string> | null = null;
+let stdinLines: AsyncIterator<string> | null = null;
 
-async function askHere(question: string): Promise<string | null> {
+async function promptStdin(question: string): Promise<string | null> {
   process.stderr.write(question);
-  typed ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
-  const answer = await typed.next();
+  stdinLines ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+  const answer = await stdinLines.next();
   return answer.done ? null : answer.value;
 }
 
-export const TERMINAL: Terminal = { out: printNow, error: console.error, ask: askHere };
+export const PROCESS_TERMINAL: Terminal = { out: printSync, error: console.error, prompt: promptStdin };

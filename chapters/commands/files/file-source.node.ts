@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { parseSnapshotName } from '#20-data-files/file-names.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
-import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 /**
@@ -13,7 +13,7 @@ export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
   const path = absolutePath(file);
   const opened = new RealDisk().open(path, 'read');
   try {
-    return use(unpacked(opened, parseSnapshotName(basename(path))?.compression ?? 'none'));
+    return use(decompress(opened, parseSnapshotName(basename(path))?.compression ?? 'none'));
   } finally {
     opened.close();
   }

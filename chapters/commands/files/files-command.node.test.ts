@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
-import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
 import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { temporaryDirectory } from '#testing/harness/platform.node.js';
@@ -41,7 +41,7 @@ function damage(...indices: readonly number[]): void {
 
 describe('zoowalk files log', () => {
   test('prints a line for each transaction', async () => {
-    const { status, out } = await runFiles(['log', log]);
+    const { status, out } = await runFilesCommand(['log', log]);
     expect(status).toBe(0);
     expect(out).toHaveLength(28);
     expect(out[0]).toBe(
@@ -55,7 +55,7 @@ describe('zoowalk files log', () => {
   });
 
   test('prints them as JSON, with all data', async () => {
-    const { out } = await runFiles(['log', '--json', log]);
+    const { out } = await runFilesCommand(['log', '--json', log]);
     const all = out.map((line) => JSON.parse(line));
     expect(all).toHaveLength(27);
     expect(all[0]).toEqual({
@@ -69,14 +69,14 @@ describe('zoowalk files log', () => {
 
   test('mends the checksums that somebody wants to have mended', async () => {
     damage(3, 5);
-    expect((await runFiles(['log', log])).status).toBe(1);
-    const { out, status } = await runFiles(['log', '-r', log], ['what?', 'n', 'Yes']);
+    expect((await runFilesCommand(['log', log])).status).toBe(1);
+    const { out, status } = await runFilesCommand(['log', '-r', log], ['what?', 'n', 'Yes']);
     expect(status).toBe(0);
     expect(out.at(-1)).toBe(`${log}.fixed has 27 transactions, 1 of them with a new checksum`);
     expect(() => entriesIn(`${log}.fixed`)).toThrow('has the checksum');
-    expect((await runFiles(['log', '-r', '-y', log])).errors[0]).toContain('is there already');
+    expect((await runFilesCommand(['log', '-r', '-y', log])).errors[0]).toContain('is there already');
     rmSync(`${log}.fixed`);
-    await runFiles(['log', '-r', '-y', log]);
+    await runFilesCommand(['log', '-r', '-y', log]);
     expect(entriesIn(`${log}.fixed`)).toHaveLength(27);
     proves('FI-7');
   });
@@ -87,62 +87,65 @@ describe('zoowalk files log', () => {
     bytes.writeInt32BE(-1, startBytes + 8);
     writeFileSync(log, bytes);
     const said = `at offset ${startBytes} is no transaction, but whole ones follow from offset ${next} on`;
-    const { status, out, errors } = await runFiles(['log', '-r', log]);
+    const { status, out, errors } = await runFilesCommand(['log', '-r', log]);
     expect(out).toEqual([`${log}.fixed has 10 transactions, 0 of them with a new checksum`]);
     expect([status, errors[0]]).toEqual([1, expect.stringContaining(said)]);
-    expect(await runFiles(['log', '-d', log])).toMatchObject({ status: 1, errors: [expect.stringContaining(said)] });
+    expect(await runFilesCommand(['log', '-d', log])).toMatchObject({
+      status: 1,
+      errors: [expect.stringContaining(said)],
+    });
   });
 
   test('prints whatever time a transaction has', async () => {
     const { header, ...rest } = createNode(1, null);
     writeFileSync(log, sampleLog([{ header: { ...header, time: 2 ** 53 }, ...rest }]).bytes);
     for (const option of ['-v', '--json', '-d']) {
-      expect((await runFiles(['log', option, log])).out.join('\n')).toContain('9007199254740992 ms');
+      expect((await runFilesCommand(['log', option, log])).out.join('\n')).toContain('9007199254740992 ms');
     }
   });
 
   test('reads what a server could write with a larger jute.maxbuffer', async () => {
     writeFileSync(log, sampleLog([createNode(1, Buffer.alloc(3_000_000, 'a'))]).bytes);
-    for (const option of ['--json', '-d']) expect((await runFiles(['log', option, log])).status).toBe(0);
-    expect((await runFiles(['log', log])).out.at(-1)).toContain('1 transaction;');
+    for (const option of ['--json', '-d']) expect((await runFilesCommand(['log', option, log])).status).toBe(0);
+    expect((await runFilesCommand(['log', log])).out.at(-1)).toContain('1 transaction;');
   });
 
   test('writes nothing when nobody can be asked, or somebody wants no more', async () => {
     damage(3);
     for (const answers of [[], ['abort']]) {
-      expect((await runFiles(['log', '-r', log], answers)).status).toBe(1);
+      expect((await runFilesCommand(['log', '-r', log], answers)).status).toBe(1);
       expect(existsSync(`${log}.fixed`)).toBe(false);
     }
   });
 
   test('cuts a log behind a transaction', async () => {
-    const { out } = await runFiles(['log', '-c', '-z', '0xa', log]);
+    const { out } = await runFilesCommand(['log', '-c', '-z', '0xa', log]);
     expect(out).toEqual([`${log}.chopped10 has 10 transactions`]);
     expect(entriesIn(`${log}.chopped10`).map(({ transaction }) => transaction.header.zxid)).toEqual(
       entriesIn(log)
         .slice(0, 10)
         .map(({ transaction }) => transaction.header.zxid),
     );
-    expect((await runFiles(['log', '-c', log])).errors[0]).toContain('-c needs -z');
-    expect((await runFiles(['log', '-c', '-z', 'ten', log])).errors[0]).toContain('It has to be a number');
+    expect((await runFilesCommand(['log', '-c', log])).errors[0]).toContain('-c needs -z');
+    expect((await runFilesCommand(['log', '-c', '-z', 'ten', log])).errors[0]).toContain('It has to be a number');
     proves('FI-14');
   });
 });
 
 describe('zoowalk files snapshot', () => {
   test('prints a line for each session, list and node, packed or not', async () => {
-    const { status, out } = await runFiles(['snapshot', golden('snapshot.1b')]);
+    const { status, out } = await runFilesCommand(['snapshot', golden('snapshot.1b')]);
     expect(status).toBe(0);
     expect(out[0]).toBe('session 0x1000013599a0000  timeout 10000 ms');
     expect(out).toContainEqual(expect.stringMatching(/^"\/plain" {2}10 bytes {2}acl 2 {2}czxid 0x3, mzxid 0xb,/));
     expect(out.at(-1)).toBe('18 nodes with 94 bytes of data; digest 2:0x4ba2fe626 at 0x1b');
     for (const end of ['gz', 'snappy']) {
-      expect((await runFiles(['snapshot', golden(`snapshot.1b.${end}`)])).out.slice(1)).toEqual(out.slice(1));
+      expect((await runFilesCommand(['snapshot', golden(`snapshot.1b.${end}`)])).out.slice(1)).toEqual(out.slice(1));
     }
   });
 
   test('prints them as JSON, with all data', async () => {
-    const { out } = await runFiles(['snapshot', '--json', golden('snapshot.1b')]);
+    const { out } = await runFilesCommand(['snapshot', '--json', golden('snapshot.1b')]);
     const all = out.map((line) => JSON.parse(line));
     expect(all[0]).toEqual({ session: '0x1000013599a0000', timeoutMs: 10_000 });
     const plain = all.find(({ path }) => path === '/plain');
@@ -163,7 +166,7 @@ describe('zoowalk files check', () => {
   });
 
   test('says what a start would find', async () => {
-    const { out, status } = await runFiles(copied('snapshot.0', 'log.1'));
+    const { out, status } = await runFilesCommand(copied('snapshot.0', 'log.1'));
     expect(out).toEqual([
       'A start finds 19 nodes, as they were at transaction 0x1b; 27 transactions come from the log.',
     ]);
@@ -175,7 +178,7 @@ describe('zoowalk files check', () => {
     const path = join(folder, 'version-2', 'log.1');
     const torn = readFileSync(path).subarray(0, 4940);
     writeFileSync(path, torn);
-    const { out, status } = await runFiles(args);
+    const { out, status } = await runFilesCommand(args);
     expect(out[0]).toContain('cutting what follows the last whole transaction');
     expect(out[1]).toContain('at transaction 0x1a');
     expect(status).toBe(0);
@@ -184,16 +187,16 @@ describe('zoowalk files check', () => {
 
   test('knows, as a start does, that the logs end before the snapshot was finished', async () => {
     copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'snapshot.10'));
-    const { status, errors } = await runFiles(['check', folder]);
+    const { status, errors } = await runFilesCommand(['check', folder]);
     expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('their end is missing')]);
   });
 
   test('takes a replacement, as a start does, and leaves it where it is', async () => {
     copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'replacement.snapshot.1b'));
-    const { status, out } = await runFiles(copied('snapshot.0', 'snapshot.1b', 'log.1'));
+    const { status, out } = await runFilesCommand(copied('snapshot.0', 'snapshot.1b', 'log.1'));
     expect([status, out]).toEqual([0, [expect.stringContaining('0x1b; 0 transactions')]]);
     rmSync(join(folder, 'version-2', 'snapshot.1b'));
-    expect((await runFiles(['check', folder])).out).toEqual(out);
+    expect((await runFilesCommand(['check', folder])).out).toEqual(out);
     expect(readdirSync(join(folder, 'version-2'))).toEqual(['log.1', 'replacement.snapshot.1b', 'snapshot.0']);
   });
 
@@ -202,7 +205,7 @@ describe('zoowalk files check', () => {
     const config = join(folder, 'zoo.cfg');
     for (const isTrusting of [true, false]) {
       writeFileSync(config, `dataDir=${escapeProperty(folder)}\nsnapshot.trust.empty=${isTrusting}\n`);
-      expect((await runFiles(['check', config])).status).toBe(isTrusting ? 0 : 1);
+      expect((await runFilesCommand(['check', config])).status).toBe(isTrusting ? 0 : 1);
     }
   });
 
@@ -210,24 +213,24 @@ describe('zoowalk files check', () => {
     copied('snapshot.0', 'log.1');
     mkdirSync(join(folder, 'logs', 'version-2'), { recursive: true });
     for (const tool of [['check'], ['mend', '--dry-run']]) {
-      const { status, errors } = await runFiles([...tool, folder, join(folder, 'logs')]);
+      const { status, errors } = await runFilesCommand([...tool, folder, join(folder, 'logs')]);
       expect([status, errors]).toEqual([1, [expect.stringContaining('Was dataLogDir changed?')]]);
     }
   });
 
   test.each([[['check']], [['mend', '--dry-run']]])('%j warns when there is no log here', async (tool) => {
     copied('snapshot.0');
-    expect(await runFiles([...tool, folder])).toMatchObject({
+    expect(await runFilesCommand([...tool, folder])).toMatchObject({
       status: 0,
       errors: [expect.stringMatching(/has no transaction log.*dataLogDir/)],
     });
     copied('log.1');
-    expect((await runFiles([...tool, folder])).errors).toEqual([]);
+    expect((await runFilesCommand([...tool, folder])).errors).toEqual([]);
   });
 
   test('says it in JSON, the warnings too', async () => {
     writeFileSync(join(folder, 'version-2', 'snapshot.5'), 'not a snapshot');
-    const { status, out } = await runFiles([...copied('snapshot.0', 'log.1'), '--json']);
+    const { status, out } = await runFilesCommand([...copied('snapshot.0', 'log.1'), '--json']);
     expect(status).toBe(0);
     expect(out.map((line) => JSON.parse(line))).toEqual([
       { warning: expect.stringContaining('passing over a snapshot') },
@@ -236,33 +239,33 @@ describe('zoowalk files check', () => {
   });
 
   test('says why there would be no start', async () => {
-    expect(await runFiles(copied('log.1'))).toMatchObject({
+    expect(await runFilesCommand(copied('log.1'))).toMatchObject({
       status: 1,
       errors: [expect.stringContaining('no snapshot')],
     });
     rmSync(join(folder, 'version-2', 'log.1'));
-    expect(await runFiles(['check', folder])).toMatchObject({
+    expect(await runFilesCommand(['check', folder])).toMatchObject({
       status: 1,
       errors: [expect.stringContaining('neither')],
     });
-    expect(await runFiles(['check', join(folder, 'nowhere')])).toMatchObject({ status: 1 });
+    expect(await runFilesCommand(['check', join(folder, 'nowhere')])).toMatchObject({ status: 1 });
   });
 });
 
 test('what is wrong with a file is said, with the exit code 1', async () => {
-  expect(await runFiles(['snapshot', log])).toMatchObject({
+  expect(await runFilesCommand(['snapshot', log])).toMatchObject({
     status: 1,
     errors: [expect.stringContaining('not with ZKSN')],
   });
-  expect(await runFiles(['log', golden('snapshot.0')])).toMatchObject({
+  expect(await runFilesCommand(['log', golden('snapshot.0')])).toMatchObject({
     status: 1,
     errors: [expect.stringContaining('is no transaction log')],
   });
-  expect(await runFiles(['log', golden('log.2')])).toMatchObject({
+  expect(await runFilesCommand(['log', golden('log.2')])).toMatchObject({
     status: 1,
     errors: [expect.stringContaining('log.2')],
   });
-  expect((await runFiles(['nonsense'])).status).toBe(1);
+  expect((await runFilesCommand(['nonsense'])).status).toBe(1);
 });
 
 describeWithPeers([peers.apacheServer], "beside Apache's TxnLogToolkit", () => {
@@ -272,7 +275,7 @@ describeWithPeers([peers.apacheServer], "beside Apache's TxnLogToolkit", () => {
     copyFileSync(log, theirs);
     const main = 'org.apache.zookeeper.server.persistence.TxnLogToolkit';
     await runJava([main, '-r', '-y', theirs]);
-    await runFiles(['log', '-r', '-y', log]);
+    await runFilesCommand(['log', '-r', '-y', log]);
     const ours = readFileSync(`${log}.fixed`);
     expect(readFileSync(`${theirs}.fixed`).subarray(0, ours.length)).toEqual(ours);
     const { stdout } = await runJava([main, '-d', `${log}.fixed`]);

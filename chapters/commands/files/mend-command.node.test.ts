@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
-import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { diskPath, temporaryDirectory } from '#testing/harness/platform.node.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
@@ -40,11 +40,11 @@ function damageLog(): void {
 test('makes a folder that a server starts with, and leaves the old one as it is', async () => {
   damageLog();
   const before = readFileSync(join(data, 'version-2', 'log.1'));
-  const { status, out } = await runFiles(['mend', data, '--into', into]);
+  const { status, out } = await runFilesCommand(['mend', data, '--into', into]);
   expect(status).toBe(1);
   expect(out[0]).toMatch(/^missing: 1 transaction, 0x9; .*log\.1 is damaged from offset \d+ to \d+$/);
   expect(out[2]).toBe('recovered: everything up to transaction 0x8');
-  expect((await runFiles(['check', into])).out.at(-1)).toContain('as they were at transaction 0x8;');
+  expect((await runFilesCommand(['check', into])).out.at(-1)).toContain('as they were at transaction 0x8;');
   expect(readFileSync(join(into, 'myid'), 'utf8')).toBe('2\n');
   expect(readFileSync(join(data, 'version-2', 'log.1'))).toEqual(before);
 });
@@ -53,7 +53,7 @@ test('says the same without writing, also as JSON, and by a zoo.cfg', async () =
   damageLog();
   const config = join(folder, 'zoo.cfg');
   writeFileSync(config, `dataDir=${escapeProperty(data)}\nclientPort=2181\n`);
-  const { out } = await runFiles(['mend', config, '--dry-run', '--json', '--into', into]);
+  const { out } = await runFilesCommand(['mend', config, '--dry-run', '--json', '--into', into]);
   expect(JSON.parse(out[0] ?? '')).toMatchObject({
     first: { file: diskPath(data, 'version-2', 'snapshot.0'), isWhole: true },
     completeZxid: '0x8',
@@ -65,14 +65,14 @@ test('says the same without writing, also as JSON, and by a zoo.cfg', async () =
 
 test('puts the logs where somebody wants them', async () => {
   const logs = join(folder, 'logs');
-  expect((await runFiles(['mend', data, '--into', into, '--into-logs', logs])).status).toBe(0);
+  expect((await runFilesCommand(['mend', data, '--into', into, '--into-logs', logs])).status).toBe(0);
   expect([into, logs].map((path) => readdirSync(join(path, 'version-2')))).toEqual([['snapshot.0'], ['log.1']]);
-  expect((await runFiles(['check', into, logs])).status).toBe(0);
+  expect((await runFilesCommand(['check', into, logs])).status).toBe(0);
 });
 
 test('writes over nothing, and asks where to', async () => {
-  expect((await runFiles(['mend', data])).errors).toEqual([expect.stringContaining('--into <folder>')]);
-  expect((await runFiles(['mend', data, '--into', data])).errors).toEqual([
+  expect((await runFilesCommand(['mend', data])).errors).toEqual([expect.stringContaining('--into <folder>')]);
+  expect((await runFilesCommand(['mend', data, '--into', data])).errors).toEqual([
     expect.stringContaining('has files already'),
   ]);
 });
@@ -80,7 +80,7 @@ test('writes over nothing, and asks where to', async () => {
 test('says that there is nothing to be recovered', async () => {
   rmSync(join(data, 'version-2', 'snapshot.0'));
   writeFileSync(join(data, 'version-2', 'log.1'), 'not a log');
-  const { status, errors } = await runFiles(['mend', data, '--into', into]);
+  const { status, errors } = await runFilesCommand(['mend', data, '--into', into]);
   expect([status, errors]).toEqual([1, [expect.stringContaining('Nothing was written')]]);
   expect(existsSync(into)).toBe(false);
 });
@@ -93,24 +93,24 @@ function cutSnapshot(): void {
 
 test('prefers complete logs to a damaged snapshot', async () => {
   cutSnapshot();
-  const { status, out } = await runFiles(['mend', data, '--into', into, '--past-damage']);
+  const { status, out } = await runFilesCommand(['mend', data, '--into', into, '--past-damage']);
   expect([status, out.at(-1)]).toEqual([0, '  from an empty tree, and 27 transactions of the logs']);
-  expect((await runFiles(['check', into])).out).toEqual([expect.stringContaining('finds 19 nodes')]);
+  expect((await runFilesCommand(['check', into])).out).toEqual([expect.stringContaining('finds 19 nodes')]);
 });
 
 test('calls it a loss when it has to begin with a damaged snapshot', async () => {
   cutSnapshot();
   rmSync(join(data, 'version-2', 'log.1'));
-  const { status, out } = await runFiles(['mend', data, '--into', into, '--past-damage']);
+  const { status, out } = await runFilesCommand(['mend', data, '--into', into, '--past-damage']);
   expect([status, out.at(-2)]).toEqual([1, 'recovered: what is left up to transaction 0x1b']);
-  const json = await runFiles(['mend', data, '--dry-run', '--past-damage', '--json']);
+  const json = await runFilesCommand(['mend', data, '--dry-run', '--past-damage', '--json']);
   expect(JSON.parse(json.out[0] ?? '')).toMatchObject({ completeZxid: null, lastZxid: '0x1b' });
 });
 
 describeWithPeers([peers.apacheServer], 'a mended folder', () => {
   test("is one for Apache's server", async () => {
     damageLog();
-    await runFiles(['mend', data, '--into', into, '--past-damage']);
+    await runFilesCommand(['mend', data, '--into', into, '--past-damage']);
     await using server = await startApacheServer({ dataDir: into });
     using session = await openSession(server.port);
     const { data: found } = await session.ok('getData', { path: '/plain', watch: false });

@@ -2,13 +2,13 @@
 import { join } from 'node:path';
 import { Command } from 'commander';
 import type { Disk } from '#00-introduction/world.js';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { refuseMixedFolders } from '#32-storage/database.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { rejectMisplacedFiles } from '#32-storage/database.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
-import { FilesError, type Terminal, type Toolbox, warnIfNoLog } from '#commands/files/command-context.node.js';
+import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
 import { planRecovery } from '#commands/files/repair/recovery-plan.js';
-import { isCertain, reportLines, reportObject } from '#commands/files/repair/recovery-report.js';
-import { writeRecovered } from '#commands/files/repair/recovery-writer.js';
+import { isVerified, reportLines, toJsonReport } from '#commands/files/repair/recovery-report.js';
+import { writeRecoveredData } from '#commands/files/repair/recovery-writer.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 interface MendOptions {
@@ -19,7 +19,7 @@ interface MendOptions {
   readonly json?: true;
 }
 
-export const mendCommand = ({ action, directoriesOf, terminal }: Toolbox): Command =>
+export const mendCommand = ({ action, directoriesOf, terminal }: CommandContext): Command =>
   new Command('mend')
     .description(
       'makes a new folder of what can be recovered from a damaged one, and says what is or may be missing: then the exit code is 1. ' +
@@ -34,39 +34,39 @@ export const mendCommand = ({ action, directoriesOf, terminal }: Toolbox): Comma
     .option('--json', 'say it as an object in JSON')
     .action(
       action((data: string, logs: string | undefined, options: MendOptions) =>
-        mend(directoriesOf(data, logs), options, terminal),
+        runMendCommand(directoriesOf(data, logs), options, terminal),
       ),
     );
 
 /** @returns whether it is known that nothing is missing */
-async function mend(from: DataDirectories, options: MendOptions, terminal: Terminal): Promise<boolean> {
+async function runMendCommand(from: DataDirectories, options: MendOptions, terminal: Terminal): Promise<boolean> {
   const { into, intoLogs, pastDamage = false, dryRun = false, json } = options;
   const disk = new RealDisk();
-  refuseMixedFolders(disk, from);
-  const target = dryRun ? null : newDirectories(disk, into, intoLogs);
+  rejectMisplacedFiles(disk, from);
+  const target = dryRun ? null : resolveTargetDirectories(disk, into, intoLogs);
   warnIfNoLog(disk, from, terminal);
   const plan = planRecovery(disk, from, { pastDamage });
-  const isNothing = plan.first.kind === 'empty' && plan.log.transactions === 0;
-  if (target !== null && !isNothing) {
-    await writeRecovered(disk, plan, target);
+  const isEmpty = plan.base.kind === 'empty' && plan.log.transactions === 0;
+  if (target !== null && !isEmpty) {
+    await writeRecoveredData(disk, plan, target);
     copyMyId(disk, from.snapshotDirectory, target.snapshotDirectory);
   }
-  if (json) terminal.out(JSON.stringify(reportObject(plan)));
-  else for (const line of reportLines(plan, target === null || isNothing)) terminal.out(line);
-  if (isNothing) {
+  if (json) terminal.out(JSON.stringify(toJsonReport(plan)));
+  else for (const line of reportLines(plan, target === null || isEmpty)) terminal.out(line);
+  if (isEmpty) {
     throw new FilesError(
       'Nothing was written: no snapshot is whole, and the logs do not go back to the first transaction.' +
         (pastDamage ? '' : ' --past-damage makes a tree of what is left.'),
     );
   }
-  return isCertain(plan) && plan.log.missing.length === 0;
+  return isVerified(plan) && plan.log.missing.length === 0;
 }
 
 /** @throws {FilesError} something is there already */
-function newDirectories(disk: Disk, into: string | undefined, intoLogs = into): DataDirectories {
+function resolveTargetDirectories(disk: Disk, into: string | undefined, intoLogs = into): DataDirectories {
   if (into === undefined) throw new FilesError('Say where to: --into <folder>. With --dry-run nothing is written.');
-  const [snapshotDirectory, logDirectory] = [into, intoLogs].map((folder) =>
-    absolutePath(join(folder as string, VERSION_FOLDER)),
+  const [snapshotDirectory, logDirectory] = [into, intoLogs].map((dir) =>
+    absolutePath(join(dir as string, VERSION_DIR)),
   ) as [string, string];
   for (const directory of [snapshotDirectory, logDirectory]) {
     if (disk.exists(directory) && disk.list(directory).length > 0) {

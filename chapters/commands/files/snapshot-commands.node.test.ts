@@ -9,7 +9,7 @@ import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protoco
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { withSource } from '#commands/files/file-source.node.js';
 import { readBranchSizes } from '#commands/files/snapshot/snapshot-sizes.js';
-import { runFiles } from '#testing/fixtures/run-files-command.node.js';
+import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
 import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
 
 const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
@@ -50,7 +50,7 @@ describe('zoowalk files compare', () => {
     const left = write('snapshot.1', { '/': {}, '/payout': { data: 'batch=7' }, '/old': {}, '/same': {} }, [w1], 1n);
     const changed = { data: 'batch=8', stat: { version: 4 } };
     const right = write('snapshot.2', { '/': {}, '/same': { aclId: -1n }, '/payout': changed, '/new': {} }, [w2], 9n);
-    expect(await runFiles(['compare', left, right])).toEqual({
+    expect(await runFilesCommand(['compare', left, right])).toEqual({
       status: 1,
       errors: [],
       out: [
@@ -62,7 +62,7 @@ describe('zoowalk files compare', () => {
         '2 only on the left, 2 only on the right, 1 changed',
       ],
     });
-    const { out } = await runFiles(['compare', '--json', left, right]);
+    const { out } = await runFilesCommand(['compare', '--json', left, right]);
     expect(JSON.parse(out[2] ?? '')).toEqual({
       what: '"/payout"',
       isIn: 'both',
@@ -75,27 +75,27 @@ describe('zoowalk files compare', () => {
     const left = write('snapshot.1', { '/': {}, '/big': { data } });
     data.writeUInt8(data.readUInt8(70_000) ^ 1, 70_000);
     const right = write('snapshot.2', { '/': {}, '/big': { data } });
-    const { status, out } = await runFiles(['compare', left, right]);
+    const { status, out } = await runFilesCommand(['compare', left, right]);
     expect(status).toBe(1);
     expect(out[0]).toMatch(/^changed {2}"\/big" {2}data 100000 bytes \(SHA-256 \w{32}\) -> 100000 bytes/);
-    expect(await runFiles(['compare', left, '-r', left])).toEqual({
+    expect(await runFilesCommand(['compare', left, '-r', left])).toEqual({
       status: 0,
       errors: [],
       out: ['The snapshots have the same nodes and sessions.'],
     });
-    expect((await runFiles(['compare', left])).errors).toEqual(['name two snapshots']);
+    expect((await runFilesCommand(['compare', left])).errors).toEqual(['name two snapshots']);
   });
 });
 
 describe('zoowalk files summary', () => {
   test('adds up what is below each node that has something below it', async () => {
-    expect((await runFiles(['summary', golden('snapshot.1b'), '/', '1'])).out).toEqual([
+    expect((await runFilesCommand(['summary', golden('snapshot.1b'), '/', '1'])).out).toEqual([
       ...[' /', '   children: 17', '   data: 94'],
       ...['-- /zookeeper', '--   children: 5', '--   data: 68'],
       ...['-- /plain', '--   children: 1', '--   data: 13'],
       '',
     ]);
-    const { out } = await runFiles(['summary', '--json', golden('snapshot.1b'), '/zookeeper']);
+    const { out } = await runFilesCommand(['summary', '--json', golden('snapshot.1b'), '/zookeeper']);
     expect(out.map((line) => JSON.parse(line))).toEqual([
       { path: '/zookeeper', descendants: 5, dataBytes: 68 },
       { path: '/zookeeper/quota', descendants: 3, dataBytes: 68 },
@@ -117,7 +117,7 @@ describe('zoowalk files summary', () => {
   });
 
   test('says that there is no such node', async () => {
-    expect(await runFiles(['summary', golden('snapshot.1b'), '/nowhere'])).toMatchObject({
+    expect(await runFilesCommand(['summary', golden('snapshot.1b'), '/nowhere'])).toMatchObject({
       status: 1,
       errors: ['there is no node /nowhere in this snapshot'],
     });
@@ -127,7 +127,7 @@ describe('zoowalk files summary', () => {
 test('for ncdu each node stands in its parent, in whatever order the file has them', async () => {
   const paths = ['/', '/a', '/a-b', '/c', '/a/b', '/a-b/c', '/a/a'];
   const file = write('snapshot.1', Object.fromEntries(paths.map((path) => [path, {}])));
-  const { out } = await runFiles(['snapshot', '-json', file]);
+  const { out } = await runFilesCommand(['snapshot', '-json', file]);
   const [, , , root] = JSON.parse(out.join(''), (_, value) => value.name ?? value);
   expect(root).toEqual(['/', ['a', 'a', 'b'], ['a-b', 'c'], 'c']);
 });
@@ -135,14 +135,14 @@ test('for ncdu each node stands in its parent, in whatever order the file has th
 test('a path can neither begin a line of its own nor speak to the terminal', async () => {
   const snapshot = write('snapshot.1', { '/': {}, '/a\n/forged \u001b[31m\u009b': { data: 'x' } });
   for (const args of [['snapshot'], ['snapshot', '--apache'], ['summary'], ['compare', snapshot, '-b', '0', '-l']]) {
-    const { out } = await runFiles([...args, snapshot]);
+    const { out } = await runFilesCommand([...args, snapshot]);
     expect(out.join('\n')).not.toMatch(/\n\/forged|(?!\n)\p{Cc}/u);
   }
 });
 
 test('a snapshot in which a node stands before its parent is refused', async () => {
   const snapshot = write('snapshot.1', { '/': {}, '/a/b': {} });
-  expect(await runFiles(['summary', snapshot])).toMatchObject({
+  expect(await runFilesCommand(['summary', snapshot])).toMatchObject({
     status: 1,
     errors: [expect.stringContaining('the node "/a/b" stands before its parent')],
   });
@@ -150,7 +150,7 @@ test('a snapshot in which a node stands before its parent is refused', async () 
     ['snapshot', '-json'],
     ['compare', '-b', '0', snapshot],
   ]) {
-    expect(await runFiles([...args, snapshot])).toMatchObject({
+    expect(await runFilesCommand([...args, snapshot])).toMatchObject({
       status: 1,
       errors: [expect.stringContaining('the node "/a/b" has no place in the tree')],
     });

@@ -5,16 +5,16 @@
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { dumpSnapshot } from '#20-data-files/dump/dump-snapshot.js';
-import { FilesError, type Terminal, type Toolbox } from '#commands/files/command-context.node.js';
+import { type CommandContext, FilesError, type Terminal } from '#commands/files/command-context.node.js';
 import { withSource } from '#commands/files/file-source.node.js';
-import { apacheSnapshotText } from '#commands/files/format/apache-snapshot-format.js';
-import { javaDate } from '#commands/files/format/java-date.node.js';
-import { snapshotAsJson } from '#commands/files/format/json-lines.js';
+import { printApacheSnapshot } from '#commands/files/format/apache-snapshot-format.js';
+import { formatJavaDate } from '#commands/files/format/java-date.node.js';
+import { printSnapshotJson } from '#commands/files/format/json-lines.js';
 import { SizeComparison } from '#commands/files/snapshot/compare-sizes.js';
 import { compareSnapshots, type Difference } from '#commands/files/snapshot/compare-snapshots.node.js';
 import { readBranchSizes } from '#commands/files/snapshot/snapshot-sizes.js';
-import { ncduLines, summaryLines, summaryOf } from '#commands/files/snapshot/snapshot-summary.js';
-import { depthFirst, levelByLevel } from '#commands/files/snapshot/sorted-nodes.node.js';
+import { ncduLines, summarize, summaryLines } from '#commands/files/snapshot/snapshot-summary.js';
+import { readBreadthFirst, readDepthFirst } from '#commands/files/snapshot/sorted-nodes.node.js';
 
 // ------------------------------------------------------------------------------------------------ one snapshot
 
@@ -25,7 +25,7 @@ class SnapshotCommand extends Command {
   }
 }
 
-export const snapshotCommand = ({ action, terminal }: Toolbox): Command =>
+export const snapshotCommand = ({ action, terminal }: CommandContext): Command =>
   new SnapshotCommand('snapshot')
     .description('a line for each session, access control list and node of a snapshot')
     .argument('<file>', 'such as version-2/snapshot.1b or version-2/snapshot.1b.gz')
@@ -33,7 +33,7 @@ export const snapshotCommand = ({ action, terminal }: Toolbox): Command =>
     .option('--apache', "the text of Apache's zkSnapShotToolkit.sh")
     .option('-d, --data', 'the same, with the data in base64')
     .option('--ncdu', 'sizes, for the program ncdu; -json does the same, as with zkSnapShotToolkit.sh')
-    .action(action((file: string, options: SnapshotOptions) => onSnapshot(file, options, terminal)));
+    .action(action((file: string, options: SnapshotOptions) => runSnapshotCommand(file, options, terminal)));
 
 interface SnapshotOptions {
   readonly json?: true;
@@ -42,42 +42,42 @@ interface SnapshotOptions {
   readonly data?: true;
 }
 
-function onSnapshot(file: string, options: SnapshotOptions, { out }: Terminal): void {
+function runSnapshotCommand(file: string, options: SnapshotOptions, { out }: Terminal): void {
   const { json, ncdu, apache, data = false } = options;
   if (ncdu && data) throw new FilesError('-d and -json are two kinds of output; choose one');
   if (ncdu) {
-    for (const line of ncduLines(depthFirst(file), Date.now())) out(line);
+    for (const line of ncduLines(readDepthFirst(file), Date.now())) out(line);
   } else if (apache || data) {
-    apacheSnapshotText((use) => withSource(file, use), { withData: data, formatTime: javaDate }, out);
+    printApacheSnapshot((use) => withSource(file, use), { withData: data, formatTime: formatJavaDate }, out);
   } else {
-    withSource(file, (source) => (json ? snapshotAsJson : dumpSnapshot)(source, out));
+    withSource(file, (source) => (json ? printSnapshotJson : dumpSnapshot)(source, out));
   }
 }
 
-export const summaryCommand = ({ action, terminal }: Toolbox): Command =>
+export const summaryCommand = ({ action, terminal }: CommandContext): Command =>
   new Command('summary')
     .description('how many nodes and bytes of data there are below each node of a snapshot')
     .argument('<file>', 'a snapshot')
     .argument('[node]', 'where to begin', '/')
-    .argument('[depth]', 'down to so many steps below it; 0 for all', readCount, 0)
+    .argument('[depth]', 'down to so many steps below it; 0 for all', parseCountArgument, 0)
     .option('--json', 'an object in JSON for each')
     .action(
       action((file: string, from: string, depth: number, { json = false }: { readonly json?: boolean }) =>
-        onSummary(file, from, depth, json, terminal),
+        runSummaryCommand(file, from, depth, json, terminal),
       ),
     );
 
 /** @throws {InvalidArgumentError} */
-function readCount(text: string): number {
+function parseCountArgument(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It has to be a whole number.');
   return Number(text);
 }
 
-function onSummary(file: string, from: string, depth: number, json: boolean, { out }: Terminal): void {
+function runSummaryCommand(file: string, from: string, depth: number, json: boolean, { out }: Terminal): void {
   const node = readBranchSizes((use) => withSource(file, use), from, depth).get(from);
   if (node === undefined) throw new FilesError(`there is no node ${from} in this snapshot`);
   if (json) {
-    for (const { path, descendants, totalBytes } of summaryOf(node)) {
+    for (const { path, descendants, totalBytes } of summarize(node)) {
       out(JSON.stringify({ path, descendants, dataBytes: totalBytes }));
     }
   } else {
@@ -87,7 +87,7 @@ function onSummary(file: string, from: string, depth: number, json: boolean, { o
 
 // ------------------------------------------------------------------------------------------------ two snapshots
 
-export const compareCommand = ({ action, terminal }: Toolbox): Command =>
+export const compareCommand = ({ action, terminal }: CommandContext): Command =>
   new Command('compare')
     .description('what is otherwise in one snapshot than in another; the exit code is 1 when something is')
     .argument('[left]', 'a snapshot; or -l')
@@ -95,13 +95,21 @@ export const compareCommand = ({ action, terminal }: Toolbox): Command =>
     .option('--json', 'an object in JSON for each difference')
     .option('-l, --left <file>', "the first one, as for Apache's zkSnapshotComparer.sh")
     .option('-r, --right <file>', 'the other one')
-    .option('-b, --bytes <bytes>', 'compare the sizes of subtrees: print those that differ by more bytes', readCount)
-    .option('-n, --nodes <count>', 'compare the sizes of subtrees: print those that differ by more nodes', readCount)
+    .option(
+      '-b, --bytes <bytes>',
+      'compare the sizes of subtrees: print those that differ by more bytes',
+      parseCountArgument,
+    )
+    .option(
+      '-n, --nodes <count>',
+      'compare the sizes of subtrees: print those that differ by more nodes',
+      parseCountArgument,
+    )
     .option('-d, --debug', 'with sizes: each step of the comparison')
     .option('-i, --interactive', 'with sizes: ask before each level of the tree what to show')
     .action(
       action((left: string | undefined, right: string | undefined, options: CompareOptions) =>
-        onCompare([left, right], options, terminal),
+        runCompareCommand([left, right], options, terminal),
       ),
     );
 
@@ -116,14 +124,14 @@ interface CompareOptions {
 }
 
 /** @returns whether the snapshots are equal; true when only sizes were asked for */
-async function onCompare(
+async function runCompareCommand(
   files: readonly (string | undefined)[],
   options: CompareOptions,
   terminal: Terminal,
 ): Promise<boolean> {
-  const given = [options.left, ...files, options.right].filter((file) => file !== undefined);
-  if (given.length !== 2) throw new FilesError('name two snapshots');
-  const [left, right] = given as [string, string];
+  const paths = [options.left, ...files, options.right].filter((file) => file !== undefined);
+  if (paths.length !== 2) throw new FilesError('name two snapshots');
+  const [left, right] = paths as [string, string];
   const { bytes, nodes, debug, interactive } = options;
   if (bytes === undefined && nodes === undefined && !debug && !interactive) {
     return compareContents(left, right, options.json ?? false, terminal);
@@ -134,11 +142,11 @@ async function onCompare(
     isVerbose: debug ?? false,
     showsFiltered: interactive ?? false,
   };
-  using lefts = levelByLevel(left);
-  using rights = levelByLevel(right);
-  const comparison = new SizeComparison(lefts, rights, thresholds, terminal.out);
+  using leftInput = readBreadthFirst(left);
+  using rightInput = readBreadthFirst(right);
+  const comparison = new SizeComparison(leftInput, rightInput, thresholds, terminal.out);
   comparison.printTotals();
-  if (interactive) await compareByRequest(comparison, terminal);
+  if (interactive) await compareInteractively(comparison, terminal);
   else {
     comparison.printThresholds();
     for (let depth = 0; depth < comparison.depth; depth++) comparison.printLevel(depth);
@@ -149,43 +157,43 @@ async function onCompare(
 
 function compareContents(left: string, right: string, json: boolean, { out }: Terminal): boolean {
   const counts = { left: 0, right: 0, both: 0 };
-  withSource(left, (lefts) =>
-    withSource(right, (rights) =>
-      compareSnapshots(lefts, rights, (difference) => {
+  withSource(left, (leftInput) =>
+    withSource(right, (rightInput) =>
+      compareSnapshots(leftInput, rightInput, (difference) => {
         counts[difference.isIn]++;
-        out(json ? JSON.stringify(difference) : differenceText(difference));
+        out(json ? JSON.stringify(difference) : formatDifference(difference));
       }),
     ),
   );
   const areEqual = counts.left + counts.right + counts.both === 0;
   if (!json) {
-    const sums = `${counts.left} only on the left, ${counts.right} only on the right, ${counts.both} changed`;
-    out(areEqual ? 'The snapshots have the same nodes and sessions.' : sums);
+    const totals = `${counts.left} only on the left, ${counts.right} only on the right, ${counts.both} changed`;
+    out(areEqual ? 'The snapshots have the same nodes and sessions.' : totals);
   }
   return areEqual;
 }
 
-function differenceText({ what, isIn, changes }: Difference): string {
+function formatDifference({ what, isIn, changes }: Difference): string {
   if (isIn !== 'both') return `only on the ${isIn}  ${what}`;
   const texts = Object.entries(changes).map(([name, [left, right]]) => `${name} ${left} -> ${right}`);
   return `changed  ${what}  ${texts.join(', ')}`;
 }
 
-const HOW_TO_GO_ON = [
+const INTERACTIVE_HELP = [
   '- Press enter to move to print current depth layer;',
   '- Type a number to jump to and print all nodes at a given depth;',
   "- Enter an ABSOLUTE path to print the immediate subtree of a node. Path must start with '/'.",
 ];
 
 /** Level by level, or wherever somebody wants to look, until the last level was seen or nobody types any more. */
-async function compareByRequest(comparison: SizeComparison, { out, ask }: Terminal): Promise<void> {
+async function compareInteractively(comparison: SizeComparison, { out, prompt }: Terminal): Promise<void> {
   for (let depth = 0; depth < comparison.depth; ) {
-    for (const line of [`Current depth is ${depth}`, ...HOW_TO_GO_ON]) out(line);
-    const answer = await ask('');
+    for (const line of [`Current depth is ${depth}`, ...INTERACTIVE_HELP]) out(line);
+    const answer = await prompt('');
     if (answer === null) return;
     comparison.printThresholds();
     if (answer === '') comparison.printLevel(depth++);
-    else if (answer.startsWith('/')) comparison.printBelow(answer);
+    else if (answer.startsWith('/')) comparison.printChildren(answer);
     else if (/^\d{1,9}$/.test(answer) && Number(answer) < comparison.depth) {
       depth = Number(answer);
       comparison.printLevel(depth);

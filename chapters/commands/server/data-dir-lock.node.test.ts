@@ -70,16 +70,16 @@ describe('a second server', () => {
 
 test('where a folder has no lock, a server starts all the same, and says so', async () => {
   vi.doMock('#commands/server/directory-lock.node.js', () => ({
-    lockFolder: () => Promise.reject(new Error('no such program')),
+    lockDirectory: () => Promise.reject(new Error('no such program')),
   }));
   vi.resetModules();
-  const { startOnDataDir } = await import('#commands/server/data-dir-lock.node.js');
+  const { startWithDataDirLock } = await import('#commands/server/data-dir-lock.node.js');
   vi.doUnmock('#commands/server/directory-lock.node.js');
   const warn = vi.fn();
   const address = { host: '127.0.0.1', port: 1 };
   const server = { start: () => Promise.resolve(address), stop: () => Promise.resolve() };
   const folders = { dataDir: folder, dataLogDir: folder, autocreateDataDir: true };
-  const started = await startOnDataDir(server, realWorld({ log: { info() {}, warn, error() {} } }), folders);
+  const started = await startWithDataDirLock(server, realWorld({ log: { info() {}, warn, error() {} } }), folders);
   expect(started.address).toBe(address);
   expect(warn.mock.calls).toEqual([
     [`${folder} can't be locked (no such program): see to it that no other server is started on it`],

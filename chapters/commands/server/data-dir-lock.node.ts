@@ -8,9 +8,9 @@ import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from 'node:
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type Address, type Clock, type Disk, DiskError, type World } from '#00-introduction/world.js';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { type DatabaseSettings, makeDirectory } from '#32-storage/database.js';
-import { lockFolder, type Unlock } from '#commands/server/directory-lock.node.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { type DatabaseSettings, ensureDirectory } from '#32-storage/database.js';
+import { lockDirectory, type Unlock } from '#commands/server/directory-lock.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 
 /** A server that has not been started. */
@@ -19,19 +19,19 @@ interface Startable {
   stop(): Promise<void>;
 }
 
-type DataFolders = Pick<DatabaseSettings, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
+type DataDirSettings = Pick<DatabaseSettings, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
 
 /**
  * Starts a server on its data folders, unless another one uses them.
  * @returns where it listens, and what to call when it has stopped
  * @throws {DiskError} (as a rejection) EBUSY: another server uses a folder; and whatever `start` throws
  */
-export async function startOnDataDir(
+export async function startWithDataDirLock(
   server: Startable,
   world: World,
-  folders: DataFolders,
+  dirs: DataDirSettings,
 ): Promise<{ address: Address; unlock: Unlock }> {
-  const unlock = await lockDataFolders(world, folders);
+  const unlock = await lockDataDirs(world, dirs);
   try {
     return { address: await server.start(), unlock };
   } catch (error) {
@@ -40,21 +40,24 @@ export async function startOnDataDir(
   }
 }
 
-async function lockDataFolders(world: World, { dataDir, dataLogDir, autocreateDataDir }: DataFolders): Promise<Unlock> {
+async function lockDataDirs(
+  world: World,
+  { dataDir, dataLogDir, autocreateDataDir }: DataDirSettings,
+): Promise<Unlock> {
   /** What to do at the end, the last one first. */
-  const undo: Unlock[] = [];
+  const cleanups: Unlock[] = [];
   const unlock = (): void => {
-    for (const step of undo.splice(0).reverse()) step();
+    for (const cleanup of cleanups.splice(0).reverse()) cleanup();
   };
   try {
     const locked = new Set<string>();
     for (const parent of new Set([dataDir, dataLogDir])) {
-      const folder = absolutePath(join(parent, VERSION_FOLDER));
+      const dir = absolutePath(join(parent, VERSION_DIR));
       // Two names may lead to the same folder.
-      if (existsSync(folder) && locked.has(realpathSync(folder))) continue;
-      undo.push(await makeAndLock(world, parent, autocreateDataDir));
-      locked.add(realpathSync(folder));
-      undo.push(writeName(world.disk, folder));
+      if (existsSync(dir) && locked.has(realpathSync(dir))) continue;
+      cleanups.push(await createAndLock(world, parent, autocreateDataDir));
+      locked.add(realpathSync(dir));
+      cleanups.push(writeOwnerFile(world.disk, dir));
       // Earlier versions had a socket there. It is left where one was killed, and stops programs that copy the folder.
       rmSync(join(parent, 'zoowalk.sock'), { force: true });
     }
@@ -70,21 +73,21 @@ async function lockDataFolders(world: World, { dataDir, dataLogDir, autocreateDa
  *          port leaves nothing behind
  * @throws {DiskError} (as a rejection) EBUSY: another server uses the folder; or it can't be made
  */
-async function makeAndLock(world: World, parent: string, isAllowedToMake: boolean): Promise<Unlock> {
-  const folder = absolutePath(join(parent, VERSION_FOLDER));
-  const missing = missingFolders(folder);
-  makeDirectory(world.disk, folder, isAllowedToMake);
+async function createAndLock(world: World, parent: string, autocreate: boolean): Promise<Unlock> {
+  const dir = absolutePath(join(parent, VERSION_DIR));
+  const missing = missingDirs(dir);
+  ensureDirectory(world.disk, dir, autocreate);
   let unlock: Unlock | null;
   try {
-    unlock = await lockFolder(folder);
+    unlock = await lockDirectory(dir);
   } catch (error) {
     // Another server made it, did not get its port, and has just tidied up.
-    if (!existsSync(folder)) return makeAndLock(world, parent, isAllowedToMake);
-    const why = (error as Error).message;
-    world.log.warn(`${parent} can't be locked (${why}): see to it that no other server is started on it`);
+    if (!existsSync(dir)) return createAndLock(world, parent, autocreate);
+    const reason = (error as Error).message;
+    world.log.warn(`${parent} can't be locked (${reason}): see to it that no other server is started on it`);
     unlock = () => {};
   }
-  if (unlock === null) throw inUse(parent, await nameOfOwner(world.clock, folder));
+  if (unlock === null) throw createInUseError(parent, await readOwner(world.clock, dir));
   return () => {
     missing.forEach(removeIfEmpty);
     unlock();
@@ -92,29 +95,29 @@ async function makeAndLock(world: World, parent: string, isAllowedToMake: boolea
 }
 
 /** From the inside out. */
-function missingFolders(path: string): string[] {
-  return existsSync(path) || dirname(path) === path ? [] : [path, ...missingFolders(dirname(path))];
+function missingDirs(path: string): string[] {
+  return existsSync(path) || dirname(path) === path ? [] : [path, ...missingDirs(dirname(path))];
 }
 
-function removeIfEmpty(folder: string): void {
+function removeIfEmpty(dir: string): void {
   try {
-    rmdirSync(folder);
+    rmdirSync(dir);
   } catch {}
 }
 
-function inUse(parent: string, owner: string | null): DiskError {
-  const who = owner === null ? '' : `, ${owner}`;
-  const message = `${parent} is in use by another server${who}; stop that one, or choose another dataDir`;
+function createInUseError(parent: string, owner: string | null): DiskError {
+  const ownerSuffix = owner === null ? '' : `, ${owner}`;
+  const message = `${parent} is in use by another server${ownerSuffix}; stop that one, or choose another dataDir`;
   return new DiskError('EBUSY', parent, message);
 }
 
 // --------------------------------------------------------------------------------------- who has the lock
 
-const NAME_FILE = 'in-use-by';
-const NAME = /^process (\d+) on ([\w.-]{1,255})$/m;
+const OWNER_FILE = 'in-use-by';
+const OWNER_PATTERN = /^process (\d+) on ([\w.-]{1,255})$/m;
 
-function writeName(disk: Disk, folder: string): Unlock {
-  const path = `${folder}/${NAME_FILE}`;
+function writeOwnerFile(disk: Disk, dir: string): Unlock {
+  const path = `${dir}/${OWNER_FILE}`;
   // It may be another user's, who lets nobody write to it.
   if (disk.exists(path)) disk.remove(path);
   const file = disk.open(path, 'create');
@@ -123,24 +126,24 @@ function writeName(disk: Disk, folder: string): Unlock {
   return () => rmSync(path, { force: true });
 }
 
-const NAME_TRIES = 50;
-const NAME_RETRY_MS = 20;
+const OWNER_READ_ATTEMPTS = 50;
+const OWNER_RETRY_MS = 20;
 
 /**
  * Whoever has just got the lock still has to write its name: until then there is none, or that of a server that was killed.
  * The processes of another container, which has a name of its own, can't be seen from here: then the last name counts.
  */
-async function nameOfOwner(clock: Clock, folder: string): Promise<string | null> {
-  let name: RegExpExecArray | null = null;
-  for (let i = 0; i < NAME_TRIES; i++) {
-    name = NAME.exec(readIfThere(join(folder, NAME_FILE)));
-    if (name && name[2] === hostname() && isRunning(Number(name[1]))) break;
-    await new Promise<void>((resolve) => clock.schedule(NAME_RETRY_MS, resolve));
+async function readOwner(clock: Clock, dir: string): Promise<string | null> {
+  let match: RegExpExecArray | null = null;
+  for (let i = 0; i < OWNER_READ_ATTEMPTS; i++) {
+    match = OWNER_PATTERN.exec(readIfExists(join(dir, OWNER_FILE)));
+    if (match && match[2] === hostname() && isRunning(Number(match[1]))) break;
+    await new Promise<void>((resolve) => clock.schedule(OWNER_RETRY_MS, resolve));
   }
-  return name?.[0] ?? null;
+  return match?.[0] ?? null;
 }
 
-function readIfThere(path: string): string {
+function readIfExists(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

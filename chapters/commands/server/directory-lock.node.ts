@@ -17,34 +17,34 @@ export type Unlock = () => void;
  * @returns null when another process has the lock, or this one already
  * @throws {Error} (as a rejection) the folder can't be opened, or this system has no such lock
  */
-export function lockFolder(folder: string): Promise<Unlock | null> {
-  return process.platform === 'win32' ? lockByPipe(folder) : Promise.resolve(lockByDescriptor(folder));
+export function lockDirectory(directory: string): Promise<Unlock | null> {
+  return process.platform === 'win32' ? lockByPipe(directory) : Promise.resolve(lockByDescriptor(directory));
 }
 
 /** The lock of flock(2) belongs to the open folder, and ends when that is closed. */
-function lockByDescriptor(folder: string): Unlock | null {
-  const fd = openLocked(folder);
+function lockByDescriptor(directory: string): Unlock | null {
+  const fd = openLocked(directory);
   if (fd === null) return null;
-  if (statSync(folder, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino) return () => closeSync(fd);
+  if (statSync(directory, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino) return () => closeSync(fd);
   // It was removed, or replaced, between opening and locking.
   closeSync(fd);
-  return lockByDescriptor(folder);
+  return lockByDescriptor(directory);
 }
 
 /** These call it O_EXLOCK; Node does not name it. */
-const HAVE_LOCK_WHEN_OPENING: readonly NodeJS.Platform[] = ['darwin', 'freebsd', 'openbsd', 'netbsd'];
-const LOCK_WHEN_OPENING = 0x20;
+const O_EXLOCK_PLATFORMS: readonly NodeJS.Platform[] = ['darwin', 'freebsd', 'openbsd', 'netbsd'];
+const O_EXLOCK = 0x20;
 
-function openLocked(folder: string): number | null {
-  if (HAVE_LOCK_WHEN_OPENING.includes(process.platform)) {
+function openLocked(directory: string): number | null {
+  if (O_EXLOCK_PLATFORMS.includes(process.platform)) {
     try {
-      return openSync(folder, constants.O_RDONLY | constants.O_NONBLOCK | LOCK_WHEN_OPENING);
+      return openSync(directory, constants.O_RDONLY | constants.O_NONBLOCK | O_EXLOCK);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return null;
       throw error;
     }
   }
-  const fd = openSync(folder, constants.O_RDONLY);
+  const fd = openSync(directory, constants.O_RDONLY);
   try {
     if (flock(fd)) return fd;
   } catch (error) {
@@ -73,8 +73,8 @@ function flock(fd: number): boolean {
 }
 
 /** On Windows a named pipe has one first owner, and is gone with it. */
-function lockByPipe(folder: string): Promise<Unlock | null> {
-  const name = createHash('sha256').update(realpathSync.native(folder).toLowerCase()).digest('hex');
+function lockByPipe(directory: string): Promise<Unlock | null> {
+  const name = createHash('sha256').update(realpathSync.native(directory).toLowerCase()).digest('hex');
   return new Promise((resolve, reject) => {
     const server = createServer((connection) => connection.destroy()).unref();
     server.once('error', (error: NodeJS.ErrnoException) => {

@@ -8,29 +8,29 @@ import { readFileSync } from 'node:fs';
 const CHECK_INTERVAL_MS = 500;
 
 /** Settles when the npm that has started this process is gone; never, when none has. */
-export function untilNpmIsGone(): Promise<null> {
+export function waitForNpmExit(): Promise<null> {
   return new Promise((resolve) => {
     if (process.env.npm_lifecycle_event === undefined) return;
-    const isThere = process.platform === 'linux' ? npmOnLinux() : parentAsItWas();
+    const isAlive = process.platform === 'linux' ? createLinuxNpmCheck() : createParentCheck();
     setInterval(() => {
-      if (!isThere()) resolve(null);
+      if (!isAlive()) resolve(null);
     }, CHECK_INTERVAL_MS).unref();
   });
 }
 
-function parentAsItWas(): () => boolean {
+function createParentCheck(): () => boolean {
   const parent = process.ppid;
   return () => process.ppid === parent;
 }
 
-function npmOnLinux(): () => boolean {
-  const parent = statusOf(process.ppid);
+function createLinuxNpmCheck(): () => boolean {
+  const parent = readProcessStatus(process.ppid);
   const isShell = parent !== null && /^(?:ba|da|k|z)?sh$/.test(parent.name);
   // When the shell was quicker, the parent is whoever takes orphans; all that npm starts is in one group.
   const isOrphan = process.ppid === 1;
-  const pid = isOrphan ? statusOf(process.pid)?.groupPid : isShell ? parent.parentPid : process.ppid;
-  const startedAt = statusOf(pid)?.startedAt;
-  return () => statusOf(pid)?.startedAt === startedAt;
+  const pid = isOrphan ? readProcessStatus(process.pid)?.groupPid : isShell ? parent.parentPid : process.ppid;
+  const startedAt = readProcessStatus(pid)?.startedAt;
+  return () => readProcessStatus(pid)?.startedAt === startedAt;
 }
 
 interface ProcessStatus {
@@ -42,7 +42,7 @@ interface ProcessStatus {
 }
 
 /** @returns null when it does not run */
-function statusOf(pid: number | undefined): ProcessStatus | null {
+function readProcessStatus(pid: number | undefined): ProcessStatus | null {
   try {
     const line = readFileSync(`/proc/${pid}/stat`, 'latin1');
     // The name stands in brackets, and may have brackets itself.

@@ -7,15 +7,21 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { DiskError } from '#00-introduction/world.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { DataFolders } from '#27-log-purging/data-dirs.js';
-import { type Because, judge, MIN_RETAIN_COUNT, newestWhole, purge } from '#27-log-purging/purge.js';
-import { directoriesOf } from '#commands/data-directories.node.js';
+import { DataDirs } from '#27-log-purging/data-dirs.js';
+import {
+  findNewestValidSnapshots,
+  MIN_RETAIN_COUNT,
+  type PurgeReason,
+  planPurge,
+  purge,
+} from '#27-log-purging/purge.js';
+import { resolveDataDirectories } from '#commands/data-directories.node.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 
 const DEFAULT_DATA_DIR = 'zoowalk-data';
 
-const REASONS: Readonly<Record<Because, string>> = {
+const REASONS: Readonly<Record<PurgeReason, string>> = {
   outdated: 'goes, since no start needs it any more',
   retained: 'stays, for a start to begin with',
   'not-whole': 'stays, though it is not whole: it may be being written',
@@ -36,7 +42,12 @@ export function purgeCommand(exit: (code: number) => void): Command {
     )
     .argument('[data]', `a zoo.cfg, or the folder that dataDir names there (default: ./${DEFAULT_DATA_DIR})`)
     .argument('[logs]', 'the folder that dataLogDir names, if it is another one')
-    .option('-n, --retain <count>', `so many snapshots stay; at least ${MIN_RETAIN_COUNT}`, readCount, MIN_RETAIN_COUNT)
+    .option(
+      '-n, --retain <count>',
+      `so many snapshots stay; at least ${MIN_RETAIN_COUNT}`,
+      parseRetainCount,
+      MIN_RETAIN_COUNT,
+    )
     .option('--dry-run', 'remove nothing, and say what would go and why')
     .action(async (data: string = DEFAULT_DATA_DIR, logs: string | undefined, options: Options) => {
       exit(await runPurge(data, logs, options));
@@ -44,7 +55,7 @@ export function purgeCommand(exit: (code: number) => void): Command {
 }
 
 /** @throws {InvalidArgumentError} */
-function readCount(text: string): number {
+function parseRetainCount(text: string): number {
   const count = /^\d+$/.test(text) ? Number(text) : 0;
   if (count < MIN_RETAIN_COUNT) throw new InvalidArgumentError(`It has to be a number from ${MIN_RETAIN_COUNT} on.`);
   return count;
@@ -54,24 +65,24 @@ function readCount(text: string): number {
 async function runPurge(data: string, logs: string | undefined, { retain, dryRun }: Options): Promise<number> {
   const world = realWorld();
   try {
-    const directories = directoriesOf(world.disk, data, logs);
-    const folders = new DataFolders(world, directories);
+    const directories = resolveDataDirectories(world.disk, data, logs);
+    const dirs = new DataDirs(world, directories);
     if (dryRun) {
-      const verdicts = judge(folders, await newestWhole(folders, retain), retain);
-      for (const { file, because } of verdicts) process.stdout.write(`${file.name}  ${REASONS[because]}\n`);
-      if (verdicts.length === 0) process.stdout.write(tooFew(retain));
+      const decisions = planPurge(dirs, await findNewestValidSnapshots(dirs, retain), retain);
+      for (const { file, reason } of decisions) process.stdout.write(`${file.name}  ${REASONS[reason]}\n`);
+      if (decisions.length === 0) process.stdout.write(formatTooFewSnapshots(retain));
     } else {
-      const removed = await purge(folders, retain);
+      const removed = await purge(dirs, retain);
       for (const { name } of removed) process.stdout.write(`removed ${name}\n`);
       if (removed.length === 0) process.stdout.write('Nothing can go; --dry-run says why.\n');
     }
-    return ExitCode.finished;
+    return ExitCode.success;
   } catch (error) {
     if (!(error instanceof ConfigError) && !(error instanceof DiskError)) throw error;
     process.stderr.write(`${error.message}\n`);
-    return error instanceof ConfigError ? ExitCode.invalidInvocation : ExitCode.dataDirectory;
+    return error instanceof ConfigError ? ExitCode.invalidInvocation : ExitCode.unableToAccessDataDir;
   }
 }
 
-const tooFew = (retain: number): string =>
+const formatTooFewSnapshots = (retain: number): string =>
   `Nothing can go: fewer than ${retain} snapshots are whole, and so many are to stay.\n`;

@@ -1,17 +1,17 @@
 /** The signals that ask a program to stop. */
 
 /** npm passes on the Ctrl-C that the terminal has sent to us already: two signals in so short a time are one. */
-const SAME_SIGNAL_MS = 500;
+const DUPLICATE_SIGNAL_WINDOW_MS = 500;
 
 /** Settles at the first signal that asks to stop. A second one, when stopping takes too long, ends the process at once. */
-export function untilToldToStop(): Promise<null> {
+export function waitForShutdownSignal(): Promise<null> {
   return new Promise((resolve) => {
     let firstMs: number | null = null;
-    const onSignal = (_: NodeJS.Signals, number: number): void => {
+    const onSignal = (_: NodeJS.Signals, signalNumber: number): void => {
       const nowMs = performance.now();
       firstMs ??= nowMs;
       resolve(null);
-      if (nowMs - firstMs > SAME_SIGNAL_MS) process.exit(128 + number);
+      if (nowMs - firstMs > DUPLICATE_SIGNAL_WINDOW_MS) process.exit(128 + signalNumber);
     };
     process.on('SIGINT', onSignal);
     process.on('SIGTERM', onSignal);

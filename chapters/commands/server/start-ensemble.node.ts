@@ -8,17 +8,17 @@
  * Each member is a process, so it dies as servers do.
  */
 
-import { type ConfigValue, checkOptions, configTexts } from '#07-standalone-startup/config/embedded-config.js';
+import { type ConfigValue, checkOptions, toConfigProperties } from '#07-standalone-startup/config/embedded-config.js';
 import { expireSession, type SessionOwner } from '#10-client-cnxn/session/expire-session.node.js';
-import { HOST, layOut, type MemberPorts } from '#commands/server/ensemble/ensemble-layout.node.js';
+import { createEnsembleLayout, HOST, type MemberPorts } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
 import type { LocalMember } from '#commands/server/ensemble/local-member.node.js';
-import { withStackOfCaller } from '#runtime/caller-stack.js';
-import { noteClosed, noteStarted } from '#runtime/node/closed-servers.node.js';
+import { withCallerStack } from '#runtime/caller-stack.js';
+import { markServerClosed, markServerStarted } from '#runtime/node/closed-servers.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
-import { anything, type OptionKind, type OptionTable, wholeNumber } from '#runtime/option-validation.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { anything, integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
 export interface StartEnsembleOptions {
   /**
@@ -30,13 +30,13 @@ export interface StartEnsembleOptions {
   readonly config?: Readonly<Record<string, ConfigValue>>;
 }
 
-const aFolder: OptionKind = {
-  allowed: 'the path of a folder',
+const directoryOption: OptionValidator = {
+  expected: 'the path of a folder',
   matches: (value) => typeof value === 'string' && value !== '',
 };
-const OPTIONS: OptionTable<StartEnsembleOptions> = { dataDir: aFolder, config: anything };
+const OPTIONS: OptionSchema<StartEnsembleOptions> = { dataDir: directoryOption, config: anything };
 /** Of one member, `startServer` is the better one; more than nine are no test. */
-const COUNT = wholeNumber(2, 9);
+const COUNT = integerInRange(2, 9);
 
 export interface RunningEnsemble {
   readonly members: readonly RunningMember[];
@@ -88,22 +88,25 @@ export interface RunningMember {
 export async function startEnsemble(count = 3, options: StartEnsembleOptions = {}): Promise<RunningEnsemble> {
   checkOptions('startEnsemble', { count }, { count: COUNT });
   checkOptions('startEnsemble', options, OPTIONS);
-  const config = configTexts(options.config ?? {});
-  const isThrowaway = options.dataDir === undefined;
-  const dataDir = options.dataDir === undefined ? makeThrowawayFolder() : absolutePath(options.dataDir);
-  const folders = layOut(dataDir, await freePorts(count), { ...(isThrowaway ? { forceSync: 'no' } : {}), ...config });
-  const ensemble = new LocalEnsemble(folders);
-  const members = ensemble.members.map(runningMember);
-  const leader = async (): Promise<RunningMember> => members[(await ensemble.leader()).folder.id - 1] as RunningMember;
-  const addresses = folders.map(({ clientPort }) => ({ host: HOST, port: clientPort }));
-  addresses.forEach(noteStarted);
+  const config = toConfigProperties(options.config ?? {});
+  const isTemporary = options.dataDir === undefined;
+  const dataDir = options.dataDir === undefined ? createTempDirectory() : absolutePath(options.dataDir);
+  const layouts = createEnsembleLayout(dataDir, await allocatePorts(count), {
+    ...(isTemporary ? { forceSync: 'no' } : {}),
+    ...config,
+  });
+  const ensemble = new LocalEnsemble(layouts);
+  const members = ensemble.members.map(toRunningMember);
+  const leader = async (): Promise<RunningMember> => members[(await ensemble.leader()).layout.id - 1] as RunningMember;
+  const addresses = layouts.map(({ clientPort }) => ({ host: HOST, port: clientPort }));
+  addresses.forEach(markServerStarted);
   const close = async (): Promise<void> => {
-    addresses.forEach(noteClosed);
-    await ensemble.end(isThrowaway ? 'SIGKILL' : 'SIGTERM');
-    removeThrowawayFolder(dataDir);
+    addresses.forEach(markServerClosed);
+    await ensemble.stop(isTemporary ? 'SIGKILL' : 'SIGTERM');
+    removeTempDirectory(dataDir);
   };
   try {
-    await withStackOfCaller(() => ensemble.start().then(leader));
+    await withCallerStack(() => ensemble.start().then(leader));
   } catch (error) {
     await close();
     throw error;
@@ -114,13 +117,13 @@ export async function startEnsemble(count = 3, options: StartEnsembleOptions = {
     connectString,
     dataDir,
     leader,
-    expireSession: (client) => withStackOfCaller(() => expireSession(connectString, client)),
+    expireSession: (client) => withCallerStack(() => expireSession(connectString, client)),
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
-async function freePorts(count: number): Promise<MemberPorts[]> {
+async function allocatePorts(count: number): Promise<MemberPorts[]> {
   const ports: MemberPorts[] = [];
   for (let i = 0; i < count; i++) {
     ports.push({ client: await freePort(), quorum: await freePort(), election: await freePort() });
@@ -128,8 +131,8 @@ async function freePorts(count: number): Promise<MemberPorts[]> {
   return ports;
 }
 
-function runningMember(member: LocalMember): RunningMember {
-  const { id, clientPort } = member.folder;
+function toRunningMember(member: LocalMember): RunningMember {
+  const { id, clientPort } = member.layout;
   return {
     id,
     connectString: `${HOST}:${clientPort}`,
@@ -138,8 +141,8 @@ function runningMember(member: LocalMember): RunningMember {
     },
     kill: () => member.kill(),
     restart: () => member.start(),
-    cutOff: () => member.order('cut off'),
-    heal: () => member.order('heal'),
-    dropClients: () => member.order('drop clients'),
+    cutOff: () => member.sendCommand('cut off'),
+    heal: () => member.sendCommand('heal'),
+    dropClients: () => member.sendCommand('drop clients'),
   };
 }

@@ -9,7 +9,7 @@ import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
 import { diskPath, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
-import { spawnTied } from '#testing/processes/child-process.node.js';
+import { spawnManaged } from '#testing/processes/child-process.node.js';
 
 /** Where temporary files go, so that only those of this test are there. */
 let folder: string;
@@ -212,7 +212,7 @@ describe.skipIf(isWindows)('a program that is told to stop', () => {
       ${more}
       console.log(server.dataDir);`;
     const args = ['--import', tsx, '--input-type=module', '-e', program];
-    const child = spawnTied(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawnManaged(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     let text = '';
     return new Promise((resolve) => {
       child.stdout?.setEncoding('utf8').on('data', (more: string) => {

@@ -12,28 +12,35 @@ import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import {
   type ConfigValue,
   checkOptions,
-  configTexts,
-  configValue,
+  configValueOption,
+  toConfigProperties,
 } from '#07-standalone-startup/config/embedded-config.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { ClientNetworks } from '#07-standalone-startup/server-cnxn-factory.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
 import { readConfiguration, type StandaloneConfiguration } from '#08-cluster-startup/config/configuration.js';
-import { clientNetworks } from '#08-cluster-startup/network/secure-networks.node.js';
+import { createClientNetworks } from '#08-cluster-startup/network/secure-networks.node.js';
 import { expireSession, type SessionOwner } from '#10-client-cnxn/session/expire-session.node.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
-import { startOnDataDir } from '#commands/server/data-dir-lock.node.js';
-import { withStackOfCaller } from '#runtime/caller-stack.js';
-import { addressText, isWildcard } from '#runtime/network-error.js';
-import { noteClosed, noteStarted } from '#runtime/node/closed-servers.node.js';
+import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
+import { withCallerStack } from '#runtime/caller-stack.js';
+import { formatAddress, isWildcard } from '#runtime/network-error.js';
+import { markServerClosed, markServerStarted } from '#runtime/node/closed-servers.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
-import { aBoolean, anArray, anything, aText, type OptionKind, type OptionTable } from '#runtime/option-validation.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import {
+  aBoolean,
+  anArray,
+  anything,
+  aString,
+  type OptionSchema,
+  type OptionValidator,
+} from '#runtime/option-validation.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 
 /** Where a server of `startServer` listens, where its data are, how it is configured. */
@@ -57,23 +64,23 @@ export interface StartServerOptions {
   readonly log?: Log;
 }
 
-const aLog: OptionKind = {
-  allowed: 'an object with the functions info, warn and error',
+const logOption: OptionValidator = {
+  expected: 'an object with the functions info, warn and error',
   matches: (value) =>
     typeof value === 'object' &&
     value !== null &&
     ['info', 'warn', 'error'].every((name) => typeof (value as Record<string, unknown>)[name] === 'function'),
 };
 
-const OPTIONS: OptionTable<StartServerOptions> = {
+const OPTIONS: OptionSchema<StartServerOptions> = {
   // What number and address they may be is for their keys of zoo.cfg to say.
-  port: configValue,
-  host: aText,
-  dataDir: { allowed: 'the path of a folder', matches: (value) => typeof value === 'string' && value !== '' },
+  port: configValueOption,
+  host: aString,
+  dataDir: { expected: 'the path of a folder', matches: (value) => typeof value === 'string' && value !== '' },
   config: anything,
   authSchemes: anArray,
   quiet: aBoolean,
-  log: aLog,
+  log: logOption,
 };
 
 /** A server in this process. `await using` closes it at the end of the block. */
@@ -124,14 +131,14 @@ export interface RunningServer {
  */
 export async function startServer(options: StartServerOptions = {}): Promise<RunningServer> {
   checkOptions('startServer', options, OPTIONS);
-  const config = configTexts(options.config ?? {});
-  const named = options.dataDir ?? config.dataDir;
-  const dataDir = named === undefined ? makeThrowawayFolder() : absolutePath(named);
-  const log = options.quiet ? SILENT : (options.log ?? new RealLog({ level: 'warn' }));
+  const config = toConfigProperties(options.config ?? {});
+  const configuredDataDir = options.dataDir ?? config.dataDir;
+  const dataDir = configuredDataDir === undefined ? createTempDirectory() : absolutePath(configuredDataDir);
+  const log = options.quiet ? SILENT_LOG : (options.log ?? new RealLog({ level: 'warn' }));
   try {
     const world = realWorld({ log });
     const sources = {
-      properties: propertiesOf(options, config, dataDir, named === undefined),
+      properties: toProperties(options, config, dataDir, configuredDataDir === undefined),
       propertyLabel: (key: string) => `config.${key}`,
     };
     const authProviders = await loadAuthSchemes(sources, world, options.authSchemes);
@@ -141,8 +148,8 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
       throw new ConfigError('config has the servers of an ensemble, but startServer starts a server alone');
     }
     const server = new EmbeddedServer(world, configuration);
-    const address = await withStackOfCaller(() => server.start());
-    const connectString = addressText(address);
+    const address = await withCallerStack(() => server.start());
+    const connectString = formatAddress(address);
     const close = (): Promise<void> => server.close();
     return {
       ...address,
@@ -150,15 +157,15 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
       securePort: server.securePort,
       dataDir,
       failed: server.failed,
-      restart: () => withStackOfCaller(() => server.restart()),
+      restart: () => withCallerStack(() => server.restart()),
       stop: () => server.stop(),
       dropClients: () => server.dropClients(),
-      expireSession: (client) => withStackOfCaller(() => expireSession(connectString, client)),
+      expireSession: (client) => withCallerStack(() => expireSession(connectString, client)),
       close,
       [Symbol.asyncDispose]: close,
     };
   } catch (error) {
-    removeThrowawayFolder(dataDir);
+    removeTempDirectory(dataDir);
     throw error;
   }
 }
@@ -179,16 +186,16 @@ class EmbeddedServer {
     readonly server: StandaloneServer;
     readonly unlock: () => void;
     /** Others who answer for it, by HTTP. */
-    readonly beside: readonly ({ close(): Promise<void> } | null)[];
+    readonly httpServers: readonly ({ close(): Promise<void> } | null)[];
   } | null = null;
   /** One change waits for the other. */
-  private lastChange: Promise<void> = Promise.resolve();
+  private lastTransition: Promise<void> = Promise.resolve();
   private closing: Promise<void> | null = null;
 
   constructor(world: World, configuration: StandaloneConfiguration) {
     this.world = world;
     this.config = configuration.server;
-    this.clientNetworks = clientNetworks(world, configuration);
+    this.clientNetworks = createClientNetworks(world, configuration);
     this.adminTls = configuration.adminTls ?? null;
     this.securePort = this.config.secureClientPort;
     this.failed = new Promise((resolve) => {
@@ -201,30 +208,30 @@ class EmbeddedServer {
     // From the second time on, at the port that it had.
     const { clientNetworks, adminTls, securePort: secureClientPort } = this;
     const config = { ...this.config, clientPort: this.address?.port ?? this.config.clientPort, secureClientPort };
-    const server = new StandaloneServer(world, config, { words: fourLetterWords(processView), clientNetworks });
-    const { address, unlock } = await startOnDataDir(server, world, config);
-    const beside = [
+    const server = new StandaloneServer(world, config, { words: createFourLetterWords(processView), clientNetworks });
+    const { address, unlock } = await startWithDataDirLock(server, world, config);
+    const httpServers = [
       await startAdminServer(world, { server: config, adminTls }, server),
       await startMetricsServer(world, config, server),
     ];
-    this.running = { server, unlock, beside };
+    this.running = { server, unlock, httpServers };
     this.securePort = server.securePort;
     void server.failed.then(this.reportFailure);
     this.address = { ...address, host: isWildcard(address.host) ? '127.0.0.1' : address.host };
-    noteStarted(this.address);
+    markServerStarted(this.address);
     return this.address;
   }
 
   restart(): Promise<void> {
     if (this.closing) return Promise.reject(new Error('the server is closed, and its data may be gone'));
-    return this.change(async () => {
-      await this.halt();
+    return this.enqueueTransition(async () => {
+      await this.shutdown();
       await this.start();
     });
   }
 
   stop(): Promise<void> {
-    return this.change(() => this.halt());
+    return this.enqueueTransition(() => this.shutdown());
   }
 
   dropClients(): void {
@@ -232,36 +239,36 @@ class EmbeddedServer {
   }
 
   close(): Promise<void> {
-    if (this.address) noteClosed(this.address);
-    this.closing ??= this.stop().finally(() => removeThrowawayFolder(this.config.dataDir));
+    if (this.address) markServerClosed(this.address);
+    this.closing ??= this.stop().finally(() => removeTempDirectory(this.config.dataDir));
     return this.closing;
   }
 
-  private async halt(): Promise<void> {
+  private async shutdown(): Promise<void> {
     const { running } = this;
     this.running = null;
-    for (const other of running?.beside ?? []) await other?.close();
+    for (const httpServer of running?.httpServers ?? []) await httpServer?.close();
     await running?.server.stop().finally(running.unlock);
   }
 
-  private change(step: () => Promise<void>): Promise<void> {
-    const done = this.lastChange.then(step);
-    this.lastChange = done.catch(() => {});
+  private enqueueTransition(step: () => Promise<void>): Promise<void> {
+    const done = this.lastTransition.then(step);
+    this.lastTransition = done.catch(() => {});
     return done;
   }
 }
 
-function propertiesOf(
+function toProperties(
   options: StartServerOptions,
   config: Readonly<Record<string, string>>,
   dataDir: string,
-  isThrowaway: boolean,
+  isTemporary: boolean,
 ): Record<string, string> {
   return {
     clientPort: '0',
     clientPortAddress: '127.0.0.1',
     // Nobody can read the data later.
-    ...(isThrowaway ? { forceSync: 'no' } : {}),
+    ...(isTemporary ? { forceSync: 'no' } : {}),
     ...config,
     ...(options.port === undefined ? {} : { clientPort: String(options.port) }),
     ...(options.host === undefined ? {} : { clientPortAddress: options.host }),
@@ -269,4 +276,4 @@ function propertiesOf(
   };
 }
 
-const SILENT: Log = { info() {}, warn() {}, error() {} };
+const SILENT_LOG: Log = { info() {}, warn() {}, error() {} };

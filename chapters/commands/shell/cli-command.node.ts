@@ -8,17 +8,17 @@ import { styleText } from 'node:util';
 import { Command } from 'commander';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
-import { CommandLineError, separateFlags } from '#commands/shell/command-line.js';
-import { errorText } from '#commands/shell/error-format.js';
-import { visible } from '#commands/shell/escape-control-characters.js';
-import { Shell, ShellExit } from '#commands/shell/shell.js';
+import { CommandLineError, parseArgs } from '#commands/shell/command-line.js';
+import { formatShellError } from '#commands/shell/error-format.js';
+import { escapeControlCharacters } from '#commands/shell/escape-control-characters.js';
+import { Shell, ShellExitCode } from '#commands/shell/shell.js';
 
 const DEFAULT_SERVER = 'localhost:2181';
 const DEFAULT_TIMEOUT_MS = '30000';
 
 const CLEAR_LINE = '\r\u001b[K';
 
-const OPTIONS = `
+const OPTIONS_HELP = `
 Options, as for zkCli.sh:
   -server <host:port>  one server, or several with commas between them; a path
                        at the end is put before all paths
@@ -49,24 +49,29 @@ export function cliCommand(exit: (code: number) => void, version: string): Comma
     .allowUnknownOption()
     .helpOption('-h, --help', 'display help for command')
     .passThroughOptions()
-    .addHelpText('after', OPTIONS)
-    .action(async (words: string[]) => exit(await runCli(words, version)));
+    .addHelpText('after', OPTIONS_HELP)
+    .action(async (args: string[]) => exit(await runCli(args, version)));
 }
 
 /** @returns the exit code */
 async function runCli(args: readonly string[], version: string): Promise<number> {
-  let settings: Settings;
+  let cliOptions: CliOptions;
   try {
-    settings = readSettings(args);
+    cliOptions = parseCliOptions(args);
   } catch (error) {
-    process.stderr.write(`${errorText(error)}\n`);
-    return ShellExit.failed;
+    process.stderr.write(`${formatShellError(error)}\n`);
+    return ShellExitCode.failure;
   }
-  const { server, timeoutMs, isReadOnly, connection, json, command } = settings;
+  const { server, timeoutMs, isReadOnly, connection, json, command } = cliOptions;
   const shell = new Shell({
     // Whoever asks for one thing wants to read that only.
-    showsEvents: command.length === 0,
-    ...{ json, version, print: printTo(process.stdout, null), note: printTo(process.stderr, 'yellow') },
+    printWatches: command.length === 0,
+    ...{
+      json,
+      version,
+      print: createPrinter(process.stdout, null),
+      printStderr: createPrinter(process.stderr, 'yellow'),
+    },
     connect: (host, watcher) =>
       connect(host, { sessionTimeoutMs: timeoutMs, canBeReadOnly: isReadOnly, watcher, ...connection }),
     files: {
@@ -77,10 +82,10 @@ async function runCli(args: readonly string[], version: string): Promise<number>
   try {
     await shell.connect(server);
   } catch (error) {
-    process.stderr.write(`${errorText(error)}\n`);
-    return ShellExit.failed;
+    process.stderr.write(`${formatShellError(error)}\n`);
+    return ShellExitCode.failure;
   }
-  if (command.length === 0) await readLines(shell);
+  if (command.length === 0) await runRepl(shell);
   else {
     process.once('SIGINT', () => shell.interrupt());
     await shell.run(command);
@@ -89,7 +94,7 @@ async function runCli(args: readonly string[], version: string): Promise<number>
   return shell.exitCode;
 }
 
-interface Settings {
+interface CliOptions {
   readonly server: string;
   readonly timeoutMs: number;
   readonly isReadOnly: boolean;
@@ -98,19 +103,19 @@ interface Settings {
   readonly command: readonly string[];
 }
 
-const WITH_A_VALUE = ['-server', '-timeout', '-client-configuration'];
+const OPTIONS_WITH_VALUE = ['-server', '-timeout', '-client-configuration'];
 
 /** Options end where the command begins. @throws {CommandLineError} */
-function readSettings(args: readonly string[]): Settings {
+function parseCliOptions(args: readonly string[]): CliOptions {
   let end = 0;
-  while (args[end]?.startsWith('-')) end += WITH_A_VALUE.includes(args[end] as string) ? 2 : 1;
+  while (args[end]?.startsWith('-')) end += OPTIONS_WITH_VALUE.includes(args[end] as string) ? 2 : 1;
   const isProperty = (arg: string): boolean => /^-D./.test(arg);
   const options = args.slice(0, end);
   const properties = options.filter(isProperty).map((arg): [string, string] => {
     const [, key = '', value = ''] = /^-D([^=]*)=?(.*)$/s.exec(arg) ?? [];
     return [key, value];
   });
-  const { flags } = separateFlags(
+  const { flags } = parseArgs(
     options.filter((arg) => !isProperty(arg)),
     'server: timeout: client-configuration: r waitforconnection json',
   );
@@ -126,7 +131,7 @@ function readSettings(args: readonly string[]): Settings {
   };
 }
 
-async function readLines(shell: Shell): Promise<void> {
+async function runRepl(shell: Shell): Promise<void> {
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
   const input = createInterface({
     input: process.stdin,
@@ -140,36 +145,36 @@ async function readLines(shell: Shell): Promise<void> {
     input.write(null, { ctrl: true, name: 'u' });
   });
   if (isTerminal) process.stdout.write('Type "help" for the commands, Tab to complete, "quit" to leave.\n');
-  const ask = (): void => {
+  const displayPrompt = (): void => {
     if (!isTerminal) return;
     input.setPrompt(shell.prompt);
     input.prompt();
-    showPrompt = () => input.prompt(true);
+    redrawPrompt = () => input.prompt(true);
   };
-  ask();
+  displayPrompt();
   for await (const line of input) {
-    showPrompt = null;
-    await shell.take(line);
-    if (shell.isOver) break;
-    ask();
+    redrawPrompt = null;
+    await shell.executeLine(line);
+    if (shell.hasExited) break;
+    displayPrompt();
   }
   input.close();
 }
 
 /** Shows again what is being typed, below a line that came in between. Null while nothing is. */
-let showPrompt: (() => void) | null = null;
+let redrawPrompt: (() => void) | null = null;
 
 /**
  * What a node holds may have been written by anybody. In a terminal it is text, whatever it says: it moves no cursor, and
  * changes no title. A file or a program gets it as it is.
  */
-function printTo(stream: NodeJS.WriteStream, colour: 'yellow' | null): (line: string) => void {
+function createPrinter(stream: NodeJS.WriteStream, color: 'yellow' | null): (line: string) => void {
   if (!stream.isTTY) return (line) => void stream.write(`${line}\n`);
-  const isColoured = colour !== null && !process.env.NO_COLOR;
+  const useColor = color !== null && !process.env.NO_COLOR;
   return (line) => {
-    const text = visible(line);
-    if (showPrompt) stream.write(CLEAR_LINE);
-    stream.write(`${isColoured ? styleText(colour, text) : text}\n`);
-    showPrompt?.();
+    const text = escapeControlCharacters(line);
+    if (redrawPrompt) stream.write(CLEAR_LINE);
+    stream.write(`${useColor ? styleText(color, text) : text}\n`);
+    redrawPrompt?.();
   };
 }

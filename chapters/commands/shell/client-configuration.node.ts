@@ -16,27 +16,27 @@ import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { type StoreFile, TLS_PROTOCOLS } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 
-const SILENT = { info() {}, warn() {}, error() {} };
+const SILENT_LOG = { info() {}, warn() {}, error() {} };
 
-type Values = ReadonlyMap<string, string>;
+type PropertyMap = ReadonlyMap<string, string>;
 
 /**
  * @param path null: there is no such file
- * @param options go before what stands in it
+ * @param overrides go before what stands in it
  * @returns what `connect` takes
  * @throws {CommandLineError} the file, or one that it names, can't be read
  */
 export function readClientConfiguration(
   path: string | null,
-  options: Values,
+  overrides: PropertyMap,
 ): Required<Pick<NodeConnectOptions, 'tls'>> & Pick<NodeConnectOptions, 'sasl'> {
-  const values = new Map([...(path === null ? [] : readProperties(path)), ...options]);
+  const values = new Map([...(path === null ? [] : readProperties(path)), ...overrides]);
   const sasl = readCredentials(values);
   return { tls: readTls(values), ...(sasl && { sasl }) };
 }
 
 /** @returns null when nobody is to log in */
-function readCredentials(values: Values): Credentials | null {
+function readCredentials(values: PropertyMap): Credentials | null {
   const path = values.get('java.security.auth.login.config') ?? '';
   if (path === '' || values.get('zookeeper.sasl.client')?.toLowerCase() === 'false') return null;
   const section = values.get('zookeeper.sasl.clientconfig') ?? 'Client';
@@ -47,52 +47,54 @@ function readCredentials(values: Values): Credentials | null {
     return credentialsOf(modules);
   } catch (error) {
     if (error instanceof JaasError) throw new CommandLineError(error.message);
-    throw unreadable(path, error);
+    throw unreadableFileError(path, error);
   }
 }
 
-function readTls(values: Values): ConnectionOptions | false {
-  const textOf = (key: string): string => values.get(`zookeeper.${key}`) ?? '';
-  if (textOf('client.secure').toLowerCase() !== 'true') return false;
-  const fileOf = (key: string): string => (textOf(key) === '' ? '' : resolve(textOf(key)));
+function readTls(values: PropertyMap): ConnectionOptions | false {
+  const getString = (key: string): string => values.get(`zookeeper.${key}`) ?? '';
+  if (getString('client.secure').toLowerCase() !== 'true') return false;
+  const getPath = (key: string): string => (getString(key) === '' ? '' : resolve(getString(key)));
   const store = (name: string): StoreFile => ({
-    path: fileOf(`ssl.${name}.location`),
-    password: textOf(`ssl.${name}.password`),
-    passwordPath: fileOf(`ssl.${name}.passwordPath`),
+    path: getPath(`ssl.${name}.location`),
+    password: getString(`ssl.${name}.password`),
+    passwordPath: getPath(`ssl.${name}.passwordPath`),
   });
-  const listOf = (key: string): string[] =>
-    textOf(key)
+  const getList = (key: string): string[] =>
+    getString(key)
       .split(/[\s,]+/)
-      .filter((word) => word !== '');
-  const wanted = [...listOf('ssl.protocol'), ...listOf('ssl.enabledProtocols')];
-  const protocols = TLS_PROTOCOLS.filter((protocol) => wanted.length === 0 || wanted.includes(protocol));
+      .filter((item) => item !== '');
+  const requestedProtocols = [...getList('ssl.protocol'), ...getList('ssl.enabledProtocols')];
+  const protocols = TLS_PROTOCOLS.filter(
+    (protocol) => requestedProtocols.length === 0 || requestedProtocols.includes(protocol),
+  );
   try {
     const { current } = new TlsKeys(
       {
         ...{ keyStore: store('keyStore'), trustStore: store('trustStore') },
-        ...{ protocols, cipherSuites: listOf('ssl.ciphersuites') },
+        ...{ protocols, cipherSuites: getList('ssl.ciphersuites') },
         isReloaded: false,
       },
-      SILENT,
+      SILENT_LOG,
     );
-    const verifiesHost = (textOf('ssl.hostnameVerification') || 'true').toLowerCase() === 'true';
-    return { ...current, ...(!verifiesHost && { checkServerIdentity: () => undefined }) };
+    const verifyHostname = (getString('ssl.hostnameVerification') || 'true').toLowerCase() === 'true';
+    return { ...current, ...(!verifyHostname && { checkServerIdentity: () => undefined }) };
   } catch (error) {
     if (error instanceof KeyStoreError) throw new CommandLineError(error.message);
     throw error;
   }
 }
 
-function readProperties(path: string): Values {
+function readProperties(path: string): PropertyMap {
   try {
     const lines = new Properties(readFileSync(path, 'latin1')).getProperties();
     return new Map(lines.map(({ key, value }) => [key.trim(), value.trim()]));
   } catch (error) {
-    throw unreadable(`-client-configuration ${path}`, error);
+    throw unreadableFileError(`-client-configuration ${path}`, error);
   }
 }
 
-function unreadable(what: string, error: unknown): CommandLineError {
+function unreadableFileError(description: string, error: unknown): CommandLineError {
   const { code } = error as NodeJS.ErrnoException;
-  return new CommandLineError(`${what} can't be read${code ? ` (${code})` : ''}.`);
+  return new CommandLineError(`${description} can't be read${code ? ` (${code})` : ''}.`);
 }

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { permsText } from '#06-network-protocol/znode/acls.js';
+import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { parseAcl } from '#commands/shell/acl-parser.js';
-import { separateFlags, wordsOf } from '#commands/shell/command-line.js';
-import { visible } from '#commands/shell/escape-control-characters.js';
-import { dateText } from '#commands/shell/stat-printer.js';
+import { parseArgs, tokenize } from '#commands/shell/command-line.js';
+import { escapeControlCharacters } from '#commands/shell/escape-control-characters.js';
+import { formatJavaDate } from '#commands/shell/stat-printer.js';
 
 test('a line is split as in Apache’s shell', () => {
-  expect(wordsOf('  create /a  "two words" \'and "more"\' {"a":1} x"y ""')).toEqual([
+  expect(tokenize('  create /a  "two words" \'and "more"\' {"a":1} x"y ""')).toEqual([
     'create',
     '/a',
     'two words',
@@ -15,13 +15,13 @@ test('a line is split as in Apache’s shell', () => {
     'x"y',
     '',
   ]);
-  expect(wordsOf('   ')).toEqual([]);
+  expect(tokenize('   ')).toEqual([]);
 });
 
 test('options are found wherever they stand, together, and with their values', () => {
   const read = (line: string) => {
-    const { flags, words } = separateFlags(wordsOf(line), 's e w v: add:');
-    return [Object.fromEntries(flags), words];
+    const { flags, args } = parseArgs(tokenize(line), 's e w v: add:');
+    return [Object.fromEntries(flags), args];
   };
   expect(read('/a -s x -v 3')).toEqual([{ s: '', v: '3' }, ['/a', 'x']]);
   expect(read('-se -v=4 --add server.1=a /a')).toEqual([{ s: '', e: '', v: '4', add: 'server.1=a' }, ['/a']]);
@@ -36,7 +36,7 @@ test('an entry of an ACL is read, with colons in its middle, and what is none is
     { perms: 3, id: { scheme: 'digest', id: 'ann:aGFzaA==' } },
     { perms: 16, id: { scheme: 'ip', id: '::1' } },
   ]);
-  expect(permsText(31)).toBe('cdrwa');
+  expect(formatPerms(31)).toBe('cdrwa');
   for (const wrong of ['anyone', 'world:r', 'world:anyone:rx', 'world:anyone:r,x']) {
     expect(() => parseAcl(wrong)).toThrow('is no entry of an ACL');
   }
@@ -44,12 +44,14 @@ test('an entry of an ACL is read, with colons in its middle, and what is none is
 
 test('a date is written as Java writes it', () => {
   const timeMs = Date.UTC(2026, 11, 2, 23, 5, 7);
-  expect(dateText(timeMs, 'UTC')).toBe('Wed Dec 02 23:05:07 UTC 2026');
-  expect(dateText(timeMs, 'Europe/Berlin')).toBe('Thu Dec 03 00:05:07 CET 2026');
-  expect(dateText(timeMs, 'America/New_York')).toBe('Wed Dec 02 18:05:07 EST 2026');
+  expect(formatJavaDate(timeMs, 'UTC')).toBe('Wed Dec 02 23:05:07 UTC 2026');
+  expect(formatJavaDate(timeMs, 'Europe/Berlin')).toBe('Thu Dec 03 00:05:07 CET 2026');
+  expect(formatJavaDate(timeMs, 'America/New_York')).toBe('Wed Dec 02 18:05:07 EST 2026');
 });
 
 test('what a node holds can not steer a terminal', () => {
-  expect(visible('a\tb\nc ü 漢')).toBe('a\tb\nc ü 漢');
-  expect(visible('\u001b]0;title\u0007 \u009b2J \r \u202e')).toBe('\\u001b]0;title\\u0007 \\u009b2J \\u000d \\u202e');
+  expect(escapeControlCharacters('a\tb\nc ü 漢')).toBe('a\tb\nc ü 漢');
+  expect(escapeControlCharacters('\u001b]0;title\u0007 \u009b2J \r \u202e')).toBe(
+    '\\u001b]0;title\\u0007 \\u009b2J \\u000d \\u202e',
+  );
 });

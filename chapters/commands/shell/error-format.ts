@@ -2,7 +2,7 @@
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 
 /** @apache cli.CliWrapperException */
-const WORDS = new Map<ErrorCode, string>([
+const MESSAGE_PREFIXES = new Map<ErrorCode, string>([
   [ErrorCode.NoNode, 'Node does not exist:'],
   [ErrorCode.NoChildrenForEphemerals, 'Ephemerals cannot have children:'],
   [ErrorCode.NodeExists, 'Node already exists:'],
@@ -16,24 +16,24 @@ const WORDS = new Map<ErrorCode, string>([
 ]);
 
 /** Those that Apache calls otherwise than we. @apache KeeperException#getCodeMessage */
-const NAMES = new Map<ErrorCode, string>([
+const APACHE_CODE_MESSAGES = new Map<ErrorCode, string>([
   [ErrorCode.ReconfigDisabled, 'Reconfig is disabled'],
   [ErrorCode.NoWatcher, 'No such watcher'],
   [ErrorCode.SessionExpired, 'Session expired'],
   [ErrorCode.SessionMoved, 'Session moved'],
 ]);
 
-export function errorText(error: unknown): string {
+export function formatShellError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (!(error instanceof KeeperException)) return error.message;
-  const words = error.path === undefined ? undefined : WORDS.get(error.code);
-  if (words !== undefined) return `${words} ${error.path}`;
+  const prefix = error.path === undefined ? undefined : MESSAGE_PREFIXES.get(error.code);
+  if (prefix !== undefined) return `${prefix} ${error.path}`;
   const name = errorCodeName(error.code);
-  return `KeeperErrorCode = ${error.message.replace(name, NAMES.get(error.code) ?? name)}`;
+  return `KeeperErrorCode = ${error.message.replace(name, APACHE_CODE_MESSAGES.get(error.code) ?? name)}`;
 }
 
 /** The same for programs, with the name of the code where there is one. */
-export function errorJson(error: unknown): { readonly error: string; readonly code?: string } {
+export function errorToJson(error: unknown): { readonly error: string; readonly code?: string } {
   const code = error instanceof KeeperException ? errorCodeName(error.code) : undefined;
-  return { error: errorText(error), ...(code !== undefined && { code }) };
+  return { error: formatShellError(error), ...(code !== undefined && { code }) };
 }

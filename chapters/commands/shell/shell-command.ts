@@ -7,31 +7,31 @@ import type { Flags } from '#commands/shell/command-line.js';
 export interface ShellCommand {
   /** What may stand behind its name, as Apache's shell says it: `[-s] [-w] path`. */
   readonly usage: string;
-  readonly about: string;
-  /** Its options, as `separateFlags` takes them. Default: none. */
+  readonly description: string;
+  /** Its options, as `parseArgs` takes them. Default: none. */
   readonly options?: string;
   /** So many words have to be there. Default: none. */
-  readonly leastWords?: number;
+  readonly minArgs?: number;
   /** Its answer has no end, and comes by `printJson`. */
-  readonly isEndless?: true;
+  readonly isStreaming?: true;
   /**
    * Does it, and prints what people read.
    * @returns the same as a value for JSON; undefined when there is nothing to say
    */
-  readonly run: (call: Call) => Promise<unknown>;
+  readonly run: (context: CommandContext) => Promise<unknown>;
 }
 
 /** What a command is given. */
-export interface Call {
+export interface CommandContext {
   readonly client: ZooKeeper;
   readonly flags: Flags;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   /** A line of the answer. */
   readonly print: (line: string) => void;
   /** One of several values, where the user wants JSON: for answers that have no end. */
   readonly printJson: (value: unknown) => void;
   /** A line that is not the answer. */
-  readonly note: (line: string) => void;
+  readonly printStderr: (line: string) => void;
   /** Shows events of watches that a command has set. */
   readonly watch: Watcher;
   /** Is aborted when the user has seen enough. */

@@ -8,7 +8,7 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
 import { Shell } from '#commands/shell/shell.js';
 import { proves } from '#testing/harness/proves.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 let server: RunningServer;
 let folder: string;
@@ -26,12 +26,12 @@ beforeEach(() => {
   for (const lines of [answers, notes]) lines.length = 0;
 });
 
-async function open({ json = false, showsEvents = false } = {}): Promise<Shell> {
+async function open({ json = false, printWatches = false } = {}): Promise<Shell> {
   const shell = new Shell({
-    ...{ json, showsEvents, version: 'of the test' },
+    ...{ json, printWatches, version: 'of the test' },
     connect: (host, watcher) => connect(host, { watcher }),
     print: (line) => answers.push(...line.split('\n')),
-    note: (line) => notes.push(line),
+    printStderr: (line) => notes.push(line),
     files: {
       read: (path) => readFile(path, 'utf8'),
       write: (path, lines) => writeFile(path, lines),
@@ -45,7 +45,7 @@ async function open({ json = false, showsEvents = false } = {}): Promise<Shell> 
 /** @returns what was answered */
 async function type(shell: Shell, ...lines: string[]): Promise<string[]> {
   answers.length = 0;
-  for (const line of lines) await shell.take(line);
+  for (const line of lines) await shell.executeLine(line);
   return [...answers];
 }
 
@@ -145,7 +145,7 @@ test.each(['{"path":"/else/a","data":""}', '{"path":"/w2/a","data":"","acl":7}',
 );
 
 test('ls -R -w watches each node that it shows', async () => {
-  const shell = await open({ showsEvents: true });
+  const shell = await open({ printWatches: true });
   const shown = await type(shell, 'create /r', 'create /r/a', 'ls -R -w /r', 'create /r/a/x');
   expect(shown).toContain('WatchedEvent state:SyncConnected type:NodeChildrenChanged path:/r/a');
 });
@@ -153,12 +153,12 @@ test('ls -R -w watches each node that it shows', async () => {
 test('a subtree is watched until the user has seen enough', async () => {
   const [shell, other] = [await open(), await open()];
   await type(other, 'create /w 1');
-  const watching = shell.take('watch /w');
-  await vi.waitFor(() => expect(answers.join()).toContain('from now on'), { timeout: GUARD_MS });
-  await other.take('create /w/x 2');
-  await other.take('set /w/x 3');
-  await other.take('delete /w/x');
-  await vi.waitFor(() => expect(answers).toContain('NodeDeleted /w/x'), { timeout: GUARD_MS });
+  const watching = shell.executeLine('watch /w');
+  await vi.waitFor(() => expect(answers.join()).toContain('from now on'), { timeout: HANG_TIMEOUT_MS });
+  await other.executeLine('create /w/x 2');
+  await other.executeLine('set /w/x 3');
+  await other.executeLine('delete /w/x');
+  await vi.waitFor(() => expect(answers).toContain('NodeDeleted /w/x'), { timeout: HANG_TIMEOUT_MS });
   expect(answers.some((line) => line.startsWith('NodeCreated /w/x'))).toBe(true);
   shell.interrupt();
   await watching;
@@ -166,11 +166,13 @@ test('a subtree is watched until the user has seen enough', async () => {
 });
 
 test('events of watches are shown as long as one wants them', async () => {
-  const shell = await open({ showsEvents: true });
+  const shell = await open({ printWatches: true });
   await type(shell, 'create /e x', 'get -w /e', 'addWatch /e');
   const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/e';
-  await shell.take('set /e y');
-  await vi.waitFor(() => expect(answers.filter((line) => line === event)).toHaveLength(2), { timeout: GUARD_MS });
+  await shell.executeLine('set /e y');
+  await vi.waitFor(() => expect(answers.filter((line) => line === event)).toHaveLength(2), {
+    timeout: HANG_TIMEOUT_MS,
+  });
   expect(await type(shell, 'printwatches off', 'printwatches', 'set /e z', 'sync /e')).toEqual([
     'printwatches is off',
     'Sync is OK',
@@ -225,7 +227,7 @@ test('the history can be done again; what fails says so, and goes on', async () 
   await type(shell, 'close', 'ls /');
   expect(notes.at(-1)).toBe('Not connected');
   await type(shell, 'quit');
-  expect([shell.isOver, shell.exitCode]).toEqual([true, 1]);
+  expect([shell.hasExited, shell.exitCode]).toEqual([true, 1]);
   proves('CI-03');
 });
 

@@ -2,12 +2,12 @@
 import type { Stat } from '#05-jute/records/data.js';
 import { hex } from '#06-network-protocol/ids.js';
 
-export function statText(stat: Stat): string {
+export function formatStat(stat: Stat): string {
   return [
     `cZxid = 0x${hex(stat.czxid)}`,
-    `ctime = ${dateText(Number(stat.ctime))}`,
+    `ctime = ${formatJavaDate(Number(stat.ctime))}`,
     `mZxid = 0x${hex(stat.mzxid)}`,
-    `mtime = ${dateText(Number(stat.mtime))}`,
+    `mtime = ${formatJavaDate(Number(stat.mtime))}`,
     `pZxid = 0x${hex(stat.pzxid)}`,
     `cversion = ${stat.cversion}`,
     `dataVersion = ${stat.version}`,
@@ -19,23 +19,23 @@ export function statText(stat: Stat): string {
 }
 
 /** `Tue Dec 22 19:05:37 CET 2026`, in the zone of this machine, as Java has it. */
-export function dateText(timeMs: number, timeZone?: string): string {
-  const partsIn = (locale: string): Record<string, string> => {
+export function formatJavaDate(timeMs: number, timeZone?: string): string {
+  const partsForLocale = (locale: string): Record<string, string> => {
     const format = new Intl.DateTimeFormat(locale, {
       ...{ weekday: 'short', month: 'short', day: '2-digit', year: 'numeric' },
       ...{ hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short', timeZone },
     });
     return Object.fromEntries(format.formatToParts(timeMs).map(({ type, value }) => [type, value]));
   };
-  const american = partsIn('en-US');
+  const usParts = partsForLocale('en-US');
   // Each of the two knows the short names of its own side of the ocean.
-  const zone = american.timeZoneName?.startsWith('GMT') ? partsIn('en-GB').timeZoneName : american.timeZoneName;
-  const { weekday, month, day, hour, minute, second, year } = american;
+  const zone = usParts.timeZoneName?.startsWith('GMT') ? partsForLocale('en-GB').timeZoneName : usParts.timeZoneName;
+  const { weekday, month, day, hour, minute, second, year } = usParts;
   return `${weekday} ${month} ${day} ${hour}:${minute}:${second} ${zone} ${year}`;
 }
 
 /** The same for programs: numbers that JSON has no room for are text, as one sees them elsewhere. */
-export function statJson(stat: Stat): Record<string, string | number> {
+export function statToJson(stat: Stat): Record<string, string | number> {
   return {
     czxid: `0x${hex(stat.czxid)}`,
     mzxid: `0x${hex(stat.mzxid)}`,

@@ -20,7 +20,7 @@ interface WalkOptions {
 }
 
 /** So many are asked for at once. */
-const BURST = 500;
+const BATCH_SIZE = 500;
 
 export const childPath = (parent: string, name: string): string => (parent === '/' ? `/${name}` : `${parent}/${name}`);
 
@@ -28,7 +28,7 @@ export const childPath = (parent: string, name: string): string => (parent === '
  * Nodes that vanish meanwhile are left out.
  * @throws {OperationError} (as a rejection) NoNode for the first one, and others
  */
-export async function* walk(
+export async function* walkSubtree(
   client: ZooKeeper,
   path: string,
   { onUnreadable, watch = false }: WalkOptions = {},
@@ -39,30 +39,33 @@ export async function* walk(
   async function* walkFrom(parent: string, depth: number, names: string[]): AsyncGenerator<WalkedNode> {
     const children = names.sort();
     yield { path: parent, depth, children };
-    for (let from = 0; from < children.length; from += BURST) {
-      const paths = children.slice(from, from + BURST).map((name) => childPath(parent, name));
-      const found = await Promise.all(paths.map(childrenOf));
-      for (const [index, below] of found.entries()) {
-        if (below !== null) yield* walkFrom(paths[index] as string, depth + 1, below);
+    for (let start = 0; start < children.length; start += BATCH_SIZE) {
+      const paths = children.slice(start, start + BATCH_SIZE).map((name) => childPath(parent, name));
+      const childLists = await Promise.all(paths.map(listChildren));
+      for (const [index, grandchildren] of childLists.entries()) {
+        if (grandchildren !== null) yield* walkFrom(paths[index] as string, depth + 1, grandchildren);
       }
     }
   }
 
-  async function childrenOf(each: string): Promise<string[] | null> {
+  async function listChildren(nodePath: string): Promise<string[] | null> {
     try {
-      return (await client.getChildren(each, { watch })).children;
+      return (await client.getChildren(nodePath, { watch })).children;
     } catch (error) {
       const code = error instanceof KeeperException ? error.code : null;
       if (code === ErrorCode.NoNode) return null;
       if (code !== ErrorCode.NoAuth || !onUnreadable) throw error;
-      onUnreadable(each);
+      onUnreadable(nodePath);
       return [];
     }
   }
 }
 
 /** @returns null when it is gone meanwhile */
-export async function nodeOf(client: ZooKeeper, path: string): Promise<{ data: Buffer | null; stat: Stat } | null> {
+export async function getDataOrNull(
+  client: ZooKeeper,
+  path: string,
+): Promise<{ data: Buffer | null; stat: Stat } | null> {
   try {
     return await client.getData(path);
   } catch (error) {

@@ -1,41 +1,43 @@
 /** A node with all that is below it, to look at. */
 import type { Buffer } from 'node:buffer';
-import { dataJson, type JsonData } from '#commands/shell/data-format.js';
+import { dataToJson, type JsonData } from '#commands/shell/data-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
-import { nodeOf, walk } from '#commands/shell/subtree-walk.js';
+import { getDataOrNull, walkSubtree } from '#commands/shell/subtree-walk.js';
 
-const LONGEST_SHOWN = 60;
+const MAX_PREVIEW_LENGTH = 60;
 
 export const tree: ShellCommand = {
   usage: 'path',
-  about: 'a node and all below it as a tree, with what they hold',
-  leastWords: 1,
-  async run({ client, words: [path = ''], print }) {
+  description: 'a node and all below it as a tree, with what they hold',
+  minArgs: 1,
+  async run({ client, args: [path = ''], print }) {
     const nodes: { path: string; data: JsonData }[] = [];
     /** Of each depth: whether another child follows. */
-    const lines: boolean[] = [];
+    const hasNextSibling: boolean[] = [];
     const pending: string[][] = [];
-    const hidden = new Set<string>();
-    for await (const node of walk(client, path, { onUnreadable: (unreadable) => hidden.add(unreadable) })) {
-      const data = hidden.has(node.path) ? null : ((await nodeOf(client, node.path))?.data ?? null);
+    const unreadablePaths = new Set<string>();
+    for await (const node of walkSubtree(client, path, {
+      onUnreadable: (unreadable) => unreadablePaths.add(unreadable),
+    })) {
+      const data = unreadablePaths.has(node.path) ? null : ((await getDataOrNull(client, node.path))?.data ?? null);
       const siblings = pending[node.depth - 1];
       siblings?.shift();
-      lines[node.depth] = (siblings?.length ?? 0) > 0;
+      hasNextSibling[node.depth] = (siblings?.length ?? 0) > 0;
       pending[node.depth] = [...node.children];
-      const stems = lines.slice(1, node.depth).map((isOpen) => (isOpen ? '│  ' : '   '));
-      const branch = node.depth === 0 ? '' : `${stems.join('')}${lines[node.depth] ? '├─ ' : '└─ '}`;
+      const indents = hasNextSibling.slice(1, node.depth).map((isOpen) => (isOpen ? '│  ' : '   '));
+      const branch = node.depth === 0 ? '' : `${indents.join('')}${hasNextSibling[node.depth] ? '├─ ' : '└─ '}`;
       const name = node.depth === 0 ? node.path : node.path.slice(node.path.lastIndexOf('/') + 1);
-      print(`${branch}${name}${hidden.has(node.path) ? '  (you may not read it)' : shortData(data)}`);
-      nodes.push({ path: node.path, data: dataJson(data) });
+      print(`${branch}${name}${unreadablePaths.has(node.path) ? '  (you may not read it)' : formatPreview(data)}`);
+      nodes.push({ path: node.path, data: dataToJson(data) });
     }
     return nodes;
   },
 };
 
-function shortData(data: Buffer | null): string {
+function formatPreview(data: Buffer | null): string {
   if (data === null || data.length === 0) return '';
-  const json = dataJson(data);
+  const json = dataToJson(data);
   if (typeof json !== 'string') return `  (${data.length} bytes)`;
   const line = json.replaceAll(/\s+/g, ' ');
-  return `  ${line.length > LONGEST_SHOWN ? `${line.slice(0, LONGEST_SHOWN)}…` : line}`;
+  return `  ${line.length > MAX_PREVIEW_LENGTH ? `${line.slice(0, MAX_PREVIEW_LENGTH)}…` : line}`;
 }

@@ -2,53 +2,57 @@
 
 import { AbortError } from '#10-client-cnxn/client-errors.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
-import { dataJson, dataText, type JsonData } from '#commands/shell/data-format.js';
+import { dataToJson, formatData, type JsonData } from '#commands/shell/data-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
-import { nodeOf } from '#commands/shell/subtree-walk.js';
+import { getDataOrNull } from '#commands/shell/subtree-walk.js';
 
-const MODES = ['PERSISTENT', 'PERSISTENT_RECURSIVE'];
+const WATCH_MODES = ['PERSISTENT', 'PERSISTENT_RECURSIVE'];
 
 const addWatch: ShellCommand = {
   usage: '[-m mode] path',
-  about: `tells of every change of a node; the mode is ${MODES.join(' or ')}, which is the default and is about all nodes below, too`,
+  description: `tells of every change of a node; the mode is ${WATCH_MODES.join(' or ')}, which is the default and is about all nodes below, too`,
   options: 'm:',
-  leastWords: 1,
-  async run({ client, flags, words: [path = ''], watch }) {
+  minArgs: 1,
+  async run({ client, flags, args: [path = ''], watch }) {
     const mode = (flags.get('m') ?? 'PERSISTENT_RECURSIVE').toUpperCase();
-    if (!MODES.includes(mode)) throw new CommandLineError(`The mode has to be ${MODES.join(' or ')}.`);
+    if (!WATCH_MODES.includes(mode)) throw new CommandLineError(`The mode has to be ${WATCH_MODES.join(' or ')}.`);
     await client.addWatch(path, { recursive: mode === 'PERSISTENT_RECURSIVE', watch });
   },
 };
 
-const TYPES = { c: 'children', d: 'data', p: 'persistent', r: 'persistentRecursive', a: 'any' } as const;
+const WATCH_TYPE_FLAGS = { c: 'children', d: 'data', p: 'persistent', r: 'persistentRecursive', a: 'any' } as const;
 
 const removewatches: ShellCommand = {
   usage: 'path [-c|-d|-p|-r|-a] [-l]',
-  about:
+  description:
     'forgets watches of a node: of children, data, persistent, recursive, all; -l also when no server can be reached',
   options: 'c d p r a l',
-  leastWords: 1,
-  async run({ client, flags, words: [path = ''] }) {
-    const type = Object.entries(TYPES).find(([flag]) => flags.has(flag))?.[1] ?? 'any';
+  minArgs: 1,
+  async run({ client, flags, args: [path = ''] }) {
+    const type = Object.entries(WATCH_TYPE_FLAGS).find(([flag]) => flags.has(flag))?.[1] ?? 'any';
     await client.removeWatches(path, { type, local: flags.has('l') });
   },
 };
 
 const watch: ShellCommand = {
   usage: 'path',
-  about: 'shows what happens to a node and all below it, with the new data, until you press Ctrl-C',
-  isEndless: true,
-  leastWords: 1,
-  async run({ client, words: [path = ''], print, printJson, signal }) {
+  description: 'shows what happens to a node and all below it, with the new data, until you press Ctrl-C',
+  isStreaming: true,
+  minArgs: 1,
+  async run({ client, args: [path = ''], print, printJson, signal }) {
     try {
-      for await (const { type, path: changed } of client.changes(path, { recursive: true, signal })) {
-        if (changed === null) {
+      for await (const { type, path: changedPath } of client.changes(path, { recursive: true, signal })) {
+        if (changedPath === null) {
           print(`from now on, and maybe not what was before: ${path}`);
           continue;
         }
-        const data = type === 'NodeDeleted' ? undefined : (await nodeOf(client, changed))?.data;
-        print(data === undefined ? `${type} ${changed}` : `${type} ${changed} ${dataText(data)}`);
-        printJson({ type, path: changed, ...(data !== undefined && { data: dataJson(data) satisfies JsonData }) });
+        const data = type === 'NodeDeleted' ? undefined : (await getDataOrNull(client, changedPath))?.data;
+        print(data === undefined ? `${type} ${changedPath}` : `${type} ${changedPath} ${formatData(data)}`);
+        printJson({
+          type,
+          path: changedPath,
+          ...(data !== undefined && { data: dataToJson(data) satisfies JsonData }),
+        });
       }
     } catch (error) {
       if (!(error instanceof AbortError)) throw error;

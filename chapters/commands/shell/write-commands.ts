@@ -4,29 +4,29 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ANY_VERSION } from '#10-client-cnxn/zookeeper.js';
 import { parseAcl } from '#commands/shell/acl-parser.js';
 import { CommandLineError, type Flags } from '#commands/shell/command-line.js';
-import { dataText } from '#commands/shell/data-format.js';
+import { formatData } from '#commands/shell/data-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
-import { statJson, statText } from '#commands/shell/stat-printer.js';
-import { walk } from '#commands/shell/subtree-walk.js';
+import { formatStat, statToJson } from '#commands/shell/stat-printer.js';
+import { walkSubtree } from '#commands/shell/subtree-walk.js';
 
 const create: ShellCommand = {
   usage: '[-s] [-e] [-c] [-t ttl] path [data] [acl]',
-  about:
+  description:
     'a new node; -e goes with the session, -s gets a number, -c goes with its last child, -t after some milliseconds',
   options: 's e c t:',
-  leastWords: 1,
-  async run({ client, flags, words: [path = '', data = null, acl], note }) {
+  minArgs: 1,
+  async run({ client, flags, args: [path = '', data = null, acl], printStderr }) {
     const created = await client.create(path, data, {
-      mode: createMode(flags),
+      mode: parseCreateMode(flags),
       ...(acl !== undefined && { acl: parseAcl(acl) }),
-      ...(flags.has('t') && { ttlMs: wholeNumber(flags, 't') }),
+      ...(flags.has('t') && { ttlMs: parseIntegerFlag(flags, 't') }),
     });
-    note(`Created ${created}`);
+    printStderr(`Created ${created}`);
     return created;
   },
 };
 
-function createMode(flags: Flags): CreateMode {
+function parseCreateMode(flags: Flags): CreateMode {
   const [isSequential, isEphemeral, isContainer, hasTtl] = ['s', 'e', 'c', 't'].map((flag) => flags.has(flag));
   if (isContainer && (isSequential || isEphemeral || hasTtl)) {
     throw new CommandLineError(
@@ -43,60 +43,60 @@ function createMode(flags: Flags): CreateMode {
 
 const set: ShellCommand = {
   usage: '[-s] [-v version] [-b] path data',
-  about: 'what a node is to hold; -v only if it has that version, -b is given in base64',
+  description: 'what a node is to hold; -v only if it has that version, -b is given in base64',
   options: 's v: b',
-  leastWords: 2,
-  async run({ client, flags, words: [path = '', text = ''], print }) {
+  minArgs: 2,
+  async run({ client, flags, args: [path = '', text = ''], print }) {
     const data = flags.has('b') ? Buffer.from(text, 'base64') : text;
-    const stat = await client.setData(path, data, versionOf(flags));
-    if (flags.has('s')) print(statText(stat));
-    return statJson(stat);
+    const stat = await client.setData(path, data, parseVersionFlag(flags));
+    if (flags.has('s')) print(formatStat(stat));
+    return statToJson(stat);
   },
 };
 
 const deleteNode: ShellCommand = {
   usage: '[-v version] path',
-  about: 'removes a node without children',
+  description: 'removes a node without children',
   options: 'v:',
-  leastWords: 1,
-  run: ({ client, flags, words: [path = ''] }) => client.delete(path, versionOf(flags)),
+  minArgs: 1,
+  run: ({ client, flags, args: [path = ''] }) => client.delete(path, parseVersionFlag(flags)),
 };
 
 const deleteAll: ShellCommand = {
   usage: 'path [-b batch size]',
-  about: 'removes a node and all below it',
+  description: 'removes a node and all below it',
   // So many at once is decided by the client.
   options: 'b:',
-  leastWords: 1,
-  run: ({ client, words: [path = ''] }) => client.deleteRecursive(path),
+  minArgs: 1,
+  run: ({ client, args: [path = ''] }) => client.deleteRecursive(path),
 };
 
 const setAcl: ShellCommand = {
   usage: '[-s] [-v version] [-R] path acl',
-  about: 'who may do what to a node; -R and to all below it',
+  description: 'who may do what to a node; -R and to all below it',
   options: 's v: R',
-  leastWords: 2,
-  async run({ client, flags, words: [path = '', text = ''], print }) {
+  minArgs: 2,
+  async run({ client, flags, args: [path = '', text = ''], print }) {
     const acl = parseAcl(text);
     if (flags.has('R')) {
       let count = 0;
-      for await (const node of walk(client, path)) {
-        await client.setACL(node.path, acl, versionOf(flags));
+      for await (const node of walkSubtree(client, path)) {
+        await client.setACL(node.path, acl, parseVersionFlag(flags));
         count++;
       }
       return count;
     }
-    const stat = await client.setACL(path, acl, versionOf(flags));
-    if (flags.has('s')) print(statText(stat));
-    return statJson(stat);
+    const stat = await client.setACL(path, acl, parseVersionFlag(flags));
+    if (flags.has('s')) print(formatStat(stat));
+    return statToJson(stat);
   },
 };
 
 const addauth: ShellCommand = {
   usage: 'scheme [auth]',
-  about: 'proves who you are: addauth digest ann:secret',
-  leastWords: 1,
-  async run({ client, words: [scheme = '', auth = ''] }) {
+  description: 'proves who you are: addauth digest ann:secret',
+  minArgs: 1,
+  async run({ client, args: [scheme = '', auth = ''] }) {
     client.addAuthInfo(scheme, auth);
     // It is sent before this is.
     await client.whoAmI();
@@ -105,32 +105,36 @@ const addauth: ShellCommand = {
 
 const reconfig: ShellCommand = {
   usage: '[-s] [-v version] [-file path | -members server.N=…,…] | [-add server.N=…,…] [-remove N,…]',
-  about: 'other servers for the ensemble, some or all',
+  description: 'other servers for the ensemble, some or all',
   options: 's v: file: members: add: remove:',
   async run({ client, flags, print, files }) {
-    const list = (text: string | undefined): string[] | undefined => text?.split(/,(?=server\.)/);
+    const splitServers = (text: string | undefined): string[] | undefined => text?.split(/,(?=server\.)/);
     const [file, members, joining, leaving] = ['file', 'members', 'add', 'remove'].map((name) => flags.get(name));
-    const isWhole = file !== undefined || members !== undefined;
-    if (isWhole === (joining !== undefined || leaving !== undefined) || (file !== undefined && members !== undefined)) {
+    const isNonIncremental = file !== undefined || members !== undefined;
+    if (
+      isNonIncremental === (joining !== undefined || leaving !== undefined) ||
+      (file !== undefined && members !== undefined)
+    ) {
       throw new CommandLineError('Either -file or -members, or else -add, -remove or both of them.');
     }
-    const lines = file === undefined ? list(members) : (await files.read(file)).match(/^\s*server\.\d+\s*=.*$/gm);
+    const lines =
+      file === undefined ? splitServers(members) : (await files.read(file)).match(/^\s*server\.\d+\s*=.*$/gm);
     const version = flags.get('v');
     const { data, stat } = await client.reconfigure({
       ...(lines && { members: lines }),
-      ...(joining !== undefined && { joining: list(joining) ?? [] }),
+      ...(joining !== undefined && { joining: splitServers(joining) ?? [] }),
       ...(leaving !== undefined && { leaving: leaving.split(',') }),
       ...(version !== undefined && { version: BigInt(`0x${version}`) }),
     });
-    print(`Committed new configuration:\n${dataText(data)}`);
-    if (flags.has('s')) print(statText(stat));
-    return dataText(data);
+    print(`Committed new configuration:\n${formatData(data)}`);
+    if (flags.has('s')) print(formatStat(stat));
+    return formatData(data);
   },
 };
 
-const versionOf = (flags: Flags): number => (flags.has('v') ? wholeNumber(flags, 'v') : ANY_VERSION);
+const parseVersionFlag = (flags: Flags): number => (flags.has('v') ? parseIntegerFlag(flags, 'v') : ANY_VERSION);
 
-function wholeNumber(flags: Flags, name: string): number {
+function parseIntegerFlag(flags: Flags, name: string): number {
   const text = flags.get(name) ?? '';
   if (!/^-?\d+$/.test(text)) throw new CommandLineError(`-${name} needs a whole number, not ${text}.`);
   return Number(text);
@@ -141,7 +145,7 @@ export const writeCommands = {
   set,
   delete: deleteNode,
   deleteall: deleteAll,
-  rmr: { ...deleteAll, about: 'the old name of deleteall' },
+  rmr: { ...deleteAll, description: 'the old name of deleteall' },
   setAcl,
   addauth,
   reconfig,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type HostAddress, HostResolver, MAX_NAMES, PATIENCE_MS } from '#runtime/dns/host-resolver.js';
+import { type HostAddress, HostResolver, MAX_NAMES, SLOW_LOOKUP_MS } from '#runtime/dns/host-resolver.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -73,7 +73,7 @@ test('a hanging lookup is shared, delays only the first request, and updates the
   const release = dns.hang();
   for (let request = 0; request < 5; request++) expect(await dns.addressOf('zoo2')).toBe('10.0.0.1');
   expect(dns.lookups).toHaveLength(2);
-  expect(dns.simulation.nowMs).toBeLessThan(2 * PATIENCE_MS);
+  expect(dns.simulation.nowMs).toBeLessThan(2 * SLOW_LOOKUP_MS);
   const { refreshed } = await dns.simulation.settle(dns.resolver.resolve('zoo2', dns.machine.world.log));
   release('10.0.0.2');
   expect(await refreshed).toEqual(at('10.0.0.2'));

@@ -2,7 +2,7 @@
  * Resolves host names so that a DNS outage does not become an outage of the ensemble.
  *
  * - Every request asks DNS again, so a host that has moved is found at its new address at once.
- * - If the lookup fails, or takes longer than `PATIENCE_MS`, the request gets the name's last good addresses. The lookup
+ * - If the lookup fails, or takes longer than `SLOW_LOOKUP_MS`, the request gets the name's last good addresses. The lookup
  *   continues in the background.
  * - A name has at most one lookup in flight, which all requests for it share.
  *
@@ -32,7 +32,7 @@ interface Entry {
 }
 
 /** How long a request waits for a lookup when an earlier result is available. */
-export const PATIENCE_MS = 200;
+export const SLOW_LOOKUP_MS = 200;
 /** A peer can name any host in its initial message on the election port. */
 export const MAX_NAMES = 1024;
 
@@ -50,25 +50,25 @@ export class HostResolver {
   /** @throws (as a rejection) the error of the lookup, if the name has never been resolved */
   async resolve(host: string, log: Log): Promise<Resolution> {
     const entry = this.entryOf(host);
-    entry.lookup ??= { result: this.lookUp(host, entry), startedMs: this.clock.monotonicMs() };
+    entry.lookup ??= { result: this.startLookup(host, entry), startedMs: this.clock.monotonicMs() };
     const { result, startedMs } = entry.lookup;
     const { lastGood } = entry;
     if (lastGood === null) return { addresses: await result };
     try {
-      const addresses = await this.until(startedMs + PATIENCE_MS, result);
+      const addresses = await this.withDeadline(startedMs + SLOW_LOOKUP_MS, result);
       entry.hasWarned = false;
       return { addresses };
     } catch (error) {
       if (!entry.hasWarned) {
-        const known = lastGood.map(({ address }) => address).join(', ');
-        log.warn(`cannot resolve ${host} (${(error as Error).message}); using its last known address, ${known}`);
+        const lastKnown = lastGood.map(({ address }) => address).join(', ');
+        log.warn(`cannot resolve ${host} (${(error as Error).message}); using its last known address, ${lastKnown}`);
       }
       entry.hasWarned = true;
       return { addresses: lastGood, refreshed: result.catch(() => null) };
     }
   }
 
-  private lookUp(host: string, entry: Entry): Promise<readonly HostAddress[]> {
+  private startLookup(host: string, entry: Entry): Promise<readonly HostAddress[]> {
     return this.lookup(host)
       .then((addresses) => {
         entry.lastGood = addresses;
@@ -79,10 +79,10 @@ export class HostResolver {
       });
   }
 
-  private until<T>(deadlineMs: number, result: Promise<T>): Promise<T> {
+  private withDeadline<T>(deadlineMs: number, result: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const leftMs = Math.max(0, deadlineMs - this.clock.monotonicMs());
-      const timer = this.clock.schedule(leftMs, () => reject(new Error(`no answer within ${PATIENCE_MS} ms`)));
+      const remainingMs = Math.max(0, deadlineMs - this.clock.monotonicMs());
+      const timer = this.clock.schedule(remainingMs, () => reject(new Error(`no answer within ${SLOW_LOOKUP_MS} ms`)));
       void result.then(resolve, reject).finally(() => timer.cancel());
     });
   }

@@ -1,6 +1,6 @@
 import dns from 'node:dns';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { LookupProcess, resolverFlags, STUCK_AFTER_MS } from '#runtime/dns/lookup-process.node.js';
+import { LOOKUP_TIMEOUT_MS, LookupProcess, resolverFlags } from '#runtime/dns/lookup-process.node.js';
 import { systemResolver } from '#runtime/dns/system-resolver.node.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { FakeDns } from '#testing/processes/fake-dns.node.js';
@@ -37,7 +37,7 @@ describe.skipIf(process.platform === 'win32')('a lookup process', () => {
     const { simulation, lookups } = start();
     const hanging = lookups.lookup('hanging.test', 0).catch((error: Error) => error.message);
     expect(await lookups.lookup('healthy.test', 0)).toEqual(HEALTHY);
-    await simulation.runFor(STUCK_AFTER_MS + 1000);
+    await simulation.runFor(LOOKUP_TIMEOUT_MS + 1000);
     expect(await hanging).toBe('no answer from DNS for hanging.test');
     expect(await lookups.lookup('healthy.test', 0)).toEqual(HEALTHY);
   });

@@ -15,11 +15,11 @@ import type { HostAddress } from '#runtime/dns/host-resolver.js';
 /** libuv uses up to half of them for lookups. */
 const THREADS = 128;
 /** Longer than a resolver with several search domains takes to time out. */
-export const STUCK_AFTER_MS = 60_000;
-const IDLE_AFTER_MS = 60_000;
+export const LOOKUP_TIMEOUT_MS = 60_000;
+const IDLE_TIMEOUT_MS = 60_000;
 
 /** The child uses SIGKILL to end with its parent, because a normal exit would wait for hanging lookups. */
-const PROGRAM = `
+const CHILD_SCRIPT = `
 process.title = 'zoowalk-dns';
 const send = (message) => process.send(message, () => {});
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
@@ -67,7 +67,7 @@ export class LookupProcess {
     if (child === null) return Promise.resolve(null);
     return new Promise((resolve, reject) => {
       const id = ++this.lastId;
-      const timer = this.clock.schedule(STUCK_AFTER_MS, () => this.stop(`no answer from DNS for ${host}`));
+      const timer = this.clock.schedule(LOOKUP_TIMEOUT_MS, () => this.stop(`no answer from DNS for ${host}`));
       this.requests.set(id, { resolve, reject, timer });
       this.idleTimer?.cancel();
       // If this fails, the child has ended, and its `exit` event settles the request.
@@ -93,19 +93,23 @@ export class LookupProcess {
     if (!/^node(?:js)?[-\d.]*(?:\.exe)?$/i.test(basename(this.executable))) return null;
     let child: ChildProcess;
     try {
-      child = spawn(this.executable, [...resolverFlags(process.execArgv), '--input-type=commonjs', '-e', PROGRAM], {
-        env: { ...process.env, UV_THREADPOOL_SIZE: String(THREADS) },
-        stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-        windowsHide: true,
-      });
+      child = spawn(
+        this.executable,
+        [...resolverFlags(process.execArgv), '--input-type=commonjs', '-e', CHILD_SCRIPT],
+        {
+          env: { ...process.env, UV_THREADPOOL_SIZE: String(THREADS) },
+          stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+          windowsHide: true,
+        },
+      );
     } catch {
       // Node's permission model forbids child processes.
       return null;
     }
-    const ended = (): void => {
+    const onExit = (): void => {
       if (this.child === child) this.stop('the process that resolves host names has ended');
     };
-    child.on('error', ended).on('exit', ended);
+    child.on('error', onExit).on('exit', onExit);
     if (child.pid === undefined) return null;
     child.on('message', (reply: Reply) => {
       if (this.child === child) this.receive(reply);
@@ -129,7 +133,7 @@ export class LookupProcess {
     request.timer.cancel();
     if ('addresses' in reply) request.resolve(reply.addresses);
     else request.reject(new NetworkError(reply.code, reply.message));
-    if (this.requests.size === 0) this.idleTimer = this.clock.schedule(IDLE_AFTER_MS, () => this.stop('idle'), true);
+    if (this.requests.size === 0) this.idleTimer = this.clock.schedule(IDLE_TIMEOUT_MS, () => this.stop('idle'), true);
   }
 }
 

@@ -5,7 +5,7 @@
  * when it has to: one lookup at a time runs on the program's own thread pool, and the others move out if that one hangs.
  */
 import dns from 'node:dns';
-import { type HostAddress, HostResolver, PATIENCE_MS } from '#runtime/dns/host-resolver.js';
+import { type HostAddress, HostResolver, SLOW_LOOKUP_MS } from '#runtime/dns/host-resolver.js';
 import { LookupProcess } from '#runtime/dns/lookup-process.node.js';
 import { RealClock } from '#runtime/node/real-clock.node.js';
 
@@ -25,20 +25,20 @@ export function isolateLookups(): void {
 async function lookUp(host: string): Promise<readonly HostAddress[]> {
   // /etc/hosts answers this one, and a development setup should not need a second process.
   if (host === 'localhost') return lookUpLocally(host, 0);
-  let movesOut = isIsolated;
-  while (!movesOut && localLookup !== null) movesOut = (await localLookup) === 'slow';
+  let useChildProcess = isIsolated;
+  while (!useChildProcess && localLookup !== null) useChildProcess = (await localLookup) === 'slow';
   // As `net.connect` does: no query for a family in which this machine has no address.
   const hints = process.platform === 'win32' ? 0 : dns.ADDRCONFIG;
-  if (movesOut) return (await lookupProcess.lookup(host, hints)) ?? lookUpLocally(host, hints);
+  if (useChildProcess) return (await lookupProcess.lookup(host, hints)) ?? lookUpLocally(host, hints);
   const result = lookUpLocally(host, hints);
   localLookup = new Promise((resolve) => {
-    const timer = clock.schedule(PATIENCE_MS, () => resolve('slow'));
-    const finished = (): void => {
+    const timer = clock.schedule(SLOW_LOOKUP_MS, () => resolve('slow'));
+    const onFinished = (): void => {
       timer.cancel();
       localLookup = null;
       resolve('finished');
     };
-    result.then(finished, finished);
+    result.then(onFinished, onFinished);
   });
   return result;
 }

@@ -4,13 +4,13 @@
  */
 
 import type { Address } from '#00-introduction/world.js';
-import { addressText } from '#runtime/network-error.js';
+import { formatAddress } from '#runtime/network-error.js';
 
 const closed = new Set<string>();
 
-export const noteStarted = (server: Address): void => void closed.delete(nameOf(server));
-export const noteClosed = (server: Address): void => void closed.add(nameOf(server));
-export const isClosed = (server: Address): boolean => closed.has(nameOf(server));
+export const markServerStarted = (server: Address): void => void closed.delete(keyOf(server));
+export const markServerClosed = (server: Address): void => void closed.add(keyOf(server));
+export const isClosed = (server: Address): boolean => closed.has(keyOf(server));
 
-const nameOf = ({ host, port }: Address): string =>
-  addressText({ host: host === 'localhost' ? '127.0.0.1' : host, port });
+const keyOf = ({ host, port }: Address): string =>
+  formatAddress({ host: host === 'localhost' ? '127.0.0.1' : host, port });

@@ -18,7 +18,12 @@ interface TcpHandle {
 const log = { info: () => {}, warn: () => {}, error: () => {} };
 const authority = new CertificateAuthority();
 const keys = { current: { ...authority.issue('CN=zoo1'), ca: authority.cert } };
-const rules = { clientAuth: 'need', verifiesClientHost: false, handshakeTimeoutMs: 60_000, takesPlain: true } as const;
+const rules = {
+  clientAuth: 'need',
+  verifiesClientHost: false,
+  handshakeTimeoutMs: 60_000,
+  allowsPlaintext: true,
+} as const;
 const plain = new RealNetwork(log);
 const secure = new TlsNetwork(log, { keys });
 const unified = new TlsNetwork(log, { keys, rules });

@@ -13,7 +13,7 @@ export interface NodeTimers {
 const TIMERS: NodeTimers = { now: performance.now.bind(performance), setTimeout, clearTimeout, setImmediate };
 
 /** The longest delay that `setTimeout` takes; it would run anything longer at once. */
-const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export class RealClock implements Clock {
   private readonly timers: NodeTimers;
@@ -56,21 +56,21 @@ class RealTimer implements Timer {
     this.dueMs = dueMs;
     this.run = run;
     this.isBackground = isBackground;
-    this.timeout = this.wait();
+    this.timeout = this.arm();
   }
 
   cancel(): void {
     this.timers.clearTimeout(this.timeout);
   }
 
-  private wait(): NodeJS.Timeout {
+  private arm(): NodeJS.Timeout {
     const remainingMs = Math.ceil(this.dueMs - this.timers.now());
-    const timeout = this.timers.setTimeout(this.wake, Math.min(remainingMs, LONGEST_TIMEOUT_MS));
+    const timeout = this.timers.setTimeout(this.onTimeout, Math.min(remainingMs, MAX_TIMEOUT_MS));
     return this.isBackground ? timeout.unref() : timeout;
   }
 
-  private readonly wake = (): void => {
-    if (this.timers.now() < this.dueMs) this.timeout = this.wait();
+  private readonly onTimeout = (): void => {
+    if (this.timers.now() < this.dueMs) this.timeout = this.arm();
     else this.run();
   };
 }

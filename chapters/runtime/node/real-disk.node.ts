@@ -16,7 +16,8 @@ const OPEN_FLAGS = { read: 'r', write: 'r+', create: 'w+' } as const;
 /** Windows can't open a directory, and keeps names without being asked. */
 const CAN_SYNC_DIRECTORIES = process.platform !== 'win32';
 
-const permissionsLike = (model: fs.Stats | null): number => (model === null ? 0o666 : (model.mode & 0o066) | 0o600);
+const permissionsLike = (template: fs.Stats | null): number =>
+  template === null ? 0o666 : (template.mode & 0o066) | 0o600;
 
 export class RealDisk implements Disk {
   exists(path: string): boolean {
@@ -24,41 +25,41 @@ export class RealDisk implements Disk {
       return fs.statSync(path, { throwIfNoEntry: false }) !== undefined;
     } catch (error) {
       if (isSystemError(error) && error.code === 'ENOTDIR') return false;
-      throw asDiskError('look up', path, error);
+      throw toDiskError('look up', path, error);
     }
   }
 
   list(directory: string): string[] {
-    return attempt('list', directory, () => fs.readdirSync(directory).sort());
+    return withDiskError('list', directory, () => fs.readdirSync(directory).sort());
   }
 
   makeDirectories(directory: string): void {
-    attempt('make directory', directory, () => makeDirectoryTree(directory));
+    withDiskError('make directory', directory, () => makeDirectoryTree(directory));
   }
 
-  open(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): DiskFile {
-    const fd = attempt('open', path, () => {
-      const model = asSecretAs === undefined ? null : fs.statSync(asSecretAs);
-      return fs.openSync(path, OPEN_FLAGS[mode], permissionsLike(model));
+  open(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): DiskFile {
+    const fd = withDiskError('open', path, () => {
+      const template = permissionsFrom === undefined ? null : fs.statSync(permissionsFrom);
+      return fs.openSync(path, OPEN_FLAGS[mode], permissionsLike(template));
     });
     return new RealDiskFile(path, fd);
   }
 
   readFile(path: string): Buffer {
-    return attempt('read', path, () => fs.readFileSync(path));
+    return withDiskError('read', path, () => fs.readFileSync(path));
   }
 
   rename(from: string, to: string): void {
-    attempt('rename', from, () => fs.renameSync(from, to), `${from} to ${to}`);
+    withDiskError('rename', from, () => fs.renameSync(from, to), `${from} to ${to}`);
   }
 
   remove(path: string): void {
-    attempt('remove', path, () => fs.unlinkSync(path));
+    withDiskError('remove', path, () => fs.unlinkSync(path));
   }
 
   syncDirectory(directory: string): void {
     if (!CAN_SYNC_DIRECTORIES) return;
-    attempt('sync directory', directory, () => {
+    withDiskError('sync directory', directory, () => {
       const fd = fs.openSync(directory, 'r');
       try {
         fs.fsyncSync(fd);
@@ -69,36 +70,36 @@ export class RealDisk implements Disk {
   }
 
   listAsync(directory: string): Promise<string[]> {
-    return attemptAsync('list', directory, async () => (await fs.promises.readdir(directory)).sort());
+    return withDiskErrorAsync('list', directory, async () => (await fs.promises.readdir(directory)).sort());
   }
 
   sizeAsync(path: string): Promise<number> {
-    return attemptAsync('look up', path, async () => (await fs.promises.stat(path)).size);
+    return withDiskErrorAsync('look up', path, async () => (await fs.promises.stat(path)).size);
   }
 
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer> {
-    return attemptAsync('read', path, () => (range ? readRange(path, range) : fs.promises.readFile(path)));
+    return withDiskErrorAsync('read', path, () => (range ? readRange(path, range) : fs.promises.readFile(path)));
   }
 
-  async openAsync(path: string, mode: 'read' | 'write' | 'create', asSecretAs?: string): Promise<DiskFile> {
-    const fd = await attemptAsync('open', path, async () => {
-      const model = asSecretAs === undefined ? null : await promisify(fs.stat)(asSecretAs);
-      return promisify(fs.open)(path, OPEN_FLAGS[mode], permissionsLike(model));
+  async openAsync(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): Promise<DiskFile> {
+    const fd = await withDiskErrorAsync('open', path, async () => {
+      const template = permissionsFrom === undefined ? null : await promisify(fs.stat)(permissionsFrom);
+      return promisify(fs.open)(path, OPEN_FLAGS[mode], permissionsLike(template));
     });
     return new RealDiskFile(path, fd);
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    return attemptAsync('rename', from, () => promisify(fs.rename)(from, to), `${from} to ${to}`);
+    return withDiskErrorAsync('rename', from, () => promisify(fs.rename)(from, to), `${from} to ${to}`);
   }
 
   removeAsync(path: string): Promise<void> {
-    return attemptAsync('remove', path, () => promisify(fs.unlink)(path));
+    return withDiskErrorAsync('remove', path, () => promisify(fs.unlink)(path));
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
     if (!CAN_SYNC_DIRECTORIES) return;
-    await attemptAsync('sync directory', directory, async () => {
+    await withDiskErrorAsync('sync directory', directory, async () => {
       const fd = await promisify(fs.open)(directory, 'r');
       try {
         await promisify(fs.fsync)(fd);
@@ -135,7 +136,7 @@ class RealDiskFile implements DiskFile {
   readonly path: string;
   private readonly fd: number;
   private open = true;
-  private underWay = 0;
+  private inFlight = 0;
 
   constructor(path: string, fd: number) {
     this.path = path;
@@ -143,16 +144,16 @@ class RealDiskFile implements DiskFile {
   }
 
   sizeBytes(): number {
-    return attempt('look up', this.path, () => fs.fstatSync(this.openFd()).size);
+    return withDiskError('look up', this.path, () => fs.fstatSync(this.openFd()).size);
   }
 
   read(into: Uint8Array, positionBytes: number): number {
-    return attempt('read', this.path, () => fs.readSync(this.openFd(), into, 0, into.length, positionBytes));
+    return withDiskError('read', this.path, () => fs.readSync(this.openFd(), into, 0, into.length, positionBytes));
   }
 
   async readAsync(into: Uint8Array, positionBytes: number): Promise<number> {
     let readBytes = 0;
-    await this.later('read', (done) => {
+    await this.runAsync('read', (done) => {
       fs.read(this.openFd(), into, 0, into.length, positionBytes, (error, count) => {
         readBytes = count;
         done(error);
@@ -162,7 +163,7 @@ class RealDiskFile implements DiskFile {
   }
 
   writeNow(bytes: Uint8Array, positionBytes: number): void {
-    attempt('write', this.path, () => {
+    withDiskError('write', this.path, () => {
       const fd = this.openFd();
       let done = 0;
       // The operating system may take a part only, above all when the disk is nearly full.
@@ -173,7 +174,7 @@ class RealDiskFile implements DiskFile {
   }
 
   write(bytes: Uint8Array, positionBytes: number): Promise<void> {
-    return this.later('write', (done) => {
+    return this.runAsync('write', (done) => {
       const fd = this.openFd();
       const writeFrom = (start: number): void => {
         fs.write(fd, bytes, start, bytes.length - start, positionBytes + start, (error, written) => {
@@ -186,22 +187,22 @@ class RealDiskFile implements DiskFile {
   }
 
   sync(): Promise<void> {
-    return this.later('sync', (done) => fs.fdatasync(this.openFd(), done));
+    return this.runAsync('sync', (done) => fs.fdatasync(this.openFd(), done));
   }
 
   syncNow(): void {
-    attempt('sync', this.path, () => fs.fdatasyncSync(this.openFd()));
+    withDiskError('sync', this.path, () => fs.fdatasyncSync(this.openFd()));
   }
 
   truncate(sizeBytes: number): void {
-    attempt('truncate', this.path, () => fs.ftruncateSync(this.openFd(), sizeBytes));
+    withDiskError('truncate', this.path, () => fs.ftruncateSync(this.openFd(), sizeBytes));
   }
 
   /** What is under way is finished first. */
   close(): void {
     if (!this.open) return;
     this.open = false;
-    if (this.underWay === 0) this.release();
+    if (this.inFlight === 0) this.release();
   }
 
   /** The number of a closed file may belong to another one by now: writing to it would be a disaster. */
@@ -210,41 +211,41 @@ class RealDiskFile implements DiskFile {
     return this.fd;
   }
 
-  private later(action: string, start: (done: (error: Error | null) => void) => void): Promise<void> {
+  private runAsync(action: string, start: (done: (error: Error | null) => void) => void): Promise<void> {
     return new Promise((resolve, reject) => {
       start((error) => {
-        this.underWay--;
-        if (!this.open && this.underWay === 0) this.release();
+        this.inFlight--;
+        if (!this.open && this.inFlight === 0) this.release();
         if (error === null) resolve();
-        else reject(asDiskError(action, this.path, error));
+        else reject(toDiskError(action, this.path, error));
       });
-      this.underWay++;
+      this.inFlight++;
     });
   }
 
   private release(): void {
-    attempt('close', this.path, () => fs.closeSync(this.fd));
+    withDiskError('close', this.path, () => fs.closeSync(this.fd));
   }
 }
 
-function attempt<T>(action: string, path: string, run: () => T, target = path): T {
+function withDiskError<T>(action: string, path: string, run: () => T, target = path): T {
   try {
     return run();
   } catch (error) {
-    throw asDiskError(action, path, error, target);
+    throw toDiskError(action, path, error, target);
   }
 }
 
-async function attemptAsync<T>(action: string, path: string, run: () => Promise<T>, target = path): Promise<T> {
+async function withDiskErrorAsync<T>(action: string, path: string, run: () => Promise<T>, target = path): Promise<T> {
   try {
     return await run();
   } catch (error) {
-    throw asDiskError(action, path, error, target);
+    throw toDiskError(action, path, error, target);
   }
 }
 
 /** Node's own text is `ENOENT: no such file or directory, open '/a'`; the middle of it is the operating system's. */
-function asDiskError(action: string, path: string, error: unknown, target = path): unknown {
+function toDiskError(action: string, path: string, error: unknown, target = path): unknown {
   if (!isSystemError(error)) return error;
   const text = /^\w+: ([^,]+)/.exec(error.message)?.[1] ?? error.message;
   return new DiskError(error.code, path, `cannot ${action} ${target}: ${text} (${error.code})`);

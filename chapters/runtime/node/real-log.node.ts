@@ -12,7 +12,7 @@
  */
 import { userInfo } from 'node:os';
 import { types } from 'node:util';
-import { type AuditEvent, auditText } from '#00-introduction/audit-event.js';
+import { type AuditEvent, formatAuditEvent } from '#00-introduction/audit-event.js';
 import { DiskError, type Log, NetworkError } from '#00-introduction/world.js';
 import { printable, printableJson } from '#runtime/printable.js';
 
@@ -34,12 +34,12 @@ export interface RealLogOptions {
 }
 
 export class RealLog implements Log {
-  private readonly leastLevel: number;
+  private readonly minLevel: number;
   private readonly isJson: boolean;
   private readonly write: (entry: string) => void;
 
   constructor(options: RealLogOptions = {}) {
-    this.leastLevel = LEVELS.indexOf(options.level ?? 'info');
+    this.minLevel = LEVELS.indexOf(options.level ?? 'info');
     this.isJson = options.format === 'json';
     this.write = options.write ?? ((entry) => void process.stderr.write(entry));
   }
@@ -57,31 +57,31 @@ export class RealLog implements Log {
   }
 
   audit(event: AuditEvent): void {
-    const whole = { ...event, user: event.user ?? userOfProcess() };
-    if (this.isJson) this.object('audit', whole);
-    else this.write(`${lineStart('audit')}${auditText(whole)}\n`);
+    const eventWithUser = { ...event, user: event.user ?? processUserName() };
+    if (this.isJson) this.writeJson('audit', eventWithUser);
+    else this.write(`${linePrefix('audit')}${formatAuditEvent(eventWithUser)}\n`);
   }
 
   private entry(level: LogLevel, message: string, cause?: unknown): void {
-    if (LEVELS.indexOf(level) < this.leastLevel) return;
-    const because = cause === undefined ? undefined : causeText(cause);
+    if (LEVELS.indexOf(level) < this.minLevel) return;
+    const formattedCause = cause === undefined ? undefined : formatCause(cause);
     if (this.isJson) {
-      this.object(level, { message, cause: because });
+      this.writeJson(level, { message, cause: formattedCause });
       return;
     }
-    const line = `${lineStart(level)}${printable(message)}\n`;
-    this.write(because === undefined ? line : `${line}${indented(because)}\n`);
+    const line = `${linePrefix(level)}${printable(message)}\n`;
+    this.write(formattedCause === undefined ? line : `${line}${indent(formattedCause)}\n`);
   }
 
-  private object(level: string, fields: object): void {
+  private writeJson(level: string, fields: object): void {
     this.write(`${printableJson({ time: new Date().toISOString(), level, ...fields })}\n`);
   }
 }
 
-const lineStart = (level: string): string => `${new Date().toISOString()} ${level.toUpperCase().padEnd(5)} `;
+const linePrefix = (level: string): string => `${new Date().toISOString()} ${level.toUpperCase().padEnd(5)} `;
 
 /** Some machines have no name for who runs it: a container may run as any number. */
-function userOfProcess(): string {
+function processUserName(): string {
   try {
     return userInfo().username;
   } catch {
@@ -89,7 +89,7 @@ function userOfProcess(): string {
   }
 }
 
-function indented(text: string): string {
+function indent(text: string): string {
   return text
     .split('\n')
     .map((line) => `    ${printable(line)}`)
@@ -97,13 +97,13 @@ function indented(text: string): string {
 }
 
 /** The stack, which begins with the message, and the causes behind it. What the World could not do has none. */
-function causeText(cause: unknown): string {
+function formatCause(cause: unknown): string {
   if (!types.isNativeError(cause)) return String(cause);
-  const text = isOfTheWorld(cause) ? `${cause.name}: ${cause.message}` : (cause.stack ?? String(cause));
-  return cause.cause === undefined ? text : `${text}\ncaused by ${causeText(cause.cause)}`;
+  const text = isIoError(cause) ? `${cause.name}: ${cause.message}` : (cause.stack ?? String(cause));
+  return cause.cause === undefined ? text : `${text}\ncaused by ${formatCause(cause.cause)}`;
 }
 
 /** Its message says what failed and where: behind it there is no mistake of the program to look for. */
-function isOfTheWorld(cause: Error): boolean {
+function isIoError(cause: Error): boolean {
   return cause instanceof NetworkError || cause instanceof DiskError;
 }

@@ -18,7 +18,7 @@ import {
 } from '#00-introduction/world.js';
 import type { Resolution } from '#runtime/dns/host-resolver.js';
 import { systemResolver } from '#runtime/dns/system-resolver.node.js';
-import { addressText, networkError } from '#runtime/network-error.js';
+import { formatAddress, networkError } from '#runtime/network-error.js';
 
 /** How long a connection that was ended, with everything sent, waits for the peer to close it too. */
 const LINGER_MS = 2000;
@@ -33,14 +33,17 @@ export class RealNetwork implements Network {
   }
 
   async listen(address: Address, accept: (connection: Connection) => void, backlog?: number): Promise<Listener> {
-    const failed = (error: Error): NetworkError => asNetworkError(`cannot listen on ${addressText(address)}`, error);
-    const host = await ownAddress(address.host, this.log).catch((error: Error) => Promise.reject(failed(error)));
-    const server = net.createServer({ noDelay: true }, this.receiver(accept));
+    const toListenError = (error: Error): NetworkError =>
+      toNetworkError(`cannot listen on ${formatAddress(address)}`, error);
+    const host = await resolveBindAddress(address.host, this.log).catch((error: Error) =>
+      Promise.reject(toListenError(error)),
+    );
+    const server = net.createServer({ noDelay: true }, this.createAcceptor(accept));
     return new Promise((resolve, reject) => {
-      server.once('error', (error) => reject(failed(error)));
+      server.once('error', (error) => reject(toListenError(error)));
       server.once('listening', () => {
         server.removeAllListeners('error');
-        server.on('error', (error) => this.log.warn(`cannot accept a connection on ${addressText(address)}`, error));
+        server.on('error', (error) => this.log.warn(`cannot accept a connection on ${formatAddress(address)}`, error));
         resolve(new RealListener(server));
       });
       server.listen({ port: address.port, ...(host !== '' && { host }), ...(backlog !== undefined && { backlog }) });
@@ -50,7 +53,7 @@ export class RealNetwork implements Network {
   connect(address: Address, handler: ConnectionHandler): Connection {
     let socket: net.Socket;
     // An abandoned address usually drops packets, and the attempt would last until its timeout.
-    const lookup = lookupFunction(this.log, () => {
+    const lookup = createLookup(this.log, () => {
       if (socket.connecting) socket.destroy(new NetworkError('EHOSTMOVED', 'its address has changed'));
     });
     try {
@@ -79,7 +82,7 @@ export class RealNetwork implements Network {
   }
 
   /** What is done with a socket that somebody has connected to. */
-  protected receiver(accept: (connection: Connection) => void): (socket: net.Socket) => void {
+  protected createAcceptor(accept: (connection: Connection) => void): (socket: net.Socket) => void {
     return (socket) => acceptSocket(socket, accept);
   }
 }
@@ -88,7 +91,7 @@ export class RealNetwork implements Network {
  * One address is listened on. `localhost`, and many other names, have one of IPv4 and one of IPv6; Java listens on the
  * first, and connects to it only.
  */
-async function ownAddress(host: string, log: Log): Promise<string> {
+async function resolveBindAddress(host: string, log: Log): Promise<string> {
   if (host === '' || net.isIP(host)) return host;
   const { addresses } = await systemResolver.resolve(host, log);
   return (addresses.find(({ family }) => family === 4) ?? addresses[0])?.address ?? host;
@@ -97,22 +100,22 @@ async function ownAddress(host: string, log: Log): Promise<string> {
 /**
  * A name may have the address of each server behind it, and the first that takes a connection may be one that does not serve.
  * So each attempt begins with any of them. IPv4 and IPv6 stay in the order in which the system prefers them.
- * @param moved called if the attempt went to a last known address, and a slow lookup then shows that the host has left it
+ * @param onAddressChanged called if the attempt went to a last known address, and a slow lookup then shows that the host has left it
  */
-function lookupFunction(log: Log, moved: () => void): net.LookupFunction {
-  return (host, options, tell) => {
-    const use = ({ addresses, refreshed }: Resolution): void => {
-      const found = addresses.filter(({ family }) => !options.family || family === options.family);
-      const preferred = found.filter(({ family }) => family === found[0]?.family);
+function createLookup(log: Log, onAddressChanged: () => void): net.LookupFunction {
+  return (host, options, callback) => {
+    const onResolved = ({ addresses, refreshed }: Resolution): void => {
+      const candidates = addresses.filter(({ family }) => !options.family || family === options.family);
+      const preferred = candidates.filter(({ family }) => family === candidates[0]?.family);
       const first = preferred.length === 0 ? undefined : preferred[randomInt(preferred.length)];
       void refreshed?.then((fresh) => {
-        if (fresh?.every(({ address }) => address !== first?.address)) moved();
+        if (fresh?.every(({ address }) => address !== first?.address)) onAddressChanged();
       });
-      if (!first) tell(new NetworkError('ENOTFOUND', `${host} has no IPv${options.family} address`), '');
-      else if (options.all) tell(null, [first, ...found.filter((other) => other !== first)]);
-      else tell(null, first.address, first.family);
+      if (!first) callback(new NetworkError('ENOTFOUND', `${host} has no IPv${options.family} address`), '');
+      else if (options.all) callback(null, [first, ...candidates.filter((other) => other !== first)]);
+      else callback(null, first.address, first.family);
     };
-    systemResolver.resolve(host, log).then(use, (error: Error) => tell(error, ''));
+    systemResolver.resolve(host, log).then(onResolved, (error: Error) => callback(error, ''));
   };
 }
 
@@ -134,7 +137,7 @@ class RealListener implements Listener {
 
   constructor(server: net.Server) {
     const bound = server.address() as net.AddressInfo;
-    this.address = { host: plainHost(bound.address), port: bound.port };
+    this.address = { host: normalizeHost(bound.address), port: bound.port };
     this.server = server;
   }
 
@@ -154,8 +157,8 @@ class RealConnection implements Connection {
   private failure: Error | null = null;
   private wasOpen = false;
   private ended = false;
-  private waitsForDrain = false;
-  private lingering: NodeJS.Timeout | undefined;
+  private needsDrain = false;
+  private lingerTimer: NodeJS.Timeout | undefined;
 
   constructor(socket: net.Socket, remote: Address) {
     this.socket = socket;
@@ -183,8 +186,8 @@ class RealConnection implements Connection {
     this.peerCertificate = peerCertificate;
     this.wasOpen = true;
     const { localAddress, localPort, remoteAddress, remotePort } = this.socket;
-    if (localAddress !== undefined) this.local = { host: plainHost(localAddress), port: localPort ?? 0 };
-    if (remoteAddress !== undefined) this.remote = { host: plainHost(remoteAddress), port: remotePort ?? 0 };
+    if (localAddress !== undefined) this.local = { host: normalizeHost(localAddress), port: localPort ?? 0 };
+    if (remoteAddress !== undefined) this.remote = { host: normalizeHost(remoteAddress), port: remotePort ?? 0 };
   }
 
   setHandler(handler: ConnectionHandler): void {
@@ -194,10 +197,10 @@ class RealConnection implements Connection {
       if (!this.ended) handler.data(chunk);
     });
     this.socket.once('close', () => {
-      clearTimeout(this.lingering);
+      clearTimeout(this.lingerTimer);
       if (this.failure === null || (this.ended && this.socket.writableFinished)) return handler.closed(null);
-      const what = this.wasOpen ? 'lost the connection to' : 'cannot connect to';
-      handler.closed(asNetworkError(`${what} ${addressText(this.remote)}`, this.failure));
+      const context = this.wasOpen ? 'lost the connection to' : 'cannot connect to';
+      handler.closed(toNetworkError(`${context} ${formatAddress(this.remote)}`, this.failure));
     });
   }
 
@@ -205,7 +208,7 @@ class RealConnection implements Connection {
     if (this.ended || !this.socket.writable) return true;
     this.socket.write(bytes, this.afterWrite);
     if (this.socket.writableLength === 0) return true;
-    this.waitsForDrain = true;
+    this.needsDrain = true;
     return false;
   }
 
@@ -229,7 +232,7 @@ class RealConnection implements Connection {
     // could lose what was sent to it last. A peer that closes as well ends the wait at once.
     this.socket.resume();
     this.socket.once('finish', () => {
-      this.lingering = setTimeout(() => this.socket.destroy(), LINGER_MS);
+      this.lingerTimer = setTimeout(() => this.socket.destroy(), LINGER_MS);
     });
   }
 
@@ -240,18 +243,18 @@ class RealConnection implements Connection {
 
   /** Node's own 'drain' only comes after more than a mark was written; this is called after every write. */
   private readonly afterWrite = (): void => {
-    if (!this.waitsForDrain || this.socket.destroyed || this.socket.writableLength > 0) return;
-    this.waitsForDrain = false;
+    if (!this.needsDrain || this.socket.destroyed || this.socket.writableLength > 0) return;
+    this.needsDrain = false;
     if (!this.ended) this.handler?.drained?.();
   };
 }
 
 /** An IPv4 peer of an IPv6 socket is shown as IPv4, and a link-local address without the name of its interface. */
-export function plainHost(host: string): string {
+export function normalizeHost(host: string): string {
   return host.replace(/^::ffff:(?=\d+\.)/i, '').replace(/%.*$/, '');
 }
 
-function asNetworkError(what: string, error: Error): NetworkError {
+function toNetworkError(context: string, error: Error): NetworkError {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : 'UNKNOWN';
-  return networkError(code, what, error.message);
+  return networkError(code, context, error.message);
 }

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import type { Random } from '#00-introduction/world.js';
 
 export class RealRandom implements Random {
-  integer(below: number): number {
-    return randomInt(below);
+  integer(bound: number): number {
+    return randomInt(bound);
   }
 }

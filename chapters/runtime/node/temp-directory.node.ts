@@ -6,25 +6,25 @@ import { join } from 'node:path';
 import { onExit } from 'signal-exit';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 
-const folders = new Set<string>();
-let ignoreExit = (): void => {};
+const directories = new Set<string>();
+let removeExitHandler = (): void => {};
 
 /** @returns its path in the form that a `Disk` takes */
-export function makeThrowawayFolder(): string {
-  if (folders.size === 0) ignoreExit = onExit(removeAll);
-  const folder = absolutePath(mkdtempSync(join(tmpdir(), 'zoowalk-')));
-  folders.add(folder);
-  return folder;
+export function createTempDirectory(): string {
+  if (directories.size === 0) removeExitHandler = onExit(removeAll);
+  const directory = absolutePath(mkdtempSync(join(tmpdir(), 'zoowalk-')));
+  directories.add(directory);
+  return directory;
 }
 
 /** Does nothing to a folder that was not made for this. */
-export function removeThrowawayFolder(folder: string): void {
-  if (!folders.delete(folder)) return;
-  rmSync(folder, { recursive: true, force: true });
-  if (folders.size === 0) ignoreExit();
+export function removeTempDirectory(directory: string): void {
+  if (!directories.delete(directory)) return;
+  rmSync(directory, { recursive: true, force: true });
+  if (directories.size === 0) removeExitHandler();
 }
 
 /** Other programs may end at the same moment, and still write there. */
 function removeAll(): void {
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  for (const directory of directories) rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -64,34 +64,34 @@ export class DigestMd5Client {
    * @throws {SaslError}
    */
   next(token: Buffer): Buffer | null {
-    const said = readDirectives(token);
-    if (this.expected === null) return this.answer(said);
-    if (this.isComplete || !areEqual(said.get('rspauth') ?? '', this.expected)) {
+    const directives = readDirectives(token);
+    if (this.expected === null) return this.respondToChallenge(directives);
+    if (this.isComplete || !constantTimeEqual(directives.get('rspauth') ?? '', this.expected)) {
       throw new SaslError('the server has not shown that it knows the password');
     }
     this.isComplete = true;
     return null;
   }
 
-  private answer(said: Directives): Buffer {
-    const nonce = said.get('nonce');
+  private respondToChallenge(directives: Directives): Buffer {
+    const nonce = directives.get('nonce');
     if (nonce === undefined) throw new SaslError('the server has not begun a log-in by DIGEST-MD5');
     const { protocol, realm } = this.service;
     const exchange: Exchange = {
       ...this.credentials,
-      realm: said.get('realm') ?? '',
+      realm: directives.get('realm') ?? '',
       ...{ nonce, cnonce: newNonce(this.random), digestUri: `${protocol}/${realm}`, authzid: undefined },
     };
-    this.expected = digestOf(exchange, BY_SERVER);
+    this.expected = digestOf(exchange, SERVER_METHOD);
     return writeDirectives([
       'charset=utf-8',
-      `username=${quoted(exchange.username)}`,
-      `realm=${quoted(exchange.realm)}`,
-      `nonce=${quoted(nonce)}`,
-      `nc=${FIRST}`,
-      `cnonce=${quoted(exchange.cnonce)}`,
-      `digest-uri=${quoted(exchange.digestUri)}`,
-      `response=${digestOf(exchange, BY_CLIENT)}`,
+      `username=${quote(exchange.username)}`,
+      `realm=${quote(exchange.realm)}`,
+      `nonce=${quote(nonce)}`,
+      `nc=${NONCE_COUNT}`,
+      `cnonce=${quote(exchange.cnonce)}`,
+      `digest-uri=${quote(exchange.digestUri)}`,
+      `response=${digestOf(exchange, CLIENT_METHOD)}`,
       'qop=auth',
     ]);
   }
@@ -101,18 +101,18 @@ export class DigestMd5Client {
 const GSSAPI_BYTE = 0x60;
 
 /** The one who is logged in to. It knows the password of each user; null: there is no such user. */
-export type PasswordOf = (username: string) => string | null;
+export type PasswordLookup = (username: string) => string | null;
 
 /** One log-in, of one connection. It goes well once, or fails for good. */
 export class DigestMd5Server {
   /** Who has shown that he knows his password; null as long as nobody has. */
   user: string | null = null;
   private readonly service: SaslService;
-  private readonly passwordOf: PasswordOf;
+  private readonly passwordOf: PasswordLookup;
   private readonly nonce: string;
   private step: 'first' | 'response' | 'none' = 'first';
 
-  constructor(service: SaslService, passwordOf: PasswordOf, random: Random) {
+  constructor(service: SaslService, passwordOf: PasswordLookup, random: Random) {
     this.service = service;
     this.passwordOf = passwordOf;
     this.nonce = newNonce(random);
@@ -127,49 +127,49 @@ export class DigestMd5Server {
     const { step } = this;
     this.step = step === 'first' ? 'response' : 'none';
     if (step === 'none') throw new SaslError('this log-in is over');
-    if (step === 'response') return this.check(readDirectives(token));
+    if (step === 'response') return this.verifyResponse(readDirectives(token));
     if (token[0] === GSSAPI_BYTE) {
       throw new SaslError('it wants Kerberos (GSSAPI); give it a password (DIGEST-MD5), or a certificate with TLS');
     }
     return writeDirectives([
-      `realm=${quoted(this.service.realm)}`,
-      `nonce=${quoted(this.nonce)}`,
+      `realm=${quote(this.service.realm)}`,
+      `nonce=${quote(this.nonce)}`,
       'charset=utf-8',
       'algorithm=md5-sess',
     ]);
   }
 
-  private check(said: Directives): Buffer {
+  private verifyResponse(directives: Directives): Buffer {
     const { protocol, realm } = this.service;
     const digestUri = `${protocol}/${realm}`;
-    const username = said.get('username') ?? '';
-    const cnonce = said.get('cnonce') ?? '';
-    requireEqual(said, 'nonce', this.nonce);
-    requireEqual(said, 'realm', realm);
-    requireEqual(said, 'digest-uri', digestUri);
-    requireEqual(said, 'nc', FIRST);
-    if ((said.get('qop') ?? 'auth') !== 'auth') throw new SaslError('only qop=auth is offered');
+    const username = directives.get('username') ?? '';
+    const cnonce = directives.get('cnonce') ?? '';
+    requireEqual(directives, 'nonce', this.nonce);
+    requireEqual(directives, 'realm', realm);
+    requireEqual(directives, 'digest-uri', digestUri);
+    requireEqual(directives, 'nc', NONCE_COUNT);
+    if ((directives.get('qop') ?? 'auth') !== 'auth') throw new SaslError('only qop=auth is offered');
     if (cnonce === '') throw new SaslError('it has no cnonce');
     const password = this.passwordOf(username);
     const exchange: Exchange = {
       ...{ username, password: password ?? '', realm, nonce: this.nonce, cnonce, digestUri },
-      authzid: said.get('authzid'),
+      authzid: directives.get('authzid'),
     };
     // Whether there is such a user can't be told by the time that it takes.
-    const isRight = areEqual(said.get('response') ?? '', digestOf(exchange, BY_CLIENT));
-    if (!isRight || password === null) throw new SaslError('there is no such user, or the password is another one');
+    const isValid = constantTimeEqual(directives.get('response') ?? '', digestOf(exchange, CLIENT_METHOD));
+    if (!isValid || password === null) throw new SaslError('there is no such user, or the password is another one');
     this.user = username;
-    return writeDirectives([`rspauth=${digestOf(exchange, BY_SERVER)}`]);
+    return writeDirectives([`rspauth=${digestOf(exchange, SERVER_METHOD)}`]);
   }
 }
 
 // ------------------------------------------------------------------------------------------- the hashes
 
 /** The number of the response to a nonce. There is only one. */
-const FIRST = '00000001';
+const NONCE_COUNT = '00000001';
 
-const BY_CLIENT = 'AUTHENTICATE';
-const BY_SERVER = '';
+const CLIENT_METHOD = 'AUTHENTICATE';
+const SERVER_METHOD = '';
 
 interface Exchange extends Credentials {
   readonly realm: string;
@@ -180,19 +180,21 @@ interface Exchange extends Credentials {
   readonly authzid: string | undefined;
 }
 
-function digestOf(exchange: Exchange, by: typeof BY_CLIENT | typeof BY_SERVER): string {
+function digestOf(exchange: Exchange, method: typeof CLIENT_METHOD | typeof SERVER_METHOD): string {
   const { username, realm, password, nonce, cnonce, digestUri, authzid } = exchange;
-  const secret = md5(Buffer.concat([hashed(username), COLON, hashed(realm), COLON, hashed(password)]));
+  const secret = md5(
+    Buffer.concat([encodeForHash(username), COLON, encodeForHash(realm), COLON, encodeForHash(password)]),
+  );
   const session = [nonce, cnonce, ...(authzid === undefined ? [] : [authzid])].map((part) => `:${part}`).join('');
   const key = hex(md5(Buffer.concat([secret, Buffer.from(session, 'utf8')])));
-  const what = hex(md5(Buffer.from(`${by}:${digestUri}`, 'utf8')));
-  return hex(md5(Buffer.from(`${key}:${nonce}:${FIRST}:${cnonce}:auth:${what}`, 'utf8')));
+  const ha2 = hex(md5(Buffer.from(`${method}:${digestUri}`, 'utf8')));
+  return hex(md5(Buffer.from(`${key}:${nonce}:${NONCE_COUNT}:${cnonce}:auth:${ha2}`, 'utf8')));
 }
 
 const COLON = Buffer.from(':');
 
 /** In ISO 8859-1 if that has all of the characters, and otherwise in UTF-8. */
-const hashed = (text: string): Buffer =>
+const encodeForHash = (text: string): Buffer =>
   Buffer.from(text, [...text].every((character) => character <= '\u00ff') ? 'latin1' : 'utf8');
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -206,7 +208,7 @@ const newNonce = (random: Random): string =>
   ).join('');
 
 /** Takes the same time wherever the difference is. */
-function areEqual(one: string, other: string): boolean {
+function constantTimeEqual(one: string, other: string): boolean {
   let difference = one.length ^ other.length;
   for (let i = 0; i < other.length; i++) difference |= one.charCodeAt(i) ^ other.charCodeAt(i);
   return difference === 0;
@@ -224,23 +226,23 @@ function readDirectives(token: Buffer): Directives {
   if (token.length > MAX_TOKEN_BYTES)
     throw new SaslError(`a step has ${token.length} bytes; ${MAX_TOKEN_BYTES} may be`);
   const text = token.toString('latin1');
-  const found = new Map<string, string>();
+  const directives = new Map<string, string>();
   const pattern = new RegExp(DIRECTIVE);
   while (pattern.lastIndex < text.length) {
-    const [, name = '', inQuotes, plain = ''] = pattern.exec(text) ?? [];
+    const [, name = '', quotedValue, plain = ''] = pattern.exec(text) ?? [];
     if (name === '') throw new SaslError('a step is not what DIGEST-MD5 has');
     // A server may offer several realms; ZooKeeper has one.
-    if (found.has(name) && name !== 'realm') throw new SaslError(`a step has "${name}" twice`);
-    if (!found.has(name)) found.set(name, inQuotes?.replace(/\\(.)/gs, '$1') ?? plain);
+    if (directives.has(name) && name !== 'realm') throw new SaslError(`a step has "${name}" twice`);
+    if (!directives.has(name)) directives.set(name, quotedValue?.replace(/\\(.)/gs, '$1') ?? plain);
   }
-  if (found.get('charset') !== 'utf-8') return found;
-  return new Map([...found].map(([name, value]) => [name, Buffer.from(value, 'latin1').toString('utf8')]));
+  if (directives.get('charset') !== 'utf-8') return directives;
+  return new Map([...directives].map(([name, value]) => [name, Buffer.from(value, 'latin1').toString('utf8')]));
 }
 
 const writeDirectives = (directives: readonly string[]): Buffer => Buffer.from(directives.join(), 'utf8');
 
-const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
+const quote = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
-function requireEqual(said: Directives, name: string, value: string): void {
-  if (said.get(name) !== value) throw new SaslError(`its "${name}" is not that of this log-in`);
+function requireEqual(directives: Directives, name: string, value: string): void {
+  if (directives.get(name) !== value) throw new SaslError(`its "${name}" is not that of this log-in`);
 }

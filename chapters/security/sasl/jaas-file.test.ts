@@ -33,7 +33,7 @@ test('a file has sections, these have login modules, and these have options', ()
     ['carol', '"x"\tA'],
   ]);
   expect(credentialsOf(file.get('Client') ?? [])).toEqual({ username: 'bob', password: 'se;cret' });
-  expect(file.get('Server')?.map(({ place }) => place)).toEqual(['jaas.conf, line 4', 'jaas.conf, line 6']);
+  expect(file.get('Server')?.map(({ location }) => location)).toEqual(['jaas.conf, line 4', 'jaas.conf, line 6']);
   expect(parse('').size).toBe(0);
 });
 

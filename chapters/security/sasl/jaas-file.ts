@@ -23,7 +23,7 @@ export class JaasError extends Error {
 
 export interface LoginModule {
   /** What errors call it: `jaas.conf, line 3`. */
-  readonly place: string;
+  readonly location: string;
   readonly className: string;
   readonly options: ReadonlyMap<string, string>;
 }
@@ -41,7 +41,7 @@ export function parseJaasFile(
   name: string,
   propertyOf: (property: string) => string | undefined = () => undefined,
 ): LoginContexts {
-  return new JaasParser(tokensOf(text, name), name, propertyOf).contexts();
+  return new JaasParser(tokenize(text, name), name, propertyOf).contexts();
 }
 
 const USER_PREFIX = 'user_';
@@ -59,10 +59,10 @@ export function usersOf(modules: readonly LoginModule[]): ReadonlyMap<string, st
 
 /** As whom to log in. @throws {JaasError} */
 export function credentialsOf(modules: readonly LoginModule[]): Credentials {
-  for (const { options, place } of modules.map(requireDigest)) {
+  for (const { options, location } of modules.map(requireDigest)) {
     const [username, password] = [options.get('username'), options.get('password')];
     if (username !== undefined && password !== undefined) return { username, password };
-    throw new JaasError(`${place}: who logs in needs username="…" and password="…"`);
+    throw new JaasError(`${location}: who logs in needs username="…" and password="…"`);
   }
   throw new JaasError('a section without a login module says nothing');
 }
@@ -74,8 +74,8 @@ function requireDigest(module: LoginModule): LoginModule {
   const isKerberos = module.className.endsWith('.Krb5LoginModule');
   throw new JaasError(
     isKerberos
-      ? `${module.place}: Kerberos (GSSAPI) is not spoken here. Use ${DIGEST_MODULE} with passwords, or TLS with certificates`
-      : `${module.place}: the only login module that there is here is ${DIGEST_MODULE}`,
+      ? `${module.location}: Kerberos (GSSAPI) is not spoken here. Use ${DIGEST_MODULE} with passwords, or TLS with certificates`
+      : `${module.location}: the only login module that there is here is ${DIGEST_MODULE}`,
   );
 }
 
@@ -107,7 +107,7 @@ class JaasParser {
     const contexts = new Map<string, readonly LoginModule[]>();
     while (this.token.kind !== 'end') {
       const { line } = this.token;
-      const context = this.take('word', 'the name of a section, such as Server');
+      const context = this.expect('word', 'the name of a section, such as Server');
       if (contexts.has(context)) throw this.error('there is another section of this name before', line);
       contexts.set(context, this.modules());
     }
@@ -116,44 +116,44 @@ class JaasParser {
 
   private modules(): LoginModule[] {
     const modules: LoginModule[] = [];
-    this.take('{', '{ behind the name of a section');
+    this.expect('{', '{ behind the name of a section');
     while (this.token.kind !== '}') modules.push(this.module());
-    this.take('}', '}');
-    this.take(';', '; behind the } of a section');
+    this.expect('}', '}');
+    this.expect(';', '; behind the } of a section');
     return modules;
   }
 
   private module(): LoginModule {
-    const place = `${this.name}, line ${this.token.line}`;
-    const className = this.take('word', `a login module, such as ${DIGEST_MODULE}, or } at the end of the section`);
+    const location = `${this.name}, line ${this.token.line}`;
+    const className = this.expect('word', `a login module, such as ${DIGEST_MODULE}, or } at the end of the section`);
     const { line } = this.token;
-    const flag = this.take('word', 'required behind the login module');
+    const flag = this.expect('word', 'required behind the login module');
     if (!FLAGS.includes(flag.toLowerCase())) throw this.error(`behind a login module stands ${FLAGS.join(', ')}`, line);
     const options = new Map<string, string>();
     while (this.token.kind !== ';') {
-      const option = this.take('word', 'NAME="value", or ; at the end of the options');
-      this.take('=', '= behind the name of an option');
-      options.set(option, this.expanded());
+      const option = this.expect('word', 'NAME="value", or ; at the end of the options');
+      this.expect('=', '= behind the name of an option');
+      options.set(option, this.readExpandedValue());
     }
-    this.take(';', ';');
-    return { place, className, options };
+    this.expect(';', ';');
+    return { location, className, options };
   }
 
   /** The value of an option, with what its `${…}` stand for. Double braces mean nothing. */
-  private expanded(): string {
+  private readExpandedValue(): string {
     const { line } = this.token;
-    const value = this.take('word', 'a value behind =, best in quotes');
-    return value.replace(/\$\{\{.*?\}\}|\$\{([^}]*)\}/gs, (whole, property?: string) => {
-      if (property === undefined) return whole;
-      const found = property === '/' ? '/' : this.propertyOf(property);
-      if (found === undefined) {
+    const value = this.expect('word', 'a value behind =, best in quotes');
+    return value.replace(/\$\{\{.*?\}\}|\$\{([^}]*)\}/gs, (matchedText, property?: string) => {
+      if (property === undefined) return matchedText;
+      const propertyValue = property === '/' ? '/' : this.propertyOf(property);
+      if (propertyValue === undefined) {
         throw this.error(`a value has \${NAME} in it, which stands for -DNAME=…, and there is none`, line);
       }
-      return found;
+      return propertyValue;
     });
   }
 
-  private take(kind: Token['kind'], expected: string): string {
+  private expect(kind: Token['kind'], expected: string): string {
     const { token } = this;
     if (token.kind !== kind) {
       throw this.error(
@@ -164,8 +164,8 @@ class JaasParser {
     return token.text;
   }
 
-  private error(what: string, line = this.token.line): JaasError {
-    return new JaasError(`${this.name}, line ${line}: ${what}`);
+  private error(message: string, line = this.token.line): JaasError {
+    return new JaasError(`${this.name}, line ${line}: ${message}`);
   }
 }
 
@@ -182,24 +182,24 @@ const HINTS: Readonly<Record<string, string>> = {
   '/': 'a comment begins with // or ends with */, and a path has to be in quotes',
 };
 
-function* tokensOf(text: string, name: string): Generator<Token, never> {
+function* tokenize(text: string, name: string): Generator<Token, never> {
   const pattern = new RegExp(TOKEN);
   let line = 1;
   for (let position = 0; position < text.length; position = pattern.lastIndex) {
-    const found = pattern.exec(text);
+    const match = pattern.exec(text);
     const character = text[position] as string;
-    if (found === null) {
+    if (match === null) {
       const hint =
         HINTS[character] ??
         'what has characters other than letters, digits and .-_$*, or begins with a digit, has to be in quotes';
       throw new JaasError(`${name}, line ${line}: ${hint}`);
     }
-    const [whole, nothing, sign, word, inQuotes] = found;
-    if (nothing === undefined) {
-      if (sign !== undefined) yield { kind: sign as Token['kind'], text: sign, line };
-      else yield { kind: 'word', text: word ?? unescaped(inQuotes ?? ''), line };
+    const [matchedText, skipped, punctuation, word, quotedText] = match;
+    if (skipped === undefined) {
+      if (punctuation !== undefined) yield { kind: punctuation as Token['kind'], text: punctuation, line };
+      else yield { kind: 'word', text: word ?? unescapeString(quotedText ?? ''), line };
     }
-    line += whole.split(/\r\n|\r|\n/).length - 1;
+    line += matchedText.split(/\r\n|\r|\n/).length - 1;
   }
   for (;;) yield { kind: 'end', text: '', line };
 }
@@ -208,7 +208,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   ...{ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' },
 };
 
-const unescaped = (text: string): string =>
+const unescapeString = (text: string): string =>
   text.replace(/\\([0-3][0-7]{0,2}|[4-7][0-7]?|[\s\S])/g, (_, code: string) =>
     /^[0-7]/.test(code) ? String.fromCharCode(Number.parseInt(code, 8)) : (ESCAPES[code] ?? code),
   );

@@ -47,12 +47,12 @@ export class CertificateNames {
 
 /** The first `*` of a pattern stands for one label or part of one: `*.zk.example`, `zk-*.example`. */
 function matches(pattern: string, host: string): boolean {
-  const [wanted, name] = [normalized(pattern), normalized(host)];
-  const star = wanted.indexOf('*');
-  if (star === -1) return wanted === name;
-  const [prefix, suffix] = [wanted.slice(0, star), wanted.slice(star + 1)];
+  const [expected, name] = [normalizeName(pattern), normalizeName(host)];
+  const star = expected.indexOf('*');
+  if (star === -1) return expected === name;
+  const [prefix, suffix] = [expected.slice(0, star), expected.slice(star + 1)];
   const rest = name.slice(prefix.length);
   return name.startsWith(prefix) && rest.endsWith(suffix) && !rest.slice(0, rest.length - suffix.length).includes('.');
 }
 
-const normalized = (name: string): string => name.toLowerCase().replace(/\.$/, '');
+const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');

@@ -8,7 +8,7 @@ export interface DerValue {
   readonly tag: number;
   readonly content: Buffer;
   /** With tag and length. */
-  readonly whole: Buffer;
+  readonly encoded: Buffer;
 }
 
 export class DerError extends Error {
@@ -22,36 +22,37 @@ export function readDer(bytes: Buffer): DerValue {
   let start = 2;
   let length = first;
   if (first >= 0x80) {
-    const digits = first & 0x7f;
-    if (digits === 0 || digits > 4 || bytes.length < 2 + digits) throw new DerError('a length makes no sense');
-    start += digits;
-    length = bytes.readUIntBE(2, digits);
+    const lengthBytes = first & 0x7f;
+    if (lengthBytes === 0 || lengthBytes > 4 || bytes.length < 2 + lengthBytes)
+      throw new DerError('a length makes no sense');
+    start += lengthBytes;
+    length = bytes.readUIntBE(2, lengthBytes);
   }
   const end = start + length;
   if (end > bytes.length) throw new DerError('a value is cut off');
-  return { tag, content: bytes.subarray(start, end), whole: bytes.subarray(0, end) };
+  return { tag, content: bytes.subarray(start, end), encoded: bytes.subarray(0, end) };
 }
 
 /** The values that a content consists of. @throws {DerError} it does not */
-export function partsOf({ content }: DerValue): DerValue[] {
-  const parts: DerValue[] = [];
+export function childrenOf({ content }: DerValue): DerValue[] {
+  const children: DerValue[] = [];
   for (let position = 0; position < content.length; ) {
-    const part = readDer(content.subarray(position));
-    parts.push(part);
-    position += part.whole.length;
+    const child = readDer(content.subarray(position));
+    children.push(child);
+    position += child.encoded.length;
   }
-  return parts;
+  return children;
 }
 
 /** The part of a part, by their places. @throws {DerError} there is none */
-export function partAt(value: DerValue, ...places: readonly number[]): DerValue {
-  let found = value;
-  for (const place of places) {
-    const part = partsOf(found)[place];
-    if (part === undefined) throw new DerError('a part is missing');
-    found = part;
+export function childAt(value: DerValue, ...indexes: readonly number[]): DerValue {
+  let current = value;
+  for (const index of indexes) {
+    const child = childrenOf(current)[index];
+    if (child === undefined) throw new DerError('a part is missing');
+    current = child;
   }
-  return found;
+  return current;
 }
 
 /** An object identifier as people write it: `2.5.4.3`. */
@@ -64,7 +65,7 @@ export function objectIdOf({ content }: DerValue): string {
     numbers.push(number);
     number = 0n;
   }
-  const [both = 0n, ...rest] = numbers;
-  const first = both < 80n ? both / 40n : 2n;
-  return [first, both - first * 40n, ...rest].join('.');
+  const [firstTwoArcs = 0n, ...rest] = numbers;
+  const first = firstTwoArcs < 80n ? firstTwoArcs / 40n : 2n;
+  return [first, firstTwoArcs - first * 40n, ...rest].join('.');
 }

@@ -8,8 +8,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { createHash, createPrivateKey } from 'node:crypto';
-import { partAt, readDer } from '#security/tls/der.js';
-import { KeyStoreError, type StoredKey, type StoredKeys } from '#security/tls/key-store-contents.js';
+import { childAt, readDer } from '#security/tls/der.js';
+import { type KeyEntry, type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
 
 const MAGIC = 0xfeedfeed;
 const KEY_ENTRY = 1;
@@ -20,45 +20,45 @@ const WHITENER = 'Mighty Aphrodite';
 export const isJks = (bytes: Buffer): boolean => bytes.length > 4 && bytes.readUInt32BE(0) === MAGIC;
 
 /** @throws {KeyStoreError | RangeError} the password is wrong, or the file is damaged */
-export function readJks(bytes: Buffer, password: string): StoredKeys {
+export function readJks(bytes: Buffer, password: string): KeyStoreContents {
   const secret = Buffer.from(password, 'utf16le').swap16();
   const end = bytes.length - HASH_BYTES;
-  const seal = sha1(secret, Buffer.from(WHITENER), bytes.subarray(0, end));
+  const integrityHash = sha1(secret, Buffer.from(WHITENER), bytes.subarray(0, end));
   // Certificates are no secret: who gives no password can read them.
-  if (password !== '' && !seal.equals(bytes.subarray(end))) throw new KeyStoreError('the password is wrong');
-  const reader = new Reader(bytes.subarray(0, end));
-  reader.int();
-  const version = reader.int();
+  if (password !== '' && !integrityHash.equals(bytes.subarray(end))) throw new KeyStoreError('the password is wrong');
+  const reader = new JksReader(bytes.subarray(0, end));
+  reader.readInt();
+  const version = reader.readInt();
   const certificate = (): Buffer => {
-    if (version === 2) reader.text();
-    return reader.block(reader.int());
+    if (version === 2) reader.readUtf();
+    return reader.block(reader.readInt());
   };
-  const keys: StoredKey[] = [];
+  const keys: KeyEntry[] = [];
   const trusted: Buffer[] = [];
-  for (let left = reader.int(); left > 0; left--) {
-    const kind = reader.int();
-    reader.text(); // its name
+  for (let remaining = reader.readInt(); remaining > 0; remaining--) {
+    const kind = reader.readInt();
+    reader.readUtf(); // its name
     reader.block(8); // when it was made
     if (kind !== KEY_ENTRY) {
       trusted.push(certificate());
       continue;
     }
-    const encrypted = reader.block(reader.int());
+    const encrypted = reader.block(reader.readInt());
     const chain: Buffer[] = [];
-    for (let links = reader.int(); links > 0; links--) chain.push(certificate());
-    keys.push({ open: () => decrypted(encrypted, secret), chain });
+    for (let chainLength = reader.readInt(); chainLength > 0; chainLength--) chain.push(certificate());
+    keys.push({ open: () => decryptKey(encrypted, secret), chain });
   }
   return { keys, trusted };
 }
 
 /** salt, key, SHA-1 of the password and the key */
-function decrypted(encrypted: Buffer, secret: Buffer): string {
-  const { content } = partAt(readDer(encrypted), 1);
+function decryptKey(encrypted: Buffer, secret: Buffer): string {
+  const { content } = childAt(readDer(encrypted), 1);
   const key = Buffer.from(content.subarray(HASH_BYTES, -HASH_BYTES));
-  let pad = content.subarray(0, HASH_BYTES);
+  let keystream = content.subarray(0, HASH_BYTES);
   for (let i = 0; i < key.length; i++) {
-    if (i % HASH_BYTES === 0) pad = sha1(secret, pad);
-    key[i] = (key[i] as number) ^ (pad[i % HASH_BYTES] as number);
+    if (i % HASH_BYTES === 0) keystream = sha1(secret, keystream);
+    key[i] = (key[i] as number) ^ (keystream[i % HASH_BYTES] as number);
   }
   if (!sha1(secret, key).equals(content.subarray(-HASH_BYTES))) {
     throw new KeyStoreError('its key has another password than the store');
@@ -72,7 +72,7 @@ function sha1(...parts: readonly Buffer[]): Buffer {
   return hash.digest();
 }
 
-class Reader {
+class JksReader {
   private readonly bytes: Buffer;
   private position = 0;
 
@@ -80,11 +80,11 @@ class Reader {
     this.bytes = bytes;
   }
 
-  int(): number {
+  readInt(): number {
     return this.block(4).readUInt32BE();
   }
 
-  text(): string {
+  readUtf(): string {
     return this.block(this.block(2).readUInt16BE()).toString('utf8');
   }
 

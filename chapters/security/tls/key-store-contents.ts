@@ -1,14 +1,14 @@
 /** What a key store has in it, whatever its format. */
 import type { Buffer } from 'node:buffer';
 
-export interface StoredKeys {
+export interface KeyStoreContents {
   /** Whose owner can prove who he is: the first of them counts. */
-  readonly keys: readonly StoredKey[];
+  readonly keys: readonly KeyEntry[];
   /** Certificates of those who are trusted, in DER. */
   readonly trusted: readonly Buffer[];
 }
 
-export interface StoredKey {
+export interface KeyEntry {
   /** In PEM, not encrypted. @throws {Error} the password is wrong */
   open(): string;
   /** Certificates in DER: its own, then that of who signed it, and so on. */

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readOwnKey, readTrusted } from '#security/tls/key-store.node.js';
+import { loadKeyStore, loadTrustStore } from '#security/tls/key-store.node.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { subjectOf } from '#security/tls/x500-name.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -34,13 +34,13 @@ describe('a file in PEM', () => {
       ...{ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: PASSWORD },
     });
     writeFileSync(at('zoo1.pem'), `${zoo1.cert}${encrypted}${authority.cert}`);
-    const read = readOwnKey(at('zoo1.pem'), PASSWORD);
+    const read = loadKeyStore(at('zoo1.pem'), PASSWORD);
     expectKeyOf(read, 'CN=zoo1,O=Example');
     expect(read.cert).toBe(zoo1.cert + authority.cert);
-    expect(() => readOwnKey(at('zoo1.pem'), 'wrong')).toThrow(
+    expect(() => loadKeyStore(at('zoo1.pem'), 'wrong')).toThrow(
       `${at('zoo1.pem')}: its private key can’t be read; is the password right?`,
     );
-    expect(readTrusted(at('zoo1.pem'), '')).toEqual([zoo1.cert, authority.cert]);
+    expect(loadTrustStore(at('zoo1.pem'), '')).toEqual([zoo1.cert, authority.cert]);
   });
 });
 
@@ -66,22 +66,22 @@ describeWithPeers([peers.apacheServer], 'a key store of Java', () => {
   });
 
   test.each(TYPES)('of the type %s has a key', (type) => {
-    expectKeyOf(readOwnKey(at(`${type}.keys`), PASSWORD), 'CN=zoo2,O=Example\\, Inc.,C=DE');
-    expect(() => readOwnKey(at(`${type}.keys`), 'wrong')).toThrow(`${at(`${type}.keys`)}: the password is wrong`);
-    expect(() => readTrusted(at(`${type}.keys`), PASSWORD)).toThrow('no certificate in it is marked as trusted');
+    expectKeyOf(loadKeyStore(at(`${type}.keys`), PASSWORD), 'CN=zoo2,O=Example\\, Inc.,C=DE');
+    expect(() => loadKeyStore(at(`${type}.keys`), 'wrong')).toThrow(`${at(`${type}.keys`)}: the password is wrong`);
+    expect(() => loadTrustStore(at(`${type}.keys`), PASSWORD)).toThrow('no certificate in it is marked as trusted');
   });
 
   test.each(TYPES)('of the type %s has those who are trusted', (type) => {
-    expect(readTrusted(at(`${type}.trust`), PASSWORD)).toEqual([authority.cert]);
-    expect(() => readTrusted(at(`${type}.trust`), 'wrong')).toThrow(`${at(`${type}.trust`)}: the password is wrong`);
-    expect(() => readOwnKey(at(`${type}.trust`), PASSWORD)).toThrow('there is no private key in it');
+    expect(loadTrustStore(at(`${type}.trust`), PASSWORD)).toEqual([authority.cert]);
+    expect(() => loadTrustStore(at(`${type}.trust`), 'wrong')).toThrow(`${at(`${type}.trust`)}: the password is wrong`);
+    expect(() => loadKeyStore(at(`${type}.trust`), PASSWORD)).toThrow('there is no private key in it');
   });
 
   test('that openssl has made has the whole chain', async () => {
     writeFileSync(at('all.pem'), zoo1.key + authority.cert + zoo1.cert);
     const args = ['pkcs12', '-export', '-in', at('all.pem'), '-out', at('zoo1.p12'), '-passout', `pass:${PASSWORD}`];
     expect(await runProgram('/usr/bin/openssl', args)).toMatchObject({ exitCode: 0 });
-    const read = readOwnKey(at('zoo1.p12'), PASSWORD);
+    const read = loadKeyStore(at('zoo1.p12'), PASSWORD);
     expectKeyOf(read, 'CN=zoo1,O=Example');
     expect(read.cert).toBe(zoo1.cert + authority.cert);
     expect(createPublicKey(read.key).equals(createPublicKey(zoo1.key))).toBe(true);
@@ -97,7 +97,7 @@ describeWithPeers([peers.apacheServer], 'a key store of Java', () => {
       }
       writeFileSync(at('damaged'), bytes);
       try {
-        readOwnKey(at('damaged'), PASSWORD);
+        loadKeyStore(at('damaged'), PASSWORD);
       } catch (error) {
         expect(error).toBeInstanceOf(KeyStoreError);
         expect((error as Error).message).toMatch(/damaged: /);

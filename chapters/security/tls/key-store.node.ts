@@ -8,32 +8,32 @@ import type { Buffer } from 'node:buffer';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isJks, readJks } from '#security/tls/jks.node.js';
-import { KeyStoreError, type StoredKeys } from '#security/tls/key-store-contents.js';
+import { type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
 import { isPkcs12, readPkcs12 } from '#security/tls/pkcs12.node.js';
 
 /** @throws {KeyStoreError} it has none that can be used; the message says why, and names the file */
-export function readOwnKey(path: string, password: string): { readonly key: string; readonly cert: string } {
-  return explained(path, () => {
+export function loadKeyStore(path: string, password: string): { readonly key: string; readonly cert: string } {
+  return withKeyStoreError(path, () => {
     const [first] = readStore(path, password).keys;
     if (first === undefined) throw new KeyStoreError('there is no private key in it');
     const { chain } = first;
     if (chain.length === 0) throw new KeyStoreError('there is no certificate for its private key in it');
-    return { key: first.open(), cert: chain.map(asPem).join('') };
+    return { key: first.open(), cert: chain.map(toPem).join('') };
   });
 }
 
 /** @returns certificates in PEM. @throws {KeyStoreError} */
-export function readTrusted(path: string, password: string): string[] {
-  return explained(path, () => {
+export function loadTrustStore(path: string, password: string): string[] {
+  return withKeyStoreError(path, () => {
     const { trusted } = readStore(path, password);
     if (trusted.length === 0) {
       throw new KeyStoreError('no certificate in it is marked as trusted; add one with keytool -importcert');
     }
-    return trusted.map(asPem);
+    return trusted.map(toPem);
   });
 }
 
-function readStore(path: string, password: string): StoredKeys {
+function readStore(path: string, password: string): KeyStoreContents {
   const bytes = readFileSync(path);
   if (isJks(bytes)) return readJks(bytes, password);
   const text = bytes.toString('latin1');
@@ -47,13 +47,13 @@ function readStore(path: string, password: string): StoredKeys {
 const PEM_KEY = /-----BEGIN ((?:\w+ )*PRIVATE KEY)-----[\s\S]*?-----END \1-----/;
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
 
-function readPem(text: string, password: string): StoredKeys {
+function readPem(text: string, password: string): KeyStoreContents {
   const certificates = (text.match(PEM_CERTIFICATE) ?? []).map((pem) => new X509Certificate(pem).raw);
   const key = PEM_KEY.exec(text)?.[0];
   const open = (): string => {
     try {
-      const opened = createPrivateKey({ key: key ?? '', passphrase: password });
-      return opened.export({ format: 'pem', type: 'pkcs8' }) as string;
+      const privateKey = createPrivateKey({ key: key ?? '', passphrase: password });
+      return privateKey.export({ format: 'pem', type: 'pkcs8' }) as string;
     } catch {
       throw new KeyStoreError('its private key can’t be read; is the password right?');
     }
@@ -61,10 +61,10 @@ function readPem(text: string, password: string): StoredKeys {
   return { keys: key === undefined ? [] : [{ open, chain: certificates }], trusted: certificates };
 }
 
-const asPem = (certificate: Buffer): string => new X509Certificate(certificate).toString();
+const toPem = (certificate: Buffer): string => new X509Certificate(certificate).toString();
 
 /** What goes wrong inside says nothing of the file, and nothing that may be a secret. */
-function explained<T>(path: string, read: () => T): T {
+function withKeyStoreError<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {

@@ -6,9 +6,9 @@
  */
 import type net from 'node:net';
 
-const MAX_UNFINISHED = 256;
+const DEFAULT_MAX_PENDING = 256;
 
-export class UnfinishedHandshakes {
+export class PendingHandshakes {
   private readonly timeoutMs: number;
   private readonly limit: number;
   private readonly sockets = new Map<string, { readonly socket: net.Socket; readonly timer: NodeJS.Timeout }>();
@@ -20,38 +20,38 @@ export class UnfinishedHandshakes {
   }
 
   /** @returns whether it may go on */
-  begun(socket: net.Socket): boolean {
+  tryAdd(socket: net.Socket): boolean {
     if (this.limit > 0 && this.sockets.size >= this.limit) return false;
-    this.makeRoom();
-    const timer = setTimeout(() => this.turnAway(socket), this.timeoutMs).unref();
-    this.sockets.set(nameOf(socket), { socket, timer });
-    const name = nameOf(socket);
+    this.evictOldestIfFull();
+    const timer = setTimeout(() => this.drop(socket), this.timeoutMs).unref();
+    this.sockets.set(keyOf(socket), { socket, timer });
+    const key = keyOf(socket);
     // A name may have gone to another socket by then.
     socket.once('close', () => {
-      if (this.sockets.get(name)?.socket === socket) this.forget(name);
+      if (this.sockets.get(key)?.socket === socket) this.remove(key);
     });
     return true;
   }
 
-  private makeRoom(): void {
-    const [longest] = this.sockets.values();
-    if (longest !== undefined && this.limit <= 0 && this.sockets.size >= MAX_UNFINISHED) this.turnAway(longest.socket);
+  private evictOldestIfFull(): void {
+    const [oldest] = this.sockets.values();
+    if (oldest !== undefined && this.limit <= 0 && this.sockets.size >= DEFAULT_MAX_PENDING) this.drop(oldest.socket);
   }
 
   /** @param socket the one that had begun, or the one that TLS has made of it */
-  finished(socket: net.Socket): void {
-    this.forget(nameOf(socket));
+  complete(socket: net.Socket): void {
+    this.remove(keyOf(socket));
   }
 
-  private turnAway(socket: net.Socket): void {
-    this.finished(socket);
+  private drop(socket: net.Socket): void {
+    this.complete(socket);
     socket.destroy();
   }
 
-  private forget(name: string): void {
-    clearTimeout(this.sockets.get(name)?.timer);
-    this.sockets.delete(name);
+  private remove(key: string): void {
+    clearTimeout(this.sockets.get(key)?.timer);
+    this.sockets.delete(key);
   }
 }
 
-const nameOf = ({ remoteAddress, remotePort }: net.Socket): string => `${remoteAddress} ${remotePort}`;
+const keyOf = ({ remoteAddress, remotePort }: net.Socket): string => `${remoteAddress} ${remotePort}`;

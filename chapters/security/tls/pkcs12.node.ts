@@ -6,15 +6,15 @@
  */
 import { Buffer } from 'node:buffer';
 import { createDecipheriv, createPrivateKey, pbkdf2Sync, X509Certificate } from 'node:crypto';
-import { type DerValue, objectIdOf, partAt, partsOf, readDer } from '#security/tls/der.js';
-import { KeyStoreError, type StoredKey, type StoredKeys } from '#security/tls/key-store-contents.js';
+import { childAt, childrenOf, type DerValue, objectIdOf, readDer } from '#security/tls/der.js';
+import { type KeyEntry, type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
 
 const ENCRYPTED_DATA = '1.2.840.113549.1.7.6';
 const KEY_BAG = '1.2.840.113549.1.12.10.1.1';
 const ENCRYPTED_KEY_BAG = '1.2.840.113549.1.12.10.1.2';
 const CERTIFICATE_BAG = '1.2.840.113549.1.12.10.1.3';
 /** Java marks certificates with it that are trusted, and no others count as such. */
-const TRUSTED = '2.16.840.1.113894.746875.1.1';
+const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 
 const PBES2 = '1.2.840.113549.1.5.13';
 const HASHES: Readonly<Record<string, string>> = {
@@ -36,18 +36,18 @@ const SEQUENCE_TAG = 0x30;
 export const isPkcs12 = (bytes: Buffer): boolean => bytes[0] === SEQUENCE_TAG;
 
 /** @throws {KeyStoreError | DerError} the password is wrong, the file is damaged, or encrypted in a way that is given up */
-export function readPkcs12(bytes: Buffer, password: string): StoredKeys {
-  const safes = partsOf(readDer(partAt(readDer(bytes), 1, 1, 0).content));
-  const bags = safes.flatMap((safe) => partsOf(contentOfSafe(safe, password)));
-  const certificates = bags.filter((bag) => kindOf(bag) === CERTIFICATE_BAG);
+export function readPkcs12(bytes: Buffer, password: string): KeyStoreContents {
+  const safes = childrenOf(readDer(childAt(readDer(bytes), 1, 1, 0).content));
+  const bags = safes.flatMap((safe) => childrenOf(readSafeContents(safe, password)));
+  const certificates = bags.filter((bag) => bagTypeOf(bag) === CERTIFICATE_BAG);
   const trusted = certificates.filter(isTrusted).map(certificateOf);
-  const others = certificates.map((bag) => new X509Certificate(certificateOf(bag)));
-  const keys = bags.filter((bag) => [KEY_BAG, ENCRYPTED_KEY_BAG].includes(kindOf(bag)));
-  return { keys: keys.map((bag) => storedKey(partAt(bag, 1, 0).whole, password, others)), trusted };
+  const allCertificates = certificates.map((bag) => new X509Certificate(certificateOf(bag)));
+  const keys = bags.filter((bag) => [KEY_BAG, ENCRYPTED_KEY_BAG].includes(bagTypeOf(bag)));
+  return { keys: keys.map((bag) => storedKey(childAt(bag, 1, 0).encoded, password, allCertificates)), trusted };
 }
 
-function storedKey(key: Buffer, password: string, certificates: readonly X509Certificate[]): StoredKey {
-  const opened = (): ReturnType<typeof createPrivateKey> => {
+function storedKey(key: Buffer, password: string, certificates: readonly X509Certificate[]): KeyEntry {
+  const decryptKey = (): ReturnType<typeof createPrivateKey> => {
     try {
       return createPrivateKey({ key, format: 'der', type: 'pkcs8', passphrase: password });
     } catch {
@@ -55,10 +55,10 @@ function storedKey(key: Buffer, password: string, certificates: readonly X509Cer
     }
   };
   return {
-    open: () => opened().export({ format: 'pem', type: 'pkcs8' }) as string,
+    open: () => decryptKey().export({ format: 'pem', type: 'pkcs8' }) as string,
     get chain() {
-      const privateKey = opened();
-      return chainFrom(
+      const privateKey = decryptKey();
+      return buildChain(
         certificates.find((certificate) => certificate.checkPrivateKey(privateKey)),
         certificates,
       );
@@ -67,49 +67,50 @@ function storedKey(key: Buffer, password: string, certificates: readonly X509Cer
 }
 
 /** The certificates lie in the file in any order. */
-function chainFrom(own: X509Certificate | undefined, certificates: readonly X509Certificate[]): Buffer[] {
+function buildChain(leaf: X509Certificate | undefined, certificates: readonly X509Certificate[]): Buffer[] {
   const chain: X509Certificate[] = [];
-  for (let link = own; link !== undefined && !chain.includes(link); ) {
+  for (let link = leaf; link !== undefined && !chain.includes(link); ) {
     chain.push(link);
-    const signed = link;
-    link = certificates.find((other) => other !== signed && signed.checkIssued(other));
+    const subject = link;
+    link = certificates.find((other) => other !== subject && subject.checkIssued(other));
   }
   return chain.map(({ raw }) => raw);
 }
 
-const kindOf = (bag: DerValue): string => objectIdOf(partAt(bag, 0));
+const bagTypeOf = (bag: DerValue): string => objectIdOf(childAt(bag, 0));
 
-const certificateOf = (bag: DerValue): Buffer => partAt(bag, 1, 0, 1, 0).content;
+const certificateOf = (bag: DerValue): Buffer => childAt(bag, 1, 0, 1, 0).content;
 
 function isTrusted(bag: DerValue): boolean {
-  const attributes = partsOf(bag)[2];
+  const attributes = childrenOf(bag)[2];
   return (
-    attributes !== undefined && partsOf(attributes).some((attribute) => objectIdOf(partAt(attribute, 0)) === TRUSTED)
+    attributes !== undefined &&
+    childrenOf(attributes).some((attribute) => objectIdOf(childAt(attribute, 0)) === TRUSTED_KEY_USAGE)
   );
 }
 
-function contentOfSafe(safe: DerValue, password: string): DerValue {
-  const content = partAt(safe, 1, 0);
-  if (objectIdOf(partAt(safe, 0)) !== ENCRYPTED_DATA) return readDer(content.content);
-  const [, algorithm, encrypted] = partsOf(partAt(content, 1)) as [DerValue, DerValue, DerValue];
-  return readDer(decrypted(partsOf(algorithm), encrypted.content, password));
+function readSafeContents(safe: DerValue, password: string): DerValue {
+  const content = childAt(safe, 1, 0);
+  if (objectIdOf(childAt(safe, 0)) !== ENCRYPTED_DATA) return readDer(content.content);
+  const [, algorithm, encrypted] = childrenOf(childAt(content, 1)) as [DerValue, DerValue, DerValue];
+  return readDer(decrypt(childrenOf(algorithm), encrypted.content, password));
 }
 
-function decrypted([kind, settings]: readonly DerValue[], encrypted: Buffer, password: string): Buffer {
-  if (kind === undefined || settings === undefined || objectIdOf(kind) !== PBES2) {
+function decrypt([kind, parameters]: readonly DerValue[], encrypted: Buffer, password: string): Buffer {
+  if (kind === undefined || parameters === undefined || objectIdOf(kind) !== PBES2) {
     throw new KeyStoreError(
       'it is encrypted in an old way, which is not safe any more; write it anew with a keytool of Java 17 or later: ' +
         'keytool -importkeystore -srckeystore OLD.p12 -destkeystore NEW.p12 -deststoretype PKCS12',
     );
   }
-  const [salt, rounds, ...rest] = partsOf(partAt(settings, 0, 1));
+  const [salt, rounds, ...rest] = childrenOf(childAt(parameters, 0, 1));
   const hash = rest.find(({ tag }) => tag === SEQUENCE_TAG);
-  const digest = hash === undefined ? 'sha1' : HASHES[objectIdOf(partAt(hash, 0))];
-  const cipher = CIPHERS[objectIdOf(partAt(settings, 1, 0))];
+  const digest = hash === undefined ? 'sha1' : HASHES[objectIdOf(childAt(hash, 0))];
+  const cipher = CIPHERS[objectIdOf(childAt(parameters, 1, 0))];
   if (!salt || !rounds || !digest || !cipher) throw new KeyStoreError('it is encrypted in an unknown way');
   const iterations = rounds.content.readUIntBE(0, rounds.content.length);
   const key = pbkdf2Sync(password, salt.content, iterations, cipher.keyBytes, digest);
-  const decipher = createDecipheriv(cipher.name, key, partAt(settings, 1, 1).content);
+  const decipher = createDecipheriv(cipher.name, key, childAt(parameters, 1, 1).content);
   try {
     return Buffer.concat([decipher.update(encrypted), decipher.final()]);
   } catch {

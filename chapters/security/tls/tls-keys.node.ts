@@ -8,7 +8,7 @@ import { readFileSync, statSync } from 'node:fs';
 import tls from 'node:tls';
 import type { Log } from '#00-introduction/world.js';
 import { printable } from '#runtime/printable.js';
-import { readOwnKey, readTrusted } from '#security/tls/key-store.node.js';
+import { loadKeyStore, loadTrustStore } from '#security/tls/key-store.node.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import type { StoreFile, TlsConfig } from '#security/tls/tls-config.js';
 
@@ -17,46 +17,46 @@ type KeysConfig = Pick<TlsConfig, 'keyStore' | 'trustStore' | 'protocols' | 'cip
 export class TlsKeys {
   private readonly config: KeysConfig;
   private readonly log: Log;
-  private used: tls.SecureContextOptions;
-  private seen: string;
+  private secureOptions: tls.SecureContextOptions;
+  private fingerprint: string;
 
   /** @throws {KeyStoreError} a file can't be used, or a cipher suite is unknown */
   constructor(config: KeysConfig, log: Log) {
     this.config = config;
     this.log = log;
-    this.seen = this.look();
-    this.used = readOptions(config);
+    this.fingerprint = this.computeFingerprint();
+    this.secureOptions = readOptions(config);
   }
 
   /** Another object when they have changed. */
   get current(): tls.SecureContextOptions {
-    if (!this.config.isReloaded) return this.used;
-    const seen = this.look();
-    if (seen === this.seen) return this.used;
-    this.seen = seen;
+    if (!this.config.isReloaded) return this.secureOptions;
+    const fingerprint = this.computeFingerprint();
+    if (fingerprint === this.fingerprint) return this.secureOptions;
+    this.fingerprint = fingerprint;
     try {
-      this.used = readOptions(this.config);
+      this.secureOptions = readOptions(this.config);
       this.log.info('new keys and certificates for TLS are in use');
     } catch (error) {
       // One of them may be half written, or older than the other.
       if (!(error instanceof KeyStoreError)) throw error;
       this.log.warn(`the keys and certificates for TLS stay as they were: ${error.message}`);
     }
-    return this.used;
+    return this.secureOptions;
   }
 
   /** What changes with the files. */
-  private look(): string {
+  private computeFingerprint(): string {
     const { keyStore, trustStore } = this.config;
     return [keyStore, trustStore]
       .flatMap(({ path, passwordPath }) => [path, passwordPath])
       .filter((path) => path !== '')
-      .map(stampOf)
+      .map(fileFingerprint)
       .join();
   }
 }
 
-function stampOf(path: string): string {
+function fileFingerprint(path: string): string {
   try {
     // Not the time of the content: a file that was made readable has to be read again, too.
     const { ino, size, ctimeNs } = statSync(path, { bigint: true });
@@ -70,7 +70,7 @@ function stampOf(path: string): string {
 /** @throws {KeyStoreError} */
 function readOptions(config: KeysConfig): tls.SecureContextOptions {
   const { keyStore, trustStore, cipherSuites } = config;
-  const ciphers = cipherSuites.map(nodeCipher);
+  const ciphers = cipherSuites.map(toOpenSslCipherName);
   // A list without suites of TLS 1.3 means that this is not wanted; to Node it would mean that all of them are.
   const protocols =
     ciphers.length > 0 && !ciphers.some((name) => name.startsWith('TLS_'))
@@ -84,8 +84,8 @@ function readOptions(config: KeysConfig): tls.SecureContextOptions {
     );
   }
   const options: tls.SecureContextOptions = {
-    ...(keyStore.path !== '' && readOwnKey(keyStore.path, passwordOf(keyStore))),
-    ...(trustStore.path !== '' && { ca: readTrusted(trustStore.path, passwordOf(trustStore)).map(asAnchor) }),
+    ...(keyStore.path !== '' && loadKeyStore(keyStore.path, readPassword(keyStore))),
+    ...(trustStore.path !== '' && { ca: loadTrustStore(trustStore.path, readPassword(trustStore)).map(toTrustAnchor) }),
     ...(ciphers.length > 0 && { ciphers: ciphers.join(':') }),
     minVersion: lowest,
     maxVersion: highest,
@@ -101,15 +101,15 @@ function readOptions(config: KeysConfig): tls.SecureContextOptions {
 }
 
 /** What `openssl x509 -addtrust anyExtendedKeyUsage` puts behind a certificate. */
-const TRUSTED_FOR_ALL = Buffer.from('300830060604551d2500', 'hex');
+const ANY_USAGE_TRUST = Buffer.from('300830060604551d2500', 'hex');
 
 /** For Java each authority in a trust store is enough. OpenSSL wants all above it, too, unless it is marked. */
-function asAnchor(pem: string): string {
-  const marked = Buffer.concat([new X509Certificate(pem).raw, TRUSTED_FOR_ALL]).toString('base64');
+function toTrustAnchor(pem: string): string {
+  const marked = Buffer.concat([new X509Certificate(pem).raw, ANY_USAGE_TRUST]).toString('base64');
   return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replace(/.{1,64}/g, '$&\n')}-----END TRUSTED CERTIFICATE-----\n`;
 }
 
-function passwordOf({ password, passwordPath }: StoreFile): string {
+function readPassword({ password, passwordPath }: StoreFile): string {
   if (passwordPath === '') return password;
   try {
     return readFileSync(passwordPath, 'utf8').replace(/\r?\n$/, '');
@@ -122,7 +122,7 @@ function passwordOf({ password, passwordPath }: StoreFile): string {
  * Node has other names for those before TLS 1.3: `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` is `ECDHE-RSA-AES128-GCM-SHA256`.
  * @throws {KeyStoreError} there is none of that name
  */
-function nodeCipher(name: string): string {
+function toOpenSslCipherName(name: string): string {
   const nodeName = name.includes('_WITH_')
     ? name
         .replace(/^TLS_(?:RSA_WITH_)?/, '')

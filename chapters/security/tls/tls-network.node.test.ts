@@ -3,7 +3,7 @@ import net from 'node:net';
 import tls from 'node:tls';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Connection, Listener } from '#00-introduction/world.js';
-import type { TlsRules } from '#security/tls/tls-acceptor.node.js';
+import type { TlsPolicy } from '#security/tls/tls-acceptor.node.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 import { subjectOf } from '#security/tls/x500-name.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -25,12 +25,12 @@ afterEach(async () => {
 });
 
 /** Answers all that comes with the name of who sent it, and with the same bytes. */
-async function listen(rules: Partial<TlsRules> = {}, keys = { current: { ...ofServer, ca: authority.cert } }) {
-  const all: TlsRules = {
+async function listen(rules: Partial<TlsPolicy> = {}, keys = { current: { ...ofServer, ca: authority.cert } }) {
+  const all: TlsPolicy = {
     clientAuth: 'need',
     verifiesClientHost: false,
     handshakeTimeoutMs: 60_000,
-    takesPlain: false,
+    allowsPlaintext: false,
   };
   const network = new TlsNetwork(log, { keys, rules: { ...all, ...rules } });
   const accepted: Connection[] = [];
@@ -174,7 +174,7 @@ describe('who connects with TLS', () => {
 
 describe('one port for those with TLS and those without', () => {
   test('takes both', async () => {
-    const { port } = await listen({ takesPlain: true });
+    const { port } = await listen({ allowsPlaintext: true });
     expect(await askPlainly(port, 'hello')).toBe('nobody: hello');
     expect(await ask(port, known)).toBe('CN=w1,OU=payout,O=Example: hello');
   });
@@ -187,8 +187,8 @@ describe('one port for those with TLS and those without', () => {
 });
 
 describe('a stranger', () => {
-  test.each([false, true])('who says nothing is not kept for ever (takesPlain: %s)', async (takesPlain) => {
-    const { port } = await listen({ handshakeTimeoutMs: 1, takesPlain });
+  test.each([false, true])('who says nothing is not kept for ever (takesPlain: %s)', async (allowsPlaintext) => {
+    const { port } = await listen({ handshakeTimeoutMs: 1, allowsPlaintext });
     const socket = net.connect(port, '127.0.0.1').resume();
     await new Promise((resolve) => socket.once('close', resolve));
   });
@@ -228,7 +228,7 @@ describe('a stranger', () => {
   });
 
   test('who sends anything does no harm', async () => {
-    const { port } = await listen({ takesPlain: true });
+    const { port } = await listen({ allowsPlaintext: true });
     const random = new SeededRandom(7);
     for (let i = 0; i < 50; i++) {
       const bytes = Buffer.from(Array.from({ length: 1 + random.integer(300) }, () => random.integer(256)));

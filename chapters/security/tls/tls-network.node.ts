@@ -5,29 +5,34 @@ import { isIP } from 'node:net';
 import tls from 'node:tls';
 import type { Connection, Log } from '#00-introduction/world.js';
 import { acceptSocket, RealNetwork } from '#runtime/node/real-network.node.js';
-import { certificateOf, receiveTls, type TlsReception } from '#security/tls/tls-acceptor.node.js';
+import { certificateOf, createTlsAcceptor, type TlsAcceptorOptions } from '#security/tls/tls-acceptor.node.js';
 
-export interface TlsEnds extends Pick<TlsReception, 'keys'> {
-  /** For those who are accepted. Default: `STRICT`. */
-  readonly rules?: TlsReception['rules'];
+export interface TlsNetworkOptions extends Pick<TlsAcceptorOptions, 'keys'> {
+  /** For those who are accepted. Default: `STRICT_POLICY`. */
+  readonly rules?: TlsAcceptorOptions['rules'];
   /** For connecting, as `tls.connect` takes it. */
   readonly options?: tls.ConnectionOptions;
 }
 
-const STRICT = { clientAuth: 'need', verifiesClientHost: false, handshakeTimeoutMs: 5000, takesPlain: false } as const;
+const STRICT_POLICY = {
+  clientAuth: 'need',
+  verifiesClientHost: false,
+  handshakeTimeoutMs: 5000,
+  allowsPlaintext: false,
+} as const;
 
 export class TlsNetwork extends RealNetwork {
   protected override readonly openEvent: string = 'secureConnect';
-  private readonly ends: Required<TlsEnds>;
+  private readonly config: Required<TlsNetworkOptions>;
 
-  constructor(log: Log, ends: TlsEnds) {
+  constructor(log: Log, config: TlsNetworkOptions) {
     super(log);
-    this.ends = { rules: STRICT, options: {}, ...ends };
+    this.config = { rules: STRICT_POLICY, options: {}, ...config };
   }
 
   protected override dial(target: net.TcpNetConnectOpts): net.Socket {
     const { host = '' } = target;
-    const { keys, options } = this.ends;
+    const { keys, options } = this.config;
     const socket = tls.connect({
       ...(isIP(host) === 0 && { servername: host }),
       ...keys.current,
@@ -41,7 +46,7 @@ export class TlsNetwork extends RealNetwork {
     return certificateOf(socket);
   }
 
-  protected override receiver(accept: (connection: Connection) => void): (socket: net.Socket) => void {
-    return receiveTls(this.log, this.ends, (socket) => acceptSocket(socket, accept, certificateOf(socket)));
+  protected override createAcceptor(accept: (connection: Connection) => void): (socket: net.Socket) => void {
+    return createTlsAcceptor(this.log, this.config, (socket) => acceptSocket(socket, accept, certificateOf(socket)));
   }
 }

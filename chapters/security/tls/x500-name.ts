@@ -3,7 +3,7 @@
  * compare them letter by letter, so it has to be the one that Java makes (RFC 2253, the last part of the name first).
  */
 import { Buffer } from 'node:buffer';
-import { type DerValue, objectIdOf, partAt, partsOf, readDer } from '#security/tls/der.js';
+import { childAt, childrenOf, type DerValue, objectIdOf, readDer } from '#security/tls/der.js';
 
 /** Those that have a short name in RFC 2253. Others go by their number. */
 const KEYWORDS: ReadonlyMap<string, string> = new Map([
@@ -26,26 +26,26 @@ const VERSION_TAG = 0xa0;
  * @throws {DerError} it is none
  */
 export function subjectOf(certificate: Buffer): string {
-  const signed = partAt(readDer(certificate), 0);
-  const subject = partAt(signed, partAt(signed, 0).tag === VERSION_TAG ? 5 : 4);
-  return partsOf(subject)
+  const tbsCertificate = childAt(readDer(certificate), 0);
+  const subject = childAt(tbsCertificate, childAt(tbsCertificate, 0).tag === VERSION_TAG ? 5 : 4);
+  return childrenOf(subject)
     .reverse()
-    .map((part) => partsOf(part).map(attributeText).join('+'))
+    .map((rdn) => childrenOf(rdn).map(formatAttribute).join('+'))
     .join(',');
 }
 
-function attributeText(attribute: DerValue): string {
-  const type = objectIdOf(partAt(attribute, 0));
-  const value = partAt(attribute, 1);
+function formatAttribute(attribute: DerValue): string {
+  const type = objectIdOf(childAt(attribute, 0));
+  const value = childAt(attribute, 1);
   const keyword = KEYWORDS.get(type);
-  const text = textOf(value);
+  const text = decodeString(value);
   return keyword === undefined || text === null
-    ? `${keyword ?? type}=#${value.whole.toString('hex')}`
-    : `${keyword}=${escaped(text)}`;
+    ? `${keyword ?? type}=#${value.encoded.toString('hex')}`
+    : `${keyword}=${escapeValue(text)}`;
 }
 
 /** Null: it is no text. */
-function textOf({ tag, content }: DerValue): string | null {
+function decodeString({ tag, content }: DerValue): string | null {
   if (tag === 0x0c) return content.toString('utf8');
   // PrintableString, TeletexString, IA5String, GeneralString
   if ([0x13, 0x14, 0x16, 0x1b].includes(tag)) return content.toString('latin1');
@@ -54,7 +54,7 @@ function textOf({ tag, content }: DerValue): string | null {
   return Buffer.from(content).swap16().toString('utf16le');
 }
 
-function escaped(text: string): string {
+function escapeValue(text: string): string {
   return text
     .replace(/[,=+<>#;"\\]/g, '\\$&')
     .replaceAll('\0', '\\00')

@@ -7,49 +7,52 @@ import { FrameParser } from '#06-network-protocol/framing.js';
 import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
-export interface NotedChunk {
+export interface RecordedChunk {
   readonly atMs: number;
   readonly from: string;
   readonly to: string;
   readonly bytes: Uint8Array;
   /** What a parser holds after it: the beginning of a frame. */
-  readonly heldBytes: number;
+  readonly bufferedBytes: number;
   /** Packets that are whole with it, one line each. */
   readonly packets: readonly string[];
 }
 
 const MAX_FRAME_BYTES = 0xfffff;
 
-export class ChunkNotes {
+export class ChunkRecorder {
   private readonly clientPort: number;
-  private readonly ways = new Map<string, { readonly parser: FrameParser; toldPackets: number }>();
+  private readonly streams = new Map<string, { readonly parser: FrameParser; reportedPackets: number }>();
 
   constructor(clientPort: number) {
     this.clientPort = clientPort;
   }
 
   /** @returns null when nothing arrived with it */
-  note(event: SimulationEvent, entries: readonly TranscriptEntry[]): NotedChunk | null {
+  record(event: SimulationEvent, entries: readonly TranscriptEntry[]): RecordedChunk | null {
     if (event.kind === 'connect' && event.port === this.clientPort) {
       for (const from of [event.from, event.to]) {
-        this.ways.set(wayName(event.connection, from), { parser: new FrameParser(MAX_FRAME_BYTES), toldPackets: 0 });
+        this.streams.set(streamKey(event.connection, from), {
+          parser: new FrameParser(MAX_FRAME_BYTES),
+          reportedPackets: 0,
+        });
       }
     }
     if (event.kind !== 'data') return null;
     const { atMs, from, to, connection, bytes } = event;
-    const way = this.ways.get(wayName(connection, from));
-    if (way === undefined) return null;
-    way.parser.push(bytes);
+    const stream = this.streams.get(streamKey(connection, from));
+    if (stream === undefined) return null;
+    stream.parser.push(bytes);
     let frames = 0;
-    while (way.parser.next()) frames++;
-    way.parser.holdRest();
+    while (stream.parser.next()) frames++;
+    stream.parser.saveRemainder();
     const sent = entries.filter(
       (entry) => entry.kind === 'packet' && entry.connection === connection && entry.from === from,
     );
-    const packets = sent.slice(way.toldPackets, way.toldPackets + frames).map(({ text }) => text);
-    way.toldPackets += frames;
-    return { atMs, from, to, bytes: Uint8Array.from(bytes), heldBytes: way.parser.heldBytesCount, packets };
+    const packets = sent.slice(stream.reportedPackets, stream.reportedPackets + frames).map(({ text }) => text);
+    stream.reportedPackets += frames;
+    return { atMs, from, to, bytes: Uint8Array.from(bytes), bufferedBytes: stream.parser.bufferedBytes, packets };
   }
 }
 
-const wayName = (connection: number, from: string): string => `${connection} ${from}`;
+const streamKey = (connection: number, from: string): string => `${connection} ${from}`;

@@ -15,13 +15,13 @@ async function runFive(...actions: readonly ElectionAction[]): Promise<ElectionR
   let options: RunOptions<ElectionAction> = { seed: 15 };
   let run = await ElectionRun.of(scenario('five-peers'), options);
   for (const action of actions) {
-    options = { ...options, doings: [...(options.doings ?? []), { afterFrame: run.frames.length - 1, action }] };
+    options = { ...options, actions: [...(options.actions ?? []), { afterFrame: run.frames.length - 1, action }] };
     run = await ElectionRun.of(scenario('five-peers'), options);
   }
   return run;
 }
 
-const doing = (run: ElectionRun): string[] => run.frames.at(-1)?.servers.map(({ doing }) => doing) ?? [];
+const doing = (run: ElectionRun): string[] => run.frames.at(-1)?.servers.map(({ status }) => status) ?? [];
 
 describe.each(Object.keys(electionScenarios))('%s', (name) => {
   test('comes to its end, and is the same again', async () => {
@@ -61,10 +61,10 @@ describe('five servers', () => {
       servers.some(({ state }) => state !== 'looking' && state !== 'down'),
     );
     expect(frames[decided - 1]?.servers[0]).toMatchObject({
-      doing: 'votes 5',
+      status: 'votes 5',
       round: 1,
       log: 'epoch 1, zxid 0x100000005',
-      counted: expect.arrayContaining([
+      receivedVotes: expect.arrayContaining([
         [1, 5],
         [5, 5],
       ]),
@@ -81,7 +81,13 @@ describe('five servers', () => {
   test('elect another one when the leader is cut off, which gives up', async () => {
     const run = await runFive({ kind: 'cut off', server: 5 }, { kind: 'wait', durationMs: 10_000 });
     expect(doing(run)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'votes 5']);
-    expect(run.frames.at(-1)?.servers.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false, false, true]);
+    expect(run.frames.at(-1)?.servers.map(({ isPartitioned }) => isPartitioned)).toEqual([
+      false,
+      false,
+      false,
+      false,
+      true,
+    ]);
     const cuts = run.entries.filter(({ kind }) => kind === 'partition');
     expect(cuts.map(({ text }) => text)).toEqual(['cut off from all others']);
     const healed = await runFive(

@@ -1,12 +1,12 @@
 /** Runs a scenario of an ensemble that elects, step by step, until all are under one leader, or can't be. */
 import { hex } from '#06-network-protocol/ids.js';
 import type { PeerState } from '#14-leader-election/vote.js';
-import { doingText } from '#15-fast-leader-election/vote-format.js';
+import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
 import type { ElectionEntry } from '#simulator/cluster/election/election-transcript.js';
 import { type ElectionServer, SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 import type { ElectionScenario } from '#simulator/player/election-scenarios.js';
-import { CutOffs } from '#simulator/player/partition-tracker.js';
-import { chooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
+import { PartitionTracker } from '#simulator/player/partition-tracker.js';
+import { createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
 /** What can be done to the servers of any ensemble. */
 export type ServerAction =
@@ -31,48 +31,48 @@ export interface ServerFrame {
   readonly id: number;
   readonly state: PeerState | 'down';
   /** `votes 5`, `follows 5`, `leads`, `down`. */
-  readonly doing: string;
+  readonly status: string;
   /** The number of its round; null when it is down. */
   readonly round: number | null;
   /** `epoch 1, zxid 0x100000005` */
   readonly log: string;
   /** In step with a leader, or with a quorum of followers. */
   readonly isEstablished: boolean;
-  readonly isCutOff: boolean;
+  readonly isPartitioned: boolean;
   /** While it looks: what it counts, as `[server, leader]`, itself included. */
-  readonly counted: readonly (readonly [number, number])[];
+  readonly receivedVotes: readonly (readonly [number, number])[];
 }
 
 const MAX_FRAMES = 900;
 /** When all are under one leader, so much more is shown … */
 const TAIL_MS = 50;
 /** … and when they can't be, so much after the last thing that was done to them. */
-const PATIENCE_MS = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 /** What the acts of the scenario do is seen a moment before. */
-const BEFORE_ACT_MS = 1;
+const ACTION_MARGIN_MS = 1;
 
 export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, ElectionAction> {
   readonly zoo: SimulatedElection;
   private readonly scenario: ElectionScenario;
-  private readonly cutOffs: CutOffs;
-  private transcribed = 0;
-  private touchedMs = 0;
+  private readonly partitions: PartitionTracker;
+  private transcriptCursor = 0;
+  private lastActionMs = 0;
   private waitsUntilMs = 0;
 
   /** Runs it. @returns the whole run */
   static async of(scenario: ElectionScenario, options: RunOptions<ElectionAction>): Promise<ElectionRun> {
     const run = new ElectionRun(scenario, options);
-    await run.toEnd();
+    await run.runToEnd();
     return run;
   }
 
   private constructor(scenario: ElectionScenario, options: RunOptions<ElectionAction>) {
     super(options, MAX_FRAMES);
     this.scenario = scenario;
-    this.zoo = new SimulatedElection({ seed: options.seed, ...scenario.plan(chooser(scenario, options)) });
-    this.cutOffs = new CutOffs([...this.zoo.servers.values()].map(({ name }) => name));
-    this.zoo.simulation.onEvent(() => this.note());
-    for (const { atMs, act } of scenario.acts ?? []) this.zoo.simulation.schedule(atMs, () => act(this.zoo));
+    this.zoo = new SimulatedElection({ seed: options.seed, ...scenario.plan(createChooser(scenario, options)) });
+    this.partitions = new PartitionTracker([...this.zoo.servers.values()].map(({ name }) => name));
+    this.zoo.simulation.onEvent(() => this.collectEntries());
+    for (const { atMs, act } of scenario.actions ?? []) this.zoo.simulation.schedule(atMs, () => act(this.zoo));
   }
 
   /** Who leads in the end. */
@@ -88,37 +88,39 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
 
   // ------------------------------------------------------------------------------------------ running
 
-  protected async runToNews(): Promise<boolean> {
+  protected async runUntilDirty(): Promise<boolean> {
     const { simulation } = this.zoo;
-    for (let isTail = false; !this.hasNews && !isTail; ) {
+    for (let isTail = false; !this.isDirty && !isTail; ) {
       isTail = this.isSettled();
-      const untilMs = isTail ? Math.max(simulation.nowMs + TAIL_MS, this.quietFromMs) : this.giveUpMs;
-      await simulation.run({ until: () => this.hasNews || this.isSettled() !== isTail, untilMs });
+      const untilMs = isTail ? Math.max(simulation.nowMs + TAIL_MS, this.quietFromMs) : this.deadlineMs;
+      await simulation.run({ until: () => this.isDirty || this.isSettled() !== isTail, untilMs });
       // Either it is over, or it has become quiet, or that was too early.
       if (isTail) isTail = this.isSettled();
       else if (!this.isSettled()) break;
     }
-    return this.hasNews;
+    return this.isDirty;
   }
 
   private get quietFromMs(): number {
-    const acts = this.scenario.acts ?? [];
-    return Math.max(this.waitsUntilMs, ...acts.map(({ atMs }) => atMs + BEFORE_ACT_MS));
+    const actions = this.scenario.actions ?? [];
+    return Math.max(this.waitsUntilMs, ...actions.map(({ atMs }) => atMs + ACTION_MARGIN_MS));
   }
 
-  private get giveUpMs(): number {
-    return Math.max(this.touchedMs, this.quietFromMs) + PATIENCE_MS;
+  private get deadlineMs(): number {
+    return Math.max(this.lastActionMs, this.quietFromMs) + IDLE_TIMEOUT_MS;
   }
 
   /** All that run and can be reached are under one of them. */
   private isSettled(): boolean {
     const servers = [...this.zoo.servers.values()];
-    const away = servers.filter((server) => !server.isRunning || this.cutOffs.has(server.name));
+    const unavailable = servers.filter((server) => !server.isRunning || this.partitions.has(server.name));
     const { leader } = this.zoo;
-    return leader !== null && !away.includes(leader) && this.zoo.isSettled(away.map(({ id }) => Number(id)));
+    return (
+      leader !== null && !unavailable.includes(leader) && this.zoo.isSettled(unavailable.map(({ id }) => Number(id)))
+    );
   }
 
-  protected frame(): ElectionFrame {
+  protected captureFrame(): ElectionFrame {
     const { simulation, servers } = this.zoo;
     return {
       atMs: simulation.nowMs,
@@ -133,21 +135,21 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
     return {
       id: Number(server.id),
       state,
-      doing: vote === null ? 'down' : doingText(vote),
+      status: vote === null ? 'down' : formatVoteState(vote),
       round: vote === null ? null : Number(vote.electionEpoch),
       log: `epoch ${candidate.peerEpoch}, zxid 0x${hex(candidate.zxid)}`,
       isEstablished,
-      isCutOff: this.cutOffs.has(server.name),
-      counted: [...votes].map(([sender, said]) => [Number(sender), Number(said.leader)] as const),
+      isPartitioned: this.partitions.has(server.name),
+      receivedVotes: [...votes].map(([sender, peerVote]) => [Number(sender), Number(peerVote.leader)] as const),
     };
   }
 
   // ----------------------------------------------------------------------------------- what readers do
 
-  protected act(action: ElectionAction): void {
+  protected performAction(action: ElectionAction): void {
     const { zoo } = this;
     const { simulation } = zoo;
-    this.touchedMs = simulation.nowMs;
+    this.lastActionMs = simulation.nowMs;
     if (action.kind === 'wait') {
       this.waitsUntilMs = simulation.nowMs + action.durationMs;
     } else if (action.kind === 'heal all') {
@@ -156,7 +158,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
       const server = zoo.server(action.server);
       if (action.kind === 'kill') server.crash();
       else if (action.kind === 'start') server.start();
-      else if (action.kind === 'vote anew') server.look('it is told to');
+      else if (action.kind === 'vote anew') server.restartElection('it is told to');
       else if (action.kind === 'cut off') simulation.network.isolate(server.name);
       else simulation.network.heal(server.name);
     }
@@ -164,19 +166,19 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
 
   // --------------------------------------------------------------------------------------- observing
 
-  private note(): void {
+  private collectEntries(): void {
     const { entries } = this.zoo.transcript;
-    for (; this.transcribed < entries.length; this.transcribed++) {
-      const entry = entries[this.transcribed] as ElectionEntry;
+    for (; this.transcriptCursor < entries.length; this.transcriptCursor++) {
+      const entry = entries[this.transcriptCursor] as ElectionEntry;
       const isLink = entry.kind === 'partition' || entry.kind === 'heal';
-      const news = isLink ? this.cutOffs.note(entry) : isLeftOut(entry) ? [] : [entry];
-      for (const each of news) this.add(each);
+      const newEntries = isLink ? this.partitions.record(entry) : isHidden(entry) ? [] : [entry];
+      for (const newEntry of newEntries) this.add(newEntry);
     }
   }
 }
 
 /** Introductions, and what becomes of single connections: an election is what is said on them. */
-function isLeftOut(entry: ElectionEntry): boolean {
+function isHidden(entry: ElectionEntry): boolean {
   if (entry.kind === 'message') return entry.vote === null;
   return entry.kind === 'refused' || entry.kind === 'break' || entry.kind === 'restart' || entry.kind === 'log';
 }

@@ -5,12 +5,12 @@ import type { SimulatedElection } from '#simulator/cluster/election/simulated-el
 export interface ElectionScenario {
   readonly title: string;
   /** What there is to see, in a sentence or two. */
-  readonly about: string;
+  readonly description: string;
   /** What the reader may choose, by name; the first value is the default. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
   readonly plan: (choice: (name: string) => string) => Pick<ElectionPlan, 'servers' | 'network'>;
   /** What happens whatever the reader does, in the order of time. */
-  readonly acts?: readonly { readonly atMs: number; readonly act: (zoo: SimulatedElection) => void }[];
+  readonly actions?: readonly { readonly atMs: number; readonly act: (zoo: SimulatedElection) => void }[];
 }
 
 const LOGS: Readonly<Record<string, (id: number) => Pick<PlannedServer, 'epoch' | 'transactions'>>> = {
@@ -27,30 +27,33 @@ const STARTS: Readonly<Record<string, (id: number) => number>> = {
 
 const NETWORKS = ['calm', 'ordinary', 'rough'] as const;
 
-function voters(count: number, of: (id: number) => Partial<PlannedServer>): PlannedServer[] {
+function createVoters(count: number, overridesFor: (id: number) => Partial<PlannedServer>): PlannedServer[] {
   return Array.from({ length: count }, (_, index) => {
     const id = index + 1;
-    return { id, role: 'participant', epoch: 1, transactions: 5, startMs: 0, pastRounds: 0, ...of(id) };
+    return { id, role: 'participant', epoch: 1, transactions: 5, startMs: 0, pastRounds: 0, ...overridesFor(id) };
   });
 }
 
 export const electionScenarios: Readonly<Record<string, ElectionScenario>> = {
   'five-peers': {
     title: 'Five servers elect a leader',
-    about:
+    description:
       'They start, tell each other whom they want, and change their minds. Then it is your turn: kill servers, cut them off, heal the network, let them vote anew.',
     choices: { logs: Object.keys(LOGS), start: Object.keys(STARTS), network: NETWORKS },
     plan: (choice) => ({
-      servers: voters(5, (id) => ({ ...LOGS[choice('logs')]?.(id), startMs: STARTS[choice('start')]?.(id) ?? 0 })),
+      servers: createVoters(5, (id) => ({
+        ...LOGS[choice('logs')]?.(id),
+        startMs: STARTS[choice('start')]?.(id) ?? 0,
+      })),
       network: NETWORKS.find((name) => name === choice('network')) ?? 'calm',
     }),
   },
   'leader-cut-off': {
     title: 'The leader is cut off',
-    about:
+    description:
       'Three servers have a leader. At 3000 ms nobody hears it any more, and it hears nobody. At 14 000 ms the network is healed.',
-    plan: () => ({ servers: voters(3, () => ({})), network: 'calm' }),
-    acts: [
+    plan: () => ({ servers: createVoters(3, () => ({})), network: 'calm' }),
+    actions: [
       {
         atMs: 3000,
         act: ({ leader, simulation }) => {

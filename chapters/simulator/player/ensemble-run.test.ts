@@ -1,10 +1,10 @@
 /** What pages show of ensembles, and what a reader can do to them. */
 import { describe, expect, test } from 'vitest';
 import { threeServers } from '#08-cluster-startup/scenarios/three-servers.js';
-import { historiesMeet } from '#16-leader-follower-sync/scenarios/divergent-history.js';
-import { readFromAFollower } from '#18-follower/scenarios/follower-read.js';
-import { withoutAVote } from '#19-observer/scenarios/observer-read.js';
-import { whoHasToAgree } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
+import { divergentHistory } from '#16-leader-follower-sync/scenarios/divergent-history.js';
+import { followerRead } from '#18-follower/scenarios/follower-read.js';
+import { observerRead } from '#19-observer/scenarios/observer-read.js';
+import { quorumVersusUnanimity } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
 import { type EnsembleAction, EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { ensembleScenarios } from '#simulator/player/ensemble-scenarios.js';
 import type { RunOptions } from '#simulator/player/stepped-run.js';
@@ -14,13 +14,13 @@ async function runThree(...actions: readonly EnsembleAction[]): Promise<Ensemble
   let options: RunOptions<EnsembleAction> = { seed: 7 };
   let run = await EnsembleRun.of(threeServers, options);
   for (const action of actions) {
-    options = { ...options, doings: [...(options.doings ?? []), { afterFrame: run.frames.length - 1, action }] };
+    options = { ...options, actions: [...(options.actions ?? []), { afterFrame: run.frames.length - 1, action }] };
     run = await EnsembleRun.of(threeServers, options);
   }
   return run;
 }
 
-const doing = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.doing) ?? [];
+const doing = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.status) ?? [];
 const nodes = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.nodes.join(', ')) ?? [];
 const saidBy = (run: EnsembleRun, name: string): string[] =>
   run.entries.flatMap((entry) => (entry.kind === 'program' && entry.machine === name ? [entry.text] : []));
@@ -71,10 +71,10 @@ describe('three servers', () => {
 
   test('lose one that is cut off, and have it again when the network is healed', async () => {
     const cut = await runThree({ kind: 'cut off', server: 1 }, { kind: 'wait', durationMs: 10_000 });
-    expect(cut.frames.at(-1)?.servers[0]).toMatchObject({ isCutOff: true, isServing: false });
+    expect(cut.frames.at(-1)?.servers[0]).toMatchObject({ isPartitioned: true, isServing: false });
     for (const heal of [{ kind: 'heal', server: 1 }, { kind: 'heal all' }] as const) {
       const healed = await runThree({ kind: 'cut off', server: 1 }, { kind: 'wait', durationMs: 10_000 }, heal);
-      expect(healed.frames.at(-1)?.servers[0]).toMatchObject({ isCutOff: false, isServing: true });
+      expect(healed.frames.at(-1)?.servers[0]).toMatchObject({ isPartitioned: false, isServing: true });
     }
   });
 
@@ -93,13 +93,13 @@ describe('three servers', () => {
 test('what a server that comes back is sent depends on both histories', async () => {
   const sent = async (before: string, meanwhile: string): Promise<string | undefined> => {
     const choices = { 'before, zoo3': before, 'meanwhile, the others': meanwhile };
-    const { entries, frames } = await EnsembleRun.of(historiesMeet, { seed: 7, choices });
+    const { entries, frames } = await EnsembleRun.of(divergentHistory, { seed: 7, choices });
     expect(new Set(frames.at(-1)?.servers.map((server) => server.nodes[0])).size).toBe(1);
     const packets = entries.flatMap((entry) => (entry.kind === 'quorum' && entry.to === 'zoo3' ? [entry.text] : []));
     return packets.findLast((text) => /^(DIFF|TRUNC|SNAP)/.test(text))?.split(' ')[0];
   };
-  const [alone = '', nothing = ''] = historiesMeet.choices?.['before, zoo3'] ?? [];
-  const [quiet = '', busy = ''] = historiesMeet.choices?.['meanwhile, the others'] ?? [];
+  const [alone = '', nothing = ''] = divergentHistory.choices?.['before, zoo3'] ?? [];
+  const [quiet = '', busy = ''] = divergentHistory.choices?.['meanwhile, the others'] ?? [];
   expect(await sent(alone, quiet)).toBe('TRUNC');
   expect(await sent(alone, busy)).toBe('SNAP');
   expect(await sent(nothing, quiet)).toBe('DIFF');
@@ -108,14 +108,14 @@ test('what a server that comes back is sent depends on both histories', async ()
 
 test('a follower that hears nothing of its leader tells the past, and sync does not let it', async () => {
   const outcome = async (w2: string): Promise<string | null> =>
-    (await EnsembleRun.of(readFromAFollower, { seed: 7, choices: { w2, zoo1: 'hears nothing of it' } })).outcome;
+    (await EnsembleRun.of(followerRead, { seed: 7, choices: { w2, zoo1: 'hears nothing of it' } })).outcome;
   expect(await outcome('reads 1 ms later')).toBe('w2 reads batch=7');
   expect(await outcome('calls sync, and reads')).not.toContain('batch=7');
 });
 
 test('one dead server stops a write only when all have to agree', async () => {
   const outcome = async (agree: string): Promise<string | null> =>
-    (await EnsembleRun.of(whoHasToAgree, { seed: 7, choices: { agree, zoo2: 'is dead' } })).outcome;
+    (await EnsembleRun.of(quorumVersusUnanimity, { seed: 7, choices: { agree, zoo2: 'is dead' } })).outcome;
   expect(await outcome('a quorum has to')).toBe('done within a second');
   expect(await outcome('all three have to')).toBe('not done after 20 s');
 });
@@ -127,5 +127,5 @@ test.each([
   ['zoo4', 'w1 has written, w2 has no server'],
 ])('an observer beside three servers, when the power fails at %s: %s', async (lost, outcome) => {
   const choices = { 'the power fails at': lost };
-  expect((await EnsembleRun.of(withoutAVote, { seed: 7, choices })).outcome).toBe(outcome);
+  expect((await EnsembleRun.of(observerRead, { seed: 7, choices })).outcome).toBe(outcome);
 });

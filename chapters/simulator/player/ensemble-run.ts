@@ -1,7 +1,7 @@
 /** Runs a scenario of an ensemble and its clients, step by step, to its end. */
 
 import type { PeerState } from '#14-leader-election/vote.js';
-import { doingText } from '#15-fast-leader-election/vote-format.js';
+import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { type QuorumEntry, QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import {
@@ -13,14 +13,14 @@ import {
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { isPing, type PacketEntry, Transcript, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import type { ServerAction } from '#simulator/player/election-run.js';
-import type { EnsembleScenario, EnsembleStage } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
 import { type Operation, parseOperation } from '#simulator/player/operation-parser.js';
-import { CutOffs } from '#simulator/player/partition-tracker.js';
+import { PartitionTracker } from '#simulator/player/partition-tracker.js';
 import type { NoteEntry } from '#simulator/player/scenario-run.js';
-import { PlayedRun } from '#simulator/player/scripted-run.js';
-import { lastOnDisk, nodesOf } from '#simulator/player/server-summary.js';
-import { withShortNames } from '#simulator/player/short-names.js';
-import { chooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { ScriptedRun } from '#simulator/player/scripted-run.js';
+import { formatLastOnDisk, formatNodes } from '#simulator/player/server-summary.js';
+import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
+import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export type EnsembleAction =
@@ -52,48 +52,48 @@ export interface MemberFrame {
   readonly id: number;
   readonly state: PeerState | 'down';
   /** `leads`, `follows 3`, `looks for a leader`, `down`. */
-  readonly doing: string;
+  readonly status: string;
   /** It has clients, or would take them. */
   readonly isServing: boolean;
-  readonly isCutOff: boolean;
+  readonly isPartitioned: boolean;
   /** The last transaction in its log that a power cut would leave there: `0x100000003 setData /payout`. */
   readonly onDisk: string;
   /** What its clients can read: `/payout batch=7`. None when it serves nobody. */
   readonly nodes: readonly string[];
 }
 
-const LIMITS = { maxFrames: 900, patienceMs: 30_000 };
+const LIMITS = { maxFrames: 900, idleTimeoutMs: 30_000 };
 const DEFAULT_TAIL_MS = 20;
 /** All are in step by then, and quiet. */
-const BEGINS_MS = 3000;
-const DATA_FOLDER = '/data/version-2';
+const WARMUP_MS = 3000;
+const DATA_DIR = '/data/version-2';
 
-export class EnsembleRun extends PlayedRun<EnsembleEntry, EnsembleFrame, EnsembleAction> {
+export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, EnsembleAction> {
   readonly zoo: SimulatedEnsemble;
   private readonly scenario: EnsembleScenario;
-  private readonly stage: EnsembleStage;
+  private readonly context: EnsembleScenarioContext;
   private readonly clients = new Map<string, ZooKeeper>();
-  private readonly conversations: Transcript;
-  private readonly quorum: QuorumTranscript;
-  private readonly cutOffs: CutOffs;
+  private readonly clientTranscript: Transcript;
+  private readonly quorumTranscript: QuorumTranscript;
+  private readonly partitions: PartitionTracker;
   private readonly onDisk = new Map<SimulatedMember, string>();
-  private readonly lastTold = new Map<SimulatedMember, string>();
-  private readonly whenAgreed: (() => void)[] = [];
-  private told = 0;
-  private quorumTold = 0;
-  private beginsMs = 0;
+  private readonly lastStatus = new Map<SimulatedMember, string>();
+  private readonly agreementWaiters: (() => void)[] = [];
+  private clientCursor = 0;
+  private quorumCursor = 0;
+  private startMs = 0;
 
   /** Runs it. @returns the whole run, told from the beginning of the play */
   static async of(scenario: EnsembleScenario, options: RunOptions<EnsembleAction>): Promise<EnsembleRun> {
     const run = new EnsembleRun(scenario, options);
     await run.prepare();
-    await run.playToEnd(scenario.play(run.stage));
-    run.tellFromBeginning();
+    await run.runScript(scenario.run(run.context));
+    run.rebaseTimestamps();
     return run;
   }
 
   private constructor(scenario: EnsembleScenario, options: RunOptions<EnsembleAction>) {
-    const choice = chooser(scenario, options);
+    const choice = createChooser(scenario, options);
     const zoo = new SimulatedEnsemble({
       seed: options.seed,
       participants: scenario.servers ?? 3,
@@ -104,24 +104,24 @@ export class EnsembleRun extends PlayedRun<EnsembleEntry, EnsembleFrame, Ensembl
     super(simulation, options, { ...LIMITS, tailMs: scenario.tailMs ?? DEFAULT_TAIL_MS });
     this.scenario = scenario;
     this.zoo = zoo;
-    this.conversations = new Transcript(simulation, CLIENT_PORT);
-    this.quorum = new QuorumTranscript(simulation, QUORUM_PORT);
-    this.cutOffs = new CutOffs(members.map(({ machine }) => machine.name));
-    this.stage = {
+    this.clientTranscript = new Transcript(simulation, CLIENT_PORT);
+    this.quorumTranscript = new QuorumTranscript(simulation, QUORUM_PORT);
+    this.partitions = new PartitionTracker(members.map(({ machine }) => machine.name));
+    this.context = {
       zoo,
       choice,
       client: (name) => this.client(name),
       wait: (durationMs) => this.wait(durationMs),
-      agreed: () => this.agreed(),
-      packets: () => this.conversations.entries.filter(isSaid),
-      say: (machine, text) => this.tell('program', machine, text),
+      untilAgreed: () => this.untilAgreed(),
+      packets: () => this.clientTranscript.entries.filter(isVisiblePacket),
+      narrate: (machine, text) => this.addNote('program', machine, text),
     };
   }
 
   /** Everything as text, the same for the same seed and doings. */
   text(): string {
     return this.entries
-      .map((entry) => `${entry.atMs.toFixed(3)} ${whoOf(entry)} ${withShortNames(entry.text)}\n`)
+      .map((entry) => `${entry.atMs.toFixed(3)} ${formatSource(entry)} ${abbreviateProtectedNames(entry.text)}\n`)
       .join('');
   }
 
@@ -132,88 +132,88 @@ export class EnsembleRun extends PlayedRun<EnsembleEntry, EnsembleFrame, Ensembl
     const { simulation } = zoo;
     const options = scenario.sessionTimeoutMs === undefined ? {} : { sessionTimeoutMs: scenario.sessionTimeoutMs };
     await zoo.settle(zoo.startAll());
-    await simulation.runFor(BEGINS_MS - simulation.nowMs);
+    await simulation.runFor(WARMUP_MS - simulation.nowMs);
     for (const [name, to] of Object.entries(scenario.clients)) {
       this.clients.set(name, await zoo.settle(zoo.connect(name, { to, ...options })));
     }
     const [first] = this.clients.values();
     if (first) await zoo.settle(first.create('/payout', 'batch=7'));
     await simulation.runFor(100);
-    this.beginsMs = simulation.nowMs;
-    this.told = this.conversations.entries.length;
-    this.quorumTold = this.quorum.entries.length;
+    this.startMs = simulation.nowMs;
+    this.clientCursor = this.clientTranscript.entries.length;
+    this.quorumCursor = this.quorumTranscript.entries.length;
     for (const member of zoo.members) {
-      this.onDisk.set(member, lastOnDisk(member.machine.disk, DATA_FOLDER));
-      this.lastTold.set(member, toldOf(member));
+      this.onDisk.set(member, formatLastOnDisk(member.machine.disk, DATA_DIR));
+      this.lastStatus.set(member, formatStatus(member));
     }
-    simulation.onEvent((event) => this.note(event));
+    simulation.onEvent((event) => this.onEvent(event));
   }
 
-  private tellFromBeginning(): void {
-    const { beginsMs } = this;
+  private rebaseTimestamps(): void {
+    const { startMs } = this;
     const entries = this.entries as EnsembleEntry[];
     for (const [index, entry] of entries.entries()) {
-      const atMs = entry.atMs - beginsMs;
+      const atMs = entry.atMs - startMs;
       if (!('arrivedMs' in entry)) entries[index] = { ...entry, atMs };
-      else entries[index] = { ...entry, atMs, arrivedMs: entry.arrivedMs === null ? null : entry.arrivedMs - beginsMs };
+      else entries[index] = { ...entry, atMs, arrivedMs: entry.arrivedMs === null ? null : entry.arrivedMs - startMs };
     }
   }
 
   // --------------------------------------------------------------------------------------- what is shown
 
-  protected frame(): EnsembleFrame {
+  protected captureFrame(): EnsembleFrame {
     return {
-      atMs: this.simulation.nowMs - this.beginsMs,
+      atMs: this.simulation.nowMs - this.startMs,
       entryCount: this.entries.length,
       servers: this.zoo.members.map((member) => ({
         id: Number(member.id),
         state: member.state,
-        doing: doingOf(member),
+        status: formatRole(member),
         isServing: isServing(member),
-        isCutOff: this.cutOffs.has(member.machine.name),
+        isPartitioned: this.partitions.has(member.machine.name),
         onDisk: this.onDisk.get(member) ?? '',
-        nodes: isServing(member) && member.peer ? nodesOf(member.peer.database.tree) : [],
+        nodes: isServing(member) && member.peer ? formatNodes(member.peer.database.tree) : [],
       })),
     };
   }
 
-  private note(event: SimulationEvent): void {
-    for (const entry of this.conversations.entries.slice(this.told)) {
-      this.told++;
+  private onEvent(event: SimulationEvent): void {
+    for (const entry of this.clientTranscript.entries.slice(this.clientCursor)) {
+      this.clientCursor++;
       if (entry.kind === 'partition' || entry.kind === 'heal')
-        for (const news of this.cutOffs.note(entry)) this.add(news);
-      else if (!isLeftOut(entry)) this.add(entry);
+        for (const change of this.partitions.record(entry)) this.add(change);
+      else if (!isHidden(entry)) this.add(entry);
     }
-    for (const entry of this.quorum.entries.slice(this.quorumTold)) {
-      this.quorumTold++;
+    for (const entry of this.quorumTranscript.entries.slice(this.quorumCursor)) {
+      this.quorumCursor++;
       if (entry.type !== PacketType.ping) this.add(entry);
     }
-    if ('machine' in event) this.noteDisk(event);
-    for (const member of this.zoo.members) this.noteDoing(member);
-    this.lookWhetherAgreed();
+    if ('machine' in event) this.recordDiskState(event);
+    for (const member of this.zoo.members) this.recordStatus(member);
+    this.checkAgreement();
   }
 
   /** What it has changes when a log was synced, when a snapshot gets its name, and when the power fails. */
-  private noteDisk(event: SimulationEvent & { readonly machine: string }): void {
+  private recordDiskState(event: SimulationEvent & { readonly machine: string }): void {
     const isSynced = event.kind === 'sync' && event.error === null && event.path.includes('/log.');
     const isWritten = isSynced || event.kind === 'rename';
     if (!isWritten && event.kind !== 'crash') return;
     const member = this.zoo.members.find(({ machine }) => machine.name === event.machine);
     if (member === undefined) return;
-    const last = lastOnDisk(member.machine.disk, DATA_FOLDER);
-    if (isWritten && last !== this.onDisk.get(member)) this.tell('disk', event.machine, `has ${last} on disk`);
+    const last = formatLastOnDisk(member.machine.disk, DATA_DIR);
+    if (isWritten && last !== this.onDisk.get(member)) this.addNote('disk', event.machine, `has ${last} on disk`);
     this.onDisk.set(member, last);
   }
 
-  private noteDoing(member: SimulatedMember): void {
-    const doing = toldOf(member);
-    if (doing === this.lastTold.get(member)) return;
-    this.lastTold.set(member, doing);
+  private recordStatus(member: SimulatedMember): void {
+    const status = formatStatus(member);
+    if (status === this.lastStatus.get(member)) return;
+    this.lastStatus.set(member, status);
     // That it is down was told by what brought it down.
-    if (member.peer !== null) this.tell('role', member.machine.name, doing);
+    if (member.peer !== null) this.addNote('role', member.machine.name, status);
   }
 
-  private tell(kind: (NoteEntry | RoleEntry)['kind'], machine: string, text: string): void {
+  private addNote(kind: (NoteEntry | RoleEntry)['kind'], machine: string, text: string): void {
     this.add({ kind, atMs: this.simulation.nowMs, machine, text });
   }
 
@@ -225,65 +225,65 @@ export class EnsembleRun extends PlayedRun<EnsembleEntry, EnsembleFrame, Ensembl
     return client;
   }
 
-  private agreed(): Promise<void> {
+  private untilAgreed(): Promise<void> {
     return new Promise((resolve) => {
-      this.whenAgreed.push(resolve);
-      this.lookWhetherAgreed();
+      this.agreementWaiters.push(resolve);
+      this.checkAgreement();
     });
   }
 
   /** All that run and can be reached are under one leader, and serve; and they are a quorum. */
-  private lookWhetherAgreed(): void {
-    if (this.whenAgreed.length === 0) return;
-    const { zoo, cutOffs } = this;
-    const members = zoo.members.filter(({ peer, machine }) => peer !== null && !cutOffs.has(machine.name));
+  private checkAgreement(): void {
+    if (this.agreementWaiters.length === 0) return;
+    const { zoo, partitions } = this;
+    const members = zoo.members.filter(({ peer, machine }) => peer !== null && !partitions.has(machine.name));
     if (!zoo.verifier.containsQuorum(new Set(members.map(({ id }) => id)))) return;
     if (!members.every(isServing) || !zoo.isAgreed(members)) return;
-    for (const resolve of this.whenAgreed.splice(0)) resolve();
+    for (const resolve of this.agreementWaiters.splice(0)) resolve();
   }
 
-  protected act(action: EnsembleAction): void {
-    this.doesSomethingIn();
-    if (action.kind === 'wait') this.finish(this.wait(action.durationMs));
-    else if (action.kind === 'operation') this.operate(action.client, parseOperation(action.line));
+  protected performAction(action: EnsembleAction): void {
+    this.extendDeadline();
+    if (action.kind === 'wait') this.track(this.wait(action.durationMs));
+    else if (action.kind === 'operation') this.runOperation(action.client, parseOperation(action.line));
     else if (action.kind === 'heal all') this.simulation.network.heal();
-    else this.actOn(this.zoo.member(action.server), action);
+    else this.applyServerAction(this.zoo.member(action.server), action);
   }
 
-  private actOn(member: SimulatedMember, action: EnsembleAction & { readonly server: number }): void {
+  private applyServerAction(member: SimulatedMember, action: EnsembleAction & { readonly server: number }): void {
     const { network } = this.simulation;
     if (action.kind === 'kill') member.crash();
-    else if (action.kind === 'start') this.finish(member.start());
+    else if (action.kind === 'start') this.track(member.start());
     else if (action.kind === 'freeze') member.machine.freeze(action.forMs);
     else if (action.kind === 'cut off') network.isolate(member.machine.name);
     else network.heal(member.machine.name);
-    this.finish(this.agreed());
+    this.track(this.untilAgreed());
   }
 
-  private operate(name: string, operation: Operation): void {
-    const say = (text: string): void => this.tell('program', name, text);
-    const failed = (error: unknown): void => say(error instanceof Error ? error.message : String(error));
-    this.finish(operation(this.client(name), say).then(say, failed));
+  private runOperation(name: string, operation: Operation): void {
+    const narrate = (text: string): void => this.addNote('program', name, text);
+    const onError = (error: unknown): void => narrate(error instanceof Error ? error.message : String(error));
+    this.track(operation(this.client(name), narrate).then(narrate, onError));
   }
 }
 
 const isServing = ({ peer }: SimulatedMember): boolean => !!peer?.currentVote && peer.report.isServing;
 
-function doingOf({ peer }: SimulatedMember): string {
+function formatRole({ peer }: SimulatedMember): string {
   if (peer === null) return 'down';
-  return peer.currentVote === null ? 'looks for a leader' : doingText(peer.currentVote);
+  return peer.currentVote === null ? 'looks for a leader' : formatVoteState(peer.currentVote);
 }
 
-const toldOf = (member: SimulatedMember): string =>
-  isServing(member) ? `${doingOf(member)}, and serves` : doingOf(member);
+const formatStatus = (member: SimulatedMember): string =>
+  isServing(member) ? `${formatRole(member)}, and serves` : formatRole(member);
 
 /** What a client says to show that it lives, ordinary log lines, and connections that find nobody. */
-function isLeftOut(entry: TranscriptEntry): boolean {
+function isHidden(entry: TranscriptEntry): boolean {
   return isPing(entry) || entry.kind === 'log' || entry.kind === 'refused' || entry.kind === 'break';
 }
 
-const isSaid = (entry: TranscriptEntry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry);
+const isVisiblePacket = (entry: TranscriptEntry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry);
 
-function whoOf(entry: EnsembleEntry): string {
+function formatSource(entry: EnsembleEntry): string {
   return 'arrivedMs' in entry ? `${entry.from} -> ${entry.to}` : entry.machine;
 }

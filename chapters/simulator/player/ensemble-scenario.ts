@@ -8,7 +8,7 @@ import type { Choice } from '#simulator/player/scenario.js';
 export interface EnsembleScenario {
   readonly title: string;
   /** What there is to see, in a sentence or two. */
-  readonly about: string;
+  readonly description: string;
   /** To which server each client is connected, in the order in which a figure shows them. */
   readonly clients: Readonly<Record<string, number>>;
   /** Default: as long as a client asks for when it is not told. */
@@ -24,11 +24,11 @@ export interface EnsembleScenario {
   /** So much time is shown after the play is over. Default: 20 ms. */
   readonly tailMs?: number;
   /** @returns how it went, in a few words, so that runs with different seeds can be counted */
-  readonly play: (stage: EnsembleStage) => Promise<string>;
+  readonly run: (stage: EnsembleScenarioContext) => Promise<string>;
 }
 
 /** What a play is handed. Everything it waits for happens in simulated time. */
-export interface EnsembleStage {
+export interface EnsembleScenarioContext {
   readonly zoo: SimulatedEnsemble;
   readonly choice: Choice;
   /** A client that was connected when the play began. */
@@ -36,9 +36,9 @@ export interface EnsembleStage {
   /** Lets time pass. */
   wait(durationMs: number): Promise<void>;
   /** Waits until all servers that run are under one leader, and serve. */
-  agreed(): Promise<void>;
+  untilAgreed(): Promise<void>;
   /** What clients and servers have said to each other so far, signs of life left out. */
   packets(): readonly PacketEntry[];
   /** Shows what a program thinks or does. */
-  say(machine: string, text: string): void;
+  narrate(machine: string, text: string): void;
 }

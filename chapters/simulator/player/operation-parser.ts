@@ -5,9 +5,9 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
 /** Carries the operation out. @returns what came of it, in a line */
-export type Operation = (client: ZooKeeper, heard: (text: string) => void) => Promise<string>;
+export type Operation = (client: ZooKeeper, onEvent: (text: string) => void) => Promise<string>;
 
-class OperationLineError extends Error {
+class OperationSyntaxError extends Error {
   override readonly name = 'OperationLineError';
 }
 
@@ -35,9 +35,9 @@ const commands: Readonly<Record<string, Command>> = {
     words: [1, 1],
     operation:
       (flags, [path = '']) =>
-      async (client, heard) => {
-        const { data, stat } = await client.getData(path, watching(flags, heard));
-        return `${path} holds ${textOf(data)}, version ${stat.version}`;
+      async (client, onEvent) => {
+        const { data, stat } = await client.getData(path, toWatchOptions(flags, onEvent));
+        return `${path} holds ${formatData(data)}, version ${stat.version}`;
       },
   },
   exists: {
@@ -46,8 +46,8 @@ const commands: Readonly<Record<string, Command>> = {
     words: [1, 1],
     operation:
       (flags, [path = '']) =>
-      async (client, heard) =>
-        `there is ${(await client.exists(path, watching(flags, heard))) === null ? 'no' : 'a'} ${path}`,
+      async (client, onEvent) =>
+        `there is ${(await client.exists(path, toWatchOptions(flags, onEvent))) === null ? 'no' : 'a'} ${path}`,
   },
   ls: {
     usage: 'ls [-w] PATH',
@@ -55,8 +55,8 @@ const commands: Readonly<Record<string, Command>> = {
     words: [1, 1],
     operation:
       (flags, [path = '']) =>
-      async (client, heard) => {
-        const { children } = await client.getChildren(path, watching(flags, heard));
+      async (client, onEvent) => {
+        const { children } = await client.getChildren(path, toWatchOptions(flags, onEvent));
         return `below ${path}: ${children.length === 0 ? 'nothing' : children.join(', ')}`;
       },
   },
@@ -67,7 +67,7 @@ const commands: Readonly<Record<string, Command>> = {
     operation:
       (_flags, [path = '', data = '', version = '-1']) =>
       async (client) =>
-        `${path} has version ${(await client.setData(path, data, versionOf(version))).version}`,
+        `${path} has version ${(await client.setData(path, data, parseVersion(version))).version}`,
   },
   delete: {
     usage: 'delete PATH [VERSION]',
@@ -76,7 +76,7 @@ const commands: Readonly<Record<string, Command>> = {
     operation:
       (_flags, [path = '', version = '-1']) =>
       async (client) => {
-        await client.delete(path, versionOf(version));
+        await client.delete(path, parseVersion(version));
         return `${path} is deleted`;
       },
   },
@@ -94,26 +94,27 @@ const commands: Readonly<Record<string, Command>> = {
 /** What can be typed, for a help text. */
 export const operationUsages: readonly string[] = Object.values(commands).map(({ usage }) => usage);
 
-/** @throws {OperationLineError} when nobody can make sense of the line; the message says what could be typed */
+/** @throws {OperationSyntaxError} when nobody can make sense of the line; the message says what could be typed */
 export function parseOperation(line: string): Operation {
-  const [name = '', ...rest] = wordsOf(line);
+  const [name = '', ...rest] = tokenize(line);
   const command = commands[name];
   if (command === undefined) {
-    throw new OperationLineError(`There is no "${name}". Type one of: ${operationUsages.join(' · ')}`);
+    throw new OperationSyntaxError(`There is no "${name}". Type one of: ${operationUsages.join(' · ')}`);
   }
   const flags = new Set<string>();
   while (/^-[a-z]+$/.test(rest[0] ?? '')) for (const flag of (rest.shift() as string).slice(1)) flags.add(flag);
   const unknown = [...flags].find((flag) => !command.flags.includes(flag));
-  const [least, most] = command.words;
-  if (unknown !== undefined || rest.length < least || rest.length > most) {
-    throw new OperationLineError(`It is: ${command.usage}`);
+  const [minArgs, maxArgs] = command.words;
+  if (unknown !== undefined || rest.length < minArgs || rest.length > maxArgs) {
+    throw new OperationSyntaxError(`It is: ${command.usage}`);
   }
-  if (least > 0 && !rest[0]?.startsWith('/')) throw new OperationLineError(`A path begins with /: ${command.usage}`);
+  if (minArgs > 0 && !rest[0]?.startsWith('/'))
+    throw new OperationSyntaxError(`A path begins with /: ${command.usage}`);
   return command.operation(flags, rest);
 }
 
 /** Words are separated by spaces; one in double quotes may hold some. */
-function wordsOf(line: string): string[] {
+function tokenize(line: string): string[] {
   return [...line.matchAll(/"([^"]*)"|(\S+)/g)].map((match) => match[1] ?? match[2] ?? '');
 }
 
@@ -122,16 +123,19 @@ function modeOf(flags: ReadonlySet<string>): CreateMode {
   return flags.has('s') ? CreateMode.persistentSequential : CreateMode.persistent;
 }
 
-function versionOf(text: string): number {
-  if (!/^-?\d+$/.test(text)) throw new OperationLineError(`A version is a number, not "${text}"`);
+function parseVersion(text: string): number {
+  if (!/^-?\d+$/.test(text)) throw new OperationSyntaxError(`A version is a number, not "${text}"`);
   return Number(text);
 }
 
-function watching(flags: ReadonlySet<string>, heard: (text: string) => void): Parameters<ZooKeeper['getData']>[1] {
+function toWatchOptions(
+  flags: ReadonlySet<string>,
+  onEvent: (text: string) => void,
+): Parameters<ZooKeeper['getData']>[1] {
   if (!flags.has('w')) return {};
-  return { watch: ({ type, path }) => heard(type === 'None' ? 'heard of the connection' : `heard ${type} ${path}`) };
+  return { watch: ({ type, path }) => onEvent(type === 'None' ? 'heard of the connection' : `heard ${type} ${path}`) };
 }
 
-function textOf(data: Uint8Array | null): string {
+function formatData(data: Uint8Array | null): string {
   return data === null ? 'null' : JSON.stringify(new TextDecoder().decode(data));
 }

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { PartiesRun, type PartiesScenario } from '#simulator/player/protocol-run.js';
-import { partiesScenarios } from '#simulator/player/protocol-scenarios.js';
+import { ProtocolRun, type ProtocolScenario } from '#simulator/player/protocol-run.js';
+import { protocolScenarios } from '#simulator/player/protocol-scenarios.js';
 
-const ALL_OR_NONE = partiesScenarios['all-or-none'] as PartiesScenario;
+const ALL_OR_NONE = protocolScenarios['all-or-none'] as ProtocolScenario;
 const WAIT = 'some wait, and don’t know for what';
 const SPLIT = 'some have done it, and others have not';
 
 const outcome = async (choices: Readonly<Record<string, string>>): Promise<string> =>
-  (await PartiesRun.of(ALL_OR_NONE, { seed: 1, choices })).outcome;
+  (await ProtocolRun.of(ALL_OR_NONE, { seed: 1, choices })).outcome;
 
 test.each([
   ['two phases', 'never', 'all have done it'],
@@ -28,16 +28,16 @@ test('with the network cut, two phases wait, and three phases split', async () =
 });
 
 test('what a reader does is part of the run', async () => {
-  const before = await PartiesRun.of(ALL_OR_NONE, { seed: 1, choices: { 'w1 dies': 'when it has decided' } });
+  const before = await ProtocolRun.of(ALL_OR_NONE, { seed: 1, choices: { 'w1 dies': 'when it has decided' } });
   const afterFrame = before.frames.length - 1;
-  const doings = [{ afterFrame, action: { kind: 'start', name: 'w1' } }] as const;
-  const after = await PartiesRun.of(ALL_OR_NONE, { seed: 1, choices: { 'w1 dies': 'when it has decided' }, doings });
+  const actions = [{ afterFrame, action: { kind: 'start', name: 'w1' } }] as const;
+  const after = await ProtocolRun.of(ALL_OR_NONE, { seed: 1, choices: { 'w1 dies': 'when it has decided' }, actions });
   expect(after.text().startsWith(before.text())).toBe(true);
   expect([before.outcome, after.outcome]).toEqual([WAIT, 'all have done it']);
 });
 
 test('whoever dies, there is one value', async () => {
-  const doings = [{ afterFrame: 12, action: { kind: 'kill', name: 'zoo3' } }] as const;
-  const run = await PartiesRun.of(partiesScenarios['one-value'] as PartiesScenario, { seed: 2, doings });
+  const actions = [{ afterFrame: 12, action: { kind: 'kill', name: 'zoo3' } }] as const;
+  const run = await ProtocolRun.of(protocolScenarios['one-value'] as ProtocolScenario, { seed: 2, actions });
   expect(run.outcome).toMatch(/^w\d leads$/);
 });

@@ -1,43 +1,43 @@
 /** Runs a small protocol step by step, until everybody knows what to do, or nobody ever will. */
 
-import type { PartyEntry, SimulatedParties } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
-import { chooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
+import type { ProtocolEntry, SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
+import { createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
-export type PartyAction =
+export type ProtocolAction =
   /** Its power is cut, it starts again, it is cut off from all others. */
   | { readonly kind: 'kill' | 'start' | 'cut off'; readonly name: string }
   | { readonly kind: 'heal all' }
   | { readonly kind: 'wait'; readonly durationMs: number };
 
-export interface PartyFrame {
+export interface ProtocolFrame {
   readonly atMs: number;
   /** So many entries have happened. */
   readonly entryCount: number;
-  readonly parties: readonly {
+  readonly nodes: readonly {
     readonly name: string;
-    readonly doing: string;
+    readonly status: string;
     readonly isRunning: boolean;
-    readonly isCutOff: boolean;
+    readonly isPartitioned: boolean;
   }[];
 }
 
 /** A play of a small protocol. */
-export interface PartiesScenario {
+export interface ProtocolScenario {
   readonly title: string;
   /** What there is to see, in a sentence or two. */
-  readonly about: string;
+  readonly description: string;
   /** What the reader may choose, by name; the first value is the default. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
-  readonly play: (choice: (name: string) => string, seed: number) => PartiesPlay;
+  readonly run: (choice: (name: string) => string, seed: number) => ScenarioInstance;
 }
 
-export interface PartiesPlay {
+export interface ScenarioInstance {
   // What they say to each other is nobody's business here.
-  readonly parties: Omit<SimulatedParties<never>, 'party'> & { party(name: string): { readonly doing: string } | null };
+  readonly nodes: Omit<SimulatedNodes<never>, 'node'> & { node(name: string): { readonly status: string } | null };
   /** Lets it begin. */
-  begin(): Promise<void>;
+  start(): Promise<void>;
   /** Nothing more is to be expected. */
-  isOver(): boolean;
+  isFinished(): boolean;
   /** What has come of it, in a few words. */
   outcome(): string;
 }
@@ -46,69 +46,72 @@ const MAX_FRAMES = 300;
 /** When it is over, so much more is shown … */
 const TAIL_MS = 20;
 /** … and when it never is, so much after the last thing that was done. */
-const PATIENCE_MS = 3000;
+const IDLE_TIMEOUT_MS = 3000;
 
-export class PartiesRun extends SteppedRun<PartyEntry, PartyFrame, PartyAction> {
-  private readonly playing: PartiesPlay;
+export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, ProtocolAction> {
+  private readonly instance: ScenarioInstance;
   private quietFromMs = 0;
 
   /** Runs it. @returns the whole run */
-  static async of(scenario: PartiesScenario, options: RunOptions<PartyAction>): Promise<PartiesRun> {
-    const run = new PartiesRun(scenario, options);
-    run.playing.parties.listen((entry) => run.add(entry));
-    await run.playing.begin();
-    await run.toEnd();
+  static async of(scenario: ProtocolScenario, options: RunOptions<ProtocolAction>): Promise<ProtocolRun> {
+    const run = new ProtocolRun(scenario, options);
+    run.instance.nodes.listen((entry) => run.add(entry));
+    await run.instance.start();
+    await run.runToEnd();
     return run;
   }
 
-  private constructor(scenario: PartiesScenario, options: RunOptions<PartyAction>) {
+  private constructor(scenario: ProtocolScenario, options: RunOptions<ProtocolAction>) {
     super(options, MAX_FRAMES);
-    this.playing = scenario.play(chooser(scenario, options), options.seed);
+    this.instance = scenario.run(createChooser(scenario, options), options.seed);
   }
 
   get outcome(): string {
-    return this.playing.outcome();
+    return this.instance.outcome();
   }
 
   /** Everything as text, the same for the same seed and doings. */
   text(): string {
     return this.entries
       .map((entry) => {
-        const who = entry.kind === 'letter' ? `${entry.from} -> ${entry.to}` : entry.machine;
-        return `${entry.atMs.toFixed(3).padStart(10)} ms  ${who.padEnd(16)}  ${entry.text}\n`;
+        const source = entry.kind === 'letter' ? `${entry.from} -> ${entry.to}` : entry.machine;
+        return `${entry.atMs.toFixed(3).padStart(10)} ms  ${source.padEnd(16)}  ${entry.text}\n`;
       })
       .join('');
   }
 
-  protected async runToNews(): Promise<boolean> {
-    const { parties } = this.playing;
-    const { simulation } = parties;
-    const isOver = this.playing.isOver();
-    const untilMs = Math.max(simulation.nowMs + (isOver ? TAIL_MS : 0), this.quietFromMs + (isOver ? 0 : PATIENCE_MS));
-    await simulation.run({ until: () => this.hasNews, untilMs });
-    return this.hasNews;
+  protected async runUntilDirty(): Promise<boolean> {
+    const { nodes } = this.instance;
+    const { simulation } = nodes;
+    const isFinished = this.instance.isFinished();
+    const untilMs = Math.max(
+      simulation.nowMs + (isFinished ? TAIL_MS : 0),
+      this.quietFromMs + (isFinished ? 0 : IDLE_TIMEOUT_MS),
+    );
+    await simulation.run({ until: () => this.isDirty, untilMs });
+    return this.isDirty;
   }
 
-  protected frame(): PartyFrame {
-    const { parties } = this.playing;
+  protected captureFrame(): ProtocolFrame {
+    const { nodes } = this.instance;
     return {
-      atMs: parties.simulation.nowMs,
+      atMs: nodes.simulation.nowMs,
       entryCount: this.entries.length,
-      parties: parties.names.map((name) => ({
+      nodes: nodes.names.map((name) => ({
         name,
-        doing: parties.party(name)?.doing ?? 'is dead',
-        isRunning: parties.isRunning(name),
-        isCutOff: parties.isCutOff(name),
+        status: nodes.node(name)?.status ?? 'is dead',
+        isRunning: nodes.isRunning(name),
+        isPartitioned: nodes.isPartitioned(name),
       })),
     };
   }
 
-  protected act(action: PartyAction): void {
-    const { parties } = this.playing;
-    this.quietFromMs = parties.simulation.nowMs + (action.kind === 'wait' ? action.durationMs : 0);
-    if (action.kind === 'heal all') parties.heal();
-    else if (action.kind === 'kill') parties.crash(action.name);
-    else if (action.kind === 'start') void parties.restart(action.name);
-    else if (action.kind === 'cut off') parties.cutOff(action.name);
+  protected performAction(action: ProtocolAction): void {
+    const { nodes } = this.instance;
+    this.quietFromMs = nodes.simulation.nowMs + (action.kind === 'wait' ? action.durationMs : 0);
+    if (action.kind === 'heal all') nodes.heal();
+    else if (action.kind === 'kill') nodes.crash(action.name);
+    else if (action.kind === 'start') void nodes.restart(action.name);
+    else if (action.kind === 'cut off') nodes.partition(action.name);
   }
 }

@@ -4,7 +4,7 @@ import type { Scenario } from '#simulator/player/scenario.js';
 import { type RunEntry, ScenarioRun } from '#simulator/player/scenario-run.js';
 import type { Action } from '#simulator/player/server-actions.js';
 import { scenarios } from '#simulator/player/server-scenarios.js';
-import type { Doing } from '#simulator/player/stepped-run.js';
+import type { ScheduledAction } from '#simulator/player/stepped-run.js';
 
 function scenario(name: string): Scenario {
   const found = scenarios[name];
@@ -110,7 +110,7 @@ describe('what the plays show', () => {
     const whole = run.chunks.flatMap(({ packets }) => packets);
     const sent = run.entries.filter(({ kind }) => kind === 'packet').map(({ text }) => text);
     expect([...whole].sort()).toEqual([...sent].sort());
-    expect(run.chunks.some(({ heldBytes }) => heldBytes > 0)).toBe(true);
+    expect(run.chunks.some(({ bufferedBytes }) => bufferedBytes > 0)).toBe(true);
     expect(run.chunks.length).not.toBe(whole.length);
   });
 });
@@ -121,10 +121,10 @@ describe('what a reader does', () => {
   /** One thing after the other, each at the end of the run so far. */
   async function doOneByOne(...actions: Action[]): Promise<ScenarioRun> {
     let run = await ScenarioRun.of(play, { seed: 1 });
-    const doings: Doing<Action>[] = [];
+    const doings: ScheduledAction<Action>[] = [];
     for (const action of actions) {
       doings.push({ afterFrame: run.frames.length - 1, action });
-      run = await ScenarioRun.of(play, { seed: 1, doings });
+      run = await ScenarioRun.of(play, { seed: 1, actions: doings });
     }
     return run;
   }
@@ -172,17 +172,17 @@ describe('what a reader does', () => {
 
   test('a broken connection: what was under way is lost with some redraws, and the client knows nothing', async () => {
     const start = await ScenarioRun.of(play, { seed: 1 });
-    const set: Doing<Action> = {
+    const set: ScheduledAction<Action> = {
       afterFrame: start.frames.length - 1,
       action: { kind: 'operation', client: 'w1', line: 'set /payout x' },
     };
-    const sent = await ScenarioRun.of(play, { seed: 1, doings: [set] });
+    const sent = await ScenarioRun.of(play, { seed: 1, actions: [set] });
     const index = sent.entries.findIndex(({ text }) => text.startsWith('setData'));
     const sentAt = sent.frames.findIndex(({ entryCount }) => entryCount > index);
     const fates = new Set<string>();
     for (let redraws = 0; redraws < 8; redraws++) {
-      const cut: Doing<Action> = { afterFrame: sentAt, action: { kind: 'break', client: 'w1', redraws } };
-      const run = await ScenarioRun.of(play, { seed: 1, doings: [set, cut] });
+      const cut: ScheduledAction<Action> = { afterFrame: sentAt, action: { kind: 'break', client: 'w1', redraws } };
+      const run = await ScenarioRun.of(play, { seed: 1, actions: [set, cut] });
       const message = run.entries[index];
       const arrived = message?.kind === 'packet' && message.arrivedMs !== null;
       const version = run.frames.at(-1)?.nodes.find(({ path }) => path === '/payout')?.stat.version;

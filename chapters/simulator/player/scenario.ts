@@ -10,7 +10,7 @@ import type { NetworkConditions } from '#simulator/world/network/network-conditi
 export interface Scenario {
   readonly title: string;
   /** What there is to see, in a sentence or two. */
-  readonly about: string;
+  readonly description: string;
   /** The clients' machines, in the order in which a figure shows them. */
   readonly clients: readonly string[];
   /** What a figure calls the server. Default: server. */
@@ -28,14 +28,14 @@ export interface Scenario {
   /** So much time is shown after the play is over. Default: 20 ms. */
   readonly tailMs?: number;
   /** @returns how it went, in a few words, so that runs with different seeds can be counted */
-  readonly play: (stage: Stage) => Promise<string>;
+  readonly run: (context: ScenarioContext) => Promise<string>;
 }
 
 /** What the reader chose. */
 export type Choice = (name: string) => string;
 
 /** What a play is handed. Everything it waits for happens in simulated time. */
-export interface Stage {
+export interface ScenarioContext {
   readonly zoo: SimulatedServer;
   readonly choice: Choice;
   /** Connects a client. The reader can make it do something, too. */
@@ -43,5 +43,5 @@ export interface Stage {
   /** Lets time pass. */
   wait(durationMs: number): Promise<void>;
   /** Shows what a program thinks or does. */
-  say(machine: string, text: string): void;
+  narrate(machine: string, text: string): void;
 }

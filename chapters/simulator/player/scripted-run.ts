@@ -3,24 +3,24 @@
 import { type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 
-export interface PlayLimits {
+export interface ScriptLimits {
   /** A run that has more to show than this is cut. */
   readonly maxFrames: number;
   /** So much is shown after all is finished. */
   readonly tailMs: number;
   /** So long after the last doing, what is still unfinished is left unfinished. */
-  readonly patienceMs: number;
+  readonly idleTimeoutMs: number;
 }
 
-export abstract class PlayedRun<Entry, Frame, Action> extends SteppedRun<Entry, Frame, Action> {
+export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry, Frame, Action> {
   protected readonly simulation: Simulation;
-  private readonly limits: PlayLimits;
-  private unfinished = 0;
-  private quietSinceMs = 0;
-  private lastDoingMs = 0;
+  private readonly limits: ScriptLimits;
+  private pendingCount = 0;
+  private lastSettledMs = 0;
+  private lastActionMs = 0;
   private result: string | null = null;
 
-  protected constructor(simulation: Simulation, options: RunOptions<Action>, limits: PlayLimits) {
+  protected constructor(simulation: Simulation, options: RunOptions<Action>, limits: ScriptLimits) {
     super(options, limits.maxFrames);
     this.simulation = simulation;
     this.limits = limits;
@@ -31,22 +31,22 @@ export abstract class PlayedRun<Entry, Frame, Action> extends SteppedRun<Entry, 
     return this.result;
   }
 
-  /** @param play its result is the outcome */
-  protected playToEnd(play: Promise<string>): Promise<void> {
-    this.finish(
-      play.then((result) => {
+  /** @param script its result is the outcome */
+  protected runScript(script: Promise<string>): Promise<void> {
+    this.track(
+      script.then((result) => {
         this.result = result;
       }),
     );
-    return super.toEnd();
+    return super.runToEnd();
   }
 
   /** Waits for a promise of the play or of the reader's; a rejection is told, never thrown. */
-  protected finish(promise: Promise<unknown>): void {
-    this.unfinished++;
+  protected track(promise: Promise<unknown>): void {
+    this.pendingCount++;
     const done = (): void => {
-      this.unfinished--;
-      this.quietSinceMs = this.simulation.nowMs;
+      this.pendingCount--;
+      this.lastSettledMs = this.simulation.nowMs;
     };
     promise.then(done, (error: unknown) => {
       done();
@@ -55,27 +55,27 @@ export abstract class PlayedRun<Entry, Frame, Action> extends SteppedRun<Entry, 
   }
 
   /** Something is done now, or will be: a play that waits is not stuck. */
-  protected doesSomethingIn(durationMs = 0): void {
-    this.lastDoingMs = Math.max(this.lastDoingMs, this.simulation.nowMs + durationMs);
+  protected extendDeadline(durationMs = 0): void {
+    this.lastActionMs = Math.max(this.lastActionMs, this.simulation.nowMs + durationMs);
   }
 
   protected wait(durationMs: number): Promise<void> {
-    this.doesSomethingIn(durationMs);
+    this.extendDeadline(durationMs);
     return new Promise((resolve) => {
       this.simulation.schedule(durationMs, resolve);
     });
   }
 
-  protected async runToNews(): Promise<boolean> {
-    for (let deadlineMs = -1; !this.hasNews && this.deadlineMs !== deadlineMs; ) {
+  protected async runUntilDirty(): Promise<boolean> {
+    for (let deadlineMs = -1; !this.isDirty && this.deadlineMs !== deadlineMs; ) {
       deadlineMs = this.deadlineMs;
-      await this.simulation.run({ untilMs: deadlineMs, until: () => this.hasNews || this.deadlineMs < deadlineMs });
+      await this.simulation.run({ untilMs: deadlineMs, until: () => this.isDirty || this.deadlineMs < deadlineMs });
     }
-    return this.hasNews;
+    return this.isDirty;
   }
 
   private get deadlineMs(): number {
-    const { tailMs, patienceMs } = this.limits;
-    return Math.max(this.lastDoingMs, this.quietSinceMs) + (this.unfinished === 0 ? tailMs : patienceMs);
+    const { tailMs, idleTimeoutMs } = this.limits;
+    return Math.max(this.lastActionMs, this.lastSettledMs) + (this.pendingCount === 0 ? tailMs : idleTimeoutMs);
   }
 }

@@ -2,7 +2,7 @@
 
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { parseOperation } from '#simulator/player/operation-parser.js';
-import type { Stage } from '#simulator/player/scenario.js';
+import type { ScenarioContext } from '#simulator/player/scenario.js';
 
 export type Action =
   /** The server's machine loses power, its process is killed, or it starts again. */
@@ -24,7 +24,11 @@ const SERVER = 'server';
  * @param client of the action, when it has one and that is connected
  * @returns what to wait for; it gives a line about what came of it, or none
  */
-export function applyAction(action: Action, stage: Stage, client: ZooKeeper | undefined): Promise<string> | null {
+export function applyAction(
+  action: Action,
+  stage: ScenarioContext,
+  client: ZooKeeper | undefined,
+): Promise<string> | null {
   const { zoo } = stage;
   const { network } = zoo.simulation;
   switch (action.kind) {
@@ -55,14 +59,19 @@ export function applyAction(action: Action, stage: Stage, client: ZooKeeper | un
       return stage.connect(action.client).then(() => '');
     }
     case 'operation':
-      return operate(action.client, action.line, stage, client);
+      return runOperation(action.client, action.line, stage, client);
     case 'wait':
       return stage.wait(action.durationMs).then(() => '');
   }
 }
 
-async function operate(name: string, line: string, stage: Stage, client: ZooKeeper | undefined): Promise<string> {
+async function runOperation(
+  name: string,
+  line: string,
+  stage: ScenarioContext,
+  client: ZooKeeper | undefined,
+): Promise<string> {
   const operation = parseOperation(line);
   if (client === undefined) throw new Error(`${name} is not connected`);
-  return operation(client, (text) => stage.say(name, text));
+  return operation(client, (text) => stage.narrate(name, text));
 }

@@ -5,7 +5,7 @@
  */
 
 /** What a reader does to a run, and when. */
-export interface Doing<Action> {
+export interface ScheduledAction<Action> {
   /** After which frame, counted from 0. */
   readonly afterFrame: number;
   readonly action: Action;
@@ -15,11 +15,11 @@ export interface RunOptions<Action> {
   readonly seed: number;
   /** Values of the scenario's choices; the first of each when left out. */
   readonly choices?: Readonly<Record<string, string>>;
-  readonly doings?: readonly Doing<Action>[];
+  readonly actions?: readonly ScheduledAction<Action>[];
 }
 
 /** A scenario, as far as readers have something to choose. */
-interface Choosable {
+interface ScenarioChoices {
   readonly choices?: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -28,49 +28,52 @@ export abstract class SteppedRun<Entry, Frame, Action> {
   readonly entries: readonly Entry[] = [];
   readonly frames: readonly Frame[] = [];
   /** Something has come since the last frame that is worth one. */
-  protected hasNews = false;
-  private readonly doings: readonly Doing<Action>[];
+  protected isDirty = false;
+  private readonly actions: readonly ScheduledAction<Action>[];
   private readonly maxFrames: number;
 
   /** @param maxFrames a run that has more to show than this is cut */
-  protected constructor({ doings = [] }: RunOptions<Action>, maxFrames: number) {
-    this.doings = doings;
+  protected constructor({ actions = [] }: RunOptions<Action>, maxFrames: number) {
+    this.actions = actions;
     this.maxFrames = maxFrames;
   }
 
   /** How things stand now. */
-  protected abstract frame(): Frame;
-  protected abstract act(action: Action): void;
+  protected abstract captureFrame(): Frame;
+  protected abstract performAction(action: Action): void;
   /** @returns false when nothing more is to be expected */
-  protected abstract runToNews(): Promise<boolean>;
+  protected abstract runUntilDirty(): Promise<boolean>;
 
-  protected async toEnd(): Promise<void> {
-    this.keepFrame();
-    for (let isNew = true; isNew || this.doingsNow.length > 0; ) {
-      for (const { action } of this.doingsNow) this.act(action);
-      isNew = await this.runToNews();
-      this.keepFrame();
+  protected async runToEnd(): Promise<void> {
+    this.recordFrame();
+    for (let hasProgressed = true; hasProgressed || this.dueActions.length > 0; ) {
+      for (const { action } of this.dueActions) this.performAction(action);
+      hasProgressed = await this.runUntilDirty();
+      this.recordFrame();
       if (this.frames.length === this.maxFrames) break;
     }
   }
 
   protected add(entry: Entry): void {
     (this.entries as Entry[]).push(entry);
-    this.hasNews = true;
+    this.isDirty = true;
   }
 
   /** What the reader does after the last frame there is. */
-  private get doingsNow(): readonly Doing<Action>[] {
-    return this.doings.filter(({ afterFrame }) => afterFrame === this.frames.length - 1);
+  private get dueActions(): readonly ScheduledAction<Action>[] {
+    return this.actions.filter(({ afterFrame }) => afterFrame === this.frames.length - 1);
   }
 
-  private keepFrame(): void {
-    this.hasNews = false;
-    (this.frames as Frame[]).push(this.frame());
+  private recordFrame(): void {
+    this.isDirty = false;
+    (this.frames as Frame[]).push(this.captureFrame());
   }
 }
 
 /** @returns what was chosen of each name, else the first there is to choose */
-export function chooser(scenario: Choosable, { choices = {} }: RunOptions<unknown>): (name: string) => string {
+export function createChooser(
+  scenario: ScenarioChoices,
+  { choices = {} }: RunOptions<unknown>,
+): (name: string) => string {
   return (name) => choices[name] ?? scenario.choices?.[name]?.[0] ?? '';
 }

@@ -46,25 +46,25 @@ export function forbidNondeterminism(): () => void {
 
 /** Puts the guard in place, open. It costs nothing per event: entering and leaving only count. */
 export function guardDeterminism(): DeterminismGuard {
-  if (guards++ === 0) restore = replaceFunctions();
+  if (guardCount++ === 0) restore = replaceFunctions();
   let removed = false;
   return {
     enter: () => {
-      entered++;
+      depth++;
     },
     leave: () => {
-      entered--;
+      depth--;
     },
     remove: () => {
       if (removed) return;
       removed = true;
-      if (--guards === 0) restore();
+      if (--guardCount === 0) restore();
     },
   };
 }
 
-let guards = 0;
-let entered = 0;
+let guardCount = 0;
+let depth = 0;
 let restore = (): void => {};
 
 const USE_CLOCK = 'use world.clock.wallMs() or world.clock.monotonicMs()';
@@ -88,19 +88,19 @@ function replaceFunctions(): () => void {
   };
 }
 
-function refuse(what: string, instead: string): void {
-  if (entered > 0) {
-    throw new NondeterminismError(`${what} in a simulated run differs from run to run: ${instead}`);
+function throwIfGuarded(description: string, hint: string): void {
+  if (depth > 0) {
+    throw new NondeterminismError(`${description} in a simulated run differs from run to run: ${hint}`);
   }
 }
 
 /** @param owner may be missing, and so may the function: browsers have no `setImmediate` */
-function replaceFunction(owner: object | undefined, name: string, what: string, instead: string): () => void {
+function replaceFunction(owner: object | undefined, name: string, description: string, hint: string): () => void {
   const original: unknown = owner === undefined ? undefined : Reflect.get(owner, name);
   if (owner === undefined || typeof original !== 'function') return () => {};
   const guarded = new Proxy(original, {
     apply: (target, self, args) => {
-      refuse(what, instead);
+      throwIfGuarded(description, hint);
       return Reflect.apply(target, self, args);
     },
   });
@@ -111,11 +111,11 @@ function replaceFunction(owner: object | undefined, name: string, what: string, 
 function replaceDate(): () => void {
   const guarded: DateConstructor = new Proxy(Date, {
     apply: (target, self, args) => {
-      refuse('Date()', USE_CLOCK);
+      throwIfGuarded('Date()', USE_CLOCK);
       return Reflect.apply(target, self, args);
     },
     construct: (target, args, newTarget) => {
-      if (args.length === 0) refuse('new Date()', USE_CLOCK);
+      if (args.length === 0) throwIfGuarded('new Date()', USE_CLOCK);
       return Reflect.construct(target, args, newTarget === guarded ? target : newTarget);
     },
   });
@@ -124,16 +124,16 @@ function replaceDate(): () => void {
 
 /** A function that was inherited is shadowed, and shown again afterwards. */
 function replaceProperty(owner: object, name: string, value: unknown): () => void {
-  const before = Object.getOwnPropertyDescriptor(owner, name);
+  const originalDescriptor = Object.getOwnPropertyDescriptor(owner, name);
   Object.defineProperty(owner, name, {
     value,
     writable: true,
     configurable: true,
-    enumerable: before?.enumerable ?? false,
+    enumerable: originalDescriptor?.enumerable ?? false,
   });
   return () => {
     if (Reflect.get(owner, name) !== value) return;
-    if (before === undefined) Reflect.deleteProperty(owner, name);
-    else Object.defineProperty(owner, name, before);
+    if (originalDescriptor === undefined) Reflect.deleteProperty(owner, name);
+    else Object.defineProperty(owner, name, originalDescriptor);
   };
 }

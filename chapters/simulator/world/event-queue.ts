@@ -20,14 +20,14 @@ export class ScheduledEvent implements Timer {
   sequence = 0;
   /** -1 when it is not in the queue: it has happened, or never will. */
   heapIndex = -1;
-  readonly what: string;
+  readonly description: string;
   readonly owner: EventOwner | null;
   readonly run: () => void;
   private readonly queue: EventQueue;
 
-  constructor(queue: EventQueue, what: string, owner: EventOwner | null, run: () => void) {
+  constructor(queue: EventQueue, description: string, owner: EventOwner | null, run: () => void) {
     this.queue = queue;
-    this.what = what;
+    this.description = description;
     this.owner = owner;
     this.run = run;
   }
@@ -48,7 +48,7 @@ export class EventQueue {
   add(event: ScheduledEvent, atMicros: number): void {
     event.atMicros = atMicros;
     event.sequence = this.nextSequence++;
-    this.place(event, this.heap.length);
+    this.setAt(event, this.heap.length);
     this.siftUp(event);
   }
 
@@ -59,25 +59,25 @@ export class EventQueue {
     event.heapIndex = -1;
     const last = this.heap.pop() as ScheduledEvent;
     if (last === event) return;
-    this.place(last, hole);
+    this.setAt(last, hole);
     this.siftUp(last);
     this.siftDown(last);
   }
 
   removeAllOf(owner: EventOwner): void {
-    const kept: ScheduledEvent[] = [];
+    const remaining: ScheduledEvent[] = [];
     for (const event of this.heap) {
       if (event.owner === owner) event.heapIndex = -1;
-      else kept.push(event);
+      else remaining.push(event);
     }
     // A sorted list is a heap.
-    this.heap = kept.sort((left, right) => (isBefore(left, right) ? -1 : 1));
-    kept.forEach((event, index) => {
+    this.heap = remaining.sort((left, right) => (isBefore(left, right) ? -1 : 1));
+    remaining.forEach((event, index) => {
       event.heapIndex = index;
     });
   }
 
-  private place(event: ScheduledEvent, index: number): void {
+  private setAt(event: ScheduledEvent, index: number): void {
     this.heap[index] = event;
     event.heapIndex = index;
   }
@@ -87,8 +87,8 @@ export class EventQueue {
       const index = event.heapIndex;
       const parent = this.heap[(index - 1) >> 1] as ScheduledEvent;
       if (!isBefore(event, parent)) return;
-      this.place(event, parent.heapIndex);
-      this.place(parent, index);
+      this.setAt(event, parent.heapIndex);
+      this.setAt(parent, index);
     }
   }
 
@@ -100,8 +100,8 @@ export class EventQueue {
       const right = this.heap[2 * index + 2];
       const child = right !== undefined && isBefore(right, left) ? right : left;
       if (!isBefore(child, event)) return;
-      this.place(event, child.heapIndex);
-      this.place(child, index);
+      this.setAt(event, child.heapIndex);
+      this.setAt(child, index);
     }
   }
 }

@@ -8,8 +8,8 @@ import type { EventOwner } from '#simulator/world/event-queue.js';
 import type { Timeline } from '#simulator/world/timeline.js';
 
 /** Code of a crashed machine went on, and asked its disk for something. A real one would not have come so far. */
-export class MachineCrashed extends Error {
-  override readonly name = 'MachineCrashed';
+export class MachineCrashedError extends Error {
+  override readonly name = 'MachineCrashedError';
   constructor(machine: string) {
     super(`machine ${machine} has crashed, and this World went with it: take the one that restart() returns`);
   }
@@ -17,7 +17,7 @@ export class MachineCrashed extends Error {
 
 const NO_TIMER: Timer = { cancel: () => {} };
 
-export class MachineLife implements EventOwner {
+export class MachineIncarnation implements EventOwner {
   readonly name: string;
   readonly timeline: Timeline;
   frozenUntilMs = 0;
@@ -28,7 +28,7 @@ export class MachineLife implements EventOwner {
     this.timeline = timeline;
   }
 
-  get isOver(): boolean {
+  get hasEnded(): boolean {
     return this.ended;
   }
 
@@ -42,20 +42,20 @@ export class MachineLife implements EventOwner {
   freeze(forMs: number): void {
     const { timeline } = this;
     this.frozenUntilMs = Math.max(this.frozenUntilMs, timeline.nowMs + forMs);
-    if (timeline.isWatched) timeline.emit({ kind: 'freeze', machine: this.name, forMs });
+    if (timeline.hasListeners) timeline.emit({ kind: 'freeze', machine: this.name, forMs });
   }
 
-  later(delayMs: number, what: string, run: () => void): Timer {
-    return this.ended ? NO_TIMER : this.timeline.schedule(delayMs, what, this, run);
+  schedule(delayMs: number, description: string, run: () => void): Timer {
+    return this.ended ? NO_TIMER : this.timeline.schedule(delayMs, description, this, run);
   }
 
-  at(timeMs: number, what: string, run: () => void): Timer {
-    return this.ended ? NO_TIMER : this.timeline.scheduleAt(timeMs, what, this, run);
+  scheduleAt(timeMs: number, description: string, run: () => void): Timer {
+    return this.ended ? NO_TIMER : this.timeline.scheduleAt(timeMs, description, this, run);
   }
 
-  /** @throws {MachineCrashed} */
+  /** @throws {MachineCrashedError} */
   checkAlive(): void {
-    if (this.ended) throw new MachineCrashed(this.name);
+    if (this.ended) throw new MachineCrashedError(this.name);
   }
 
   run(callback: () => void): void {
@@ -63,7 +63,7 @@ export class MachineLife implements EventOwner {
       callback();
     } catch (error) {
       // The machine crashed while the callback ran: this is how the rest of it was kept from running.
-      if (!(this.ended && error instanceof MachineCrashed)) throw error;
+      if (!(this.ended && error instanceof MachineCrashedError)) throw error;
     }
   }
 }

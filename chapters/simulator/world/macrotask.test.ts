@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { hop, messageChannelHop } from '#simulator/world/macrotask.js';
+import { createMessageChannelScheduler, queueMacrotask } from '#simulator/world/macrotask.js';
 
 const channel = new MessageChannel();
 
 describe.each([
-  ['the hop of this platform', hop],
-  ['the hop of a browser', messageChannelHop(channel)],
+  ['the hop of this platform', queueMacrotask],
+  ['the hop of a browser', createMessageChannelScheduler(channel)],
 ] as const)('%s', (_name, hopNow) => {
   test('runs its callbacks in order, each after all promises', async () => {
     const order: string[] = [];

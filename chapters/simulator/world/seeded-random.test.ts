@@ -68,9 +68,9 @@ describe('numbers', () => {
   test('of chances and times keep to what was asked', () => {
     const random = new SeededRandom(5);
     let hits = 0;
-    for (let i = 0; i < 10_000; i++) if (random.chance(0.25)) hits++;
+    for (let i = 0; i < 10_000; i++) if (random.withProbability(0.25)) hits++;
     expect(Math.abs(hits - 2500)).toBeLessThan(200);
-    expect([random.chance(0), random.chance(1)]).toEqual([false, true]);
+    expect([random.withProbability(0), random.withProbability(1)]).toEqual([false, true]);
     const times = Array.from({ length: 1000 }, () => random.betweenMs([0.1, 2]));
     expect(Math.min(...times)).toBeGreaterThanOrEqual(0.1);
     expect(Math.max(...times)).toBeLessThanOrEqual(2);

@@ -31,22 +31,22 @@ export class SeededRandom implements Random {
     return new SeededRandom(`${this.path}/${name}`);
   }
 
-  integer(below: number): number {
-    // Numbers above the last whole multiple of `below` would come up too often: draw again.
-    const limit = TWO_POW_32 - (TWO_POW_32 % below);
-    let drawn = this.next();
-    while (drawn >= limit) drawn = this.next();
-    return drawn % below;
+  integer(bound: number): number {
+    // Numbers above the last whole multiple of `bound` would come up too often: draw again.
+    const limit = TWO_POW_32 - (TWO_POW_32 % bound);
+    let sample = this.next();
+    while (sample >= limit) sample = this.next();
+    return sample % bound;
   }
 
   /** True in `probability` of the cases, 0 to 1. Always draws once, so that the stream goes on alike. */
-  chance(probability: number): boolean {
+  withProbability(probability: number): boolean {
     return this.next() < probability * TWO_POW_32;
   }
 
   /** A time between two others, in whole microseconds. */
-  betweenMs([leastMs, mostMs]: readonly [number, number]): number {
-    return leastMs + this.integer(Math.round((mostMs - leastMs) * 1000) + 1) / 1000;
+  betweenMs([minMs, maxMs]: readonly [number, number]): number {
+    return minMs + this.integer(Math.round((maxMs - minMs) * 1000) + 1) / 1000;
   }
 
   /** 32 random bits. */

@@ -3,24 +3,24 @@
  * reason has less to look at.
  *
  * @param smallerPlans what a little is left out of, most first
- * @param fails runs a plan; null when it does not fail in the same way
+ * @param reproduce runs a plan; null when it does not fail in the same way
  */
 export async function shrinkPlan<P, F extends { readonly plan: P }>(
   failure: F,
   smallerPlans: (plan: P) => Iterable<P>,
-  fails: (plan: P) => Promise<F | null>,
-  mostRuns = 200,
+  reproduce: (plan: P) => Promise<F | null>,
+  maxRuns = 200,
 ): Promise<F> {
   let smallest = failure;
   let runs = 0;
-  for (let isSmaller = true; isSmaller && runs < mostRuns; ) {
-    isSmaller = false;
+  for (let hasShrunk = true; hasShrunk && runs < maxRuns; ) {
+    hasShrunk = false;
     for (const plan of smallerPlans(smallest.plan)) {
-      if (runs++ === mostRuns) break;
-      const smaller = await fails(plan);
+      if (runs++ === maxRuns) break;
+      const smaller = await reproduce(plan);
       if (smaller === null) continue;
       smallest = smaller;
-      isSmaller = true;
+      hasShrunk = true;
       break;
     }
   }

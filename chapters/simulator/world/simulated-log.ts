@@ -1,7 +1,7 @@
 /** The log of a simulated machine: kept in memory, and told to those who listen to the simulation. */
 
 import type { Log } from '#00-introduction/world.js';
-import type { MachineLife } from '#simulator/world/machine-incarnation.js';
+import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 
 export interface LogEntry {
   readonly atMs: number;
@@ -11,15 +11,15 @@ export interface LogEntry {
 }
 
 /** How many entries a machine keeps; the oldest go first. */
-const KEPT_ENTRIES = 1000;
+const MAX_ENTRIES = 1000;
 
 export class SimulatedLog implements Log {
-  private readonly life: MachineLife;
+  private readonly incarnation: MachineIncarnation;
   private readonly entries: LogEntry[];
 
   /** @param entries where they are kept; it outlives the machine's crash */
-  constructor(life: MachineLife, entries: LogEntry[]) {
-    this.life = life;
+  constructor(incarnation: MachineIncarnation, entries: LogEntry[]) {
+    this.incarnation = incarnation;
     this.entries = entries;
   }
 
@@ -36,15 +36,15 @@ export class SimulatedLog implements Log {
   }
 
   private add(level: LogEntry['level'], message: string, cause: unknown): void {
-    if (this.life.isOver) return;
-    const { timeline, name } = this.life;
+    if (this.incarnation.hasEnded) return;
+    const { timeline, name } = this.incarnation;
     this.entries.push({ atMs: timeline.nowMs, level, message, cause });
-    if (this.entries.length > KEPT_ENTRIES) this.entries.shift();
-    if (timeline.isWatched) timeline.emit({ kind: 'log', machine: name, level, message, cause: causeText(cause) });
+    if (this.entries.length > MAX_ENTRIES) this.entries.shift();
+    if (timeline.hasListeners) timeline.emit({ kind: 'log', machine: name, level, message, cause: formatCause(cause) });
   }
 }
 
-function causeText(cause: unknown): string | null {
+function formatCause(cause: unknown): string | null {
   if (cause === undefined) return null;
   return cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
 }

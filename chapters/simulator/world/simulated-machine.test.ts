@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import type { Connection, World } from '#00-introduction/world.js';
-import { MachineCrashed } from '#simulator/world/machine-incarnation.js';
+import { MachineCrashedError } from '#simulator/world/machine-incarnation.js';
 import { Simulation } from '#simulator/world/simulation.js';
 
 function ignore(): void {}
@@ -139,8 +139,8 @@ describe('a World whose machine has crashed', () => {
 
   test('refuses its disk', async () => {
     const { simulation, stale } = await staleWorld();
-    expect(() => stale.disk.exists('/f')).toThrow(MachineCrashed);
-    expect(() => stale.disk.open('/f', 'create')).toThrow(MachineCrashed);
+    expect(() => stale.disk.exists('/f')).toThrow(MachineCrashedError);
+    expect(() => stale.disk.open('/f', 'create')).toThrow(MachineCrashedError);
     expect(() => stale.disk.list('/')).toThrow(/machine a has crashed/);
     expect(simulation.machine('a').world.disk.list('/')).toEqual([]);
   });
@@ -152,9 +152,9 @@ describe('a World whose machine has crashed', () => {
     machine.world.disk.syncDirectory('/');
     machine.kill();
     const { disk } = machine.restart();
-    expect(() => file.writeNow(Buffer.from('x'), 0)).toThrow(MachineCrashed);
-    expect(() => file.syncNow()).toThrow(MachineCrashed);
-    expect(() => file.sizeBytes()).toThrow(MachineCrashed);
+    expect(() => file.writeNow(Buffer.from('x'), 0)).toThrow(MachineCrashedError);
+    expect(() => file.syncNow()).toThrow(MachineCrashedError);
+    expect(() => file.sizeBytes()).toThrow(MachineCrashedError);
     const settled: string[] = [];
     for (const promise of [file.sync(), file.write(Buffer.from('x'), 0)]) {
       promise.then(

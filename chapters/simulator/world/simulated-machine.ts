@@ -5,9 +5,9 @@
 
 import type { World } from '#00-introduction/world.js';
 import { MachineDisk } from '#simulator/world/disk/machine-disk.js';
-import type { UnsyncedFate } from '#simulator/world/disk/power-loss.js';
+import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
 import { SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
-import { MachineLife } from '#simulator/world/machine-incarnation.js';
+import { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import { MachineNetwork } from '#simulator/world/network/machine-network.js';
 import type { SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -26,8 +26,8 @@ export class SimulatedMachine {
   private readonly network: SimulatedNetwork;
   private readonly random: SeededRandom;
   private readonly wallClock: WallClock;
-  private lifeCount = 0;
-  private life: MachineLife;
+  private incarnationCount = 0;
+  private incarnation: MachineIncarnation;
   private currentWorld: World;
 
   /** @param random the machine's own stream */
@@ -39,8 +39,8 @@ export class SimulatedMachine {
     const offsetMs = random.fork('wall clock').integer(2 * INITIAL_OFFSET_MS + 1) - INITIAL_OFFSET_MS;
     this.wallClock = { offsetMs: startWallMs + offsetMs };
     network.addMachine(name);
-    this.life = new MachineLife(name, network.timeline);
-    this.currentWorld = this.makeWorld();
+    this.incarnation = new MachineIncarnation(name, network.timeline);
+    this.currentWorld = this.createWorld();
   }
 
   /** The World of this life. After a crash it is dead, whoever still holds it. */
@@ -49,22 +49,22 @@ export class SimulatedMachine {
   }
 
   get isRunning(): boolean {
-    return !this.life.isOver;
+    return !this.incarnation.hasEnded;
   }
 
   /**
    * Cuts the power. Nothing of the machine runs any more, peers see its connections broken, and the disk loses what was
    * not synced, in part or whole.
    */
-  crash(fate?: UnsyncedFate): void {
-    if (this.life.isOver) return;
-    this.endLife('crash');
-    this.disk.cutPower(fate);
+  crash(lossMode?: PowerLossMode): void {
+    if (this.incarnation.hasEnded) return;
+    this.endIncarnation('crash');
+    this.disk.losePower(lossMode);
   }
 
   /** Kills the process. As a crash, but the operating system lives on, and keeps all that was written. */
   kill(): void {
-    if (!this.life.isOver) this.endLife('kill');
+    if (!this.incarnation.hasEnded) this.endIncarnation('kill');
   }
 
   /**
@@ -72,17 +72,17 @@ export class SimulatedMachine {
    * @returns the new World
    */
   restart(): World {
-    if (!this.life.isOver) throw new Error(`machine ${this.name} is running: crash() or kill() it first`);
-    this.life = new MachineLife(this.name, this.network.timeline);
-    this.currentWorld = this.makeWorld();
+    if (!this.incarnation.hasEnded) throw new Error(`machine ${this.name} is running: crash() or kill() it first`);
+    this.incarnation = new MachineIncarnation(this.name, this.network.timeline);
+    this.currentWorld = this.createWorld();
     const { timeline } = this.network;
-    if (timeline.isWatched) timeline.emit({ kind: 'restart', machine: this.name });
+    if (timeline.hasListeners) timeline.emit({ kind: 'restart', machine: this.name });
     return this.currentWorld;
   }
 
   /** Stops its processor for a while, like a long pause of a garbage collector: then everything comes at once. */
   freeze(forMs: number): void {
-    this.life.freeze(forMs);
+    this.incarnation.freeze(forMs);
   }
 
   /** Makes the disk hang for a while. A program that waits for it on the event loop freezes too. */
@@ -95,24 +95,24 @@ export class SimulatedMachine {
   jumpWallClock(byMs: number): void {
     this.wallClock.offsetMs += byMs;
     const { timeline } = this.network;
-    if (timeline.isWatched) timeline.emit({ kind: 'wall-clock', machine: this.name, byMs });
+    if (timeline.hasListeners) timeline.emit({ kind: 'wall-clock', machine: this.name, byMs });
   }
 
-  private endLife(kind: 'crash' | 'kill'): void {
-    this.life.end();
-    this.network.endLife(this.life);
+  private endIncarnation(kind: 'crash' | 'kill'): void {
+    this.incarnation.end();
+    this.network.endIncarnation(this.incarnation);
     const { timeline } = this.network;
-    if (timeline.isWatched) timeline.emit({ kind, machine: this.name });
+    if (timeline.hasListeners) timeline.emit({ kind, machine: this.name });
   }
 
-  private makeWorld(): World {
-    const random = this.random.fork(`life ${++this.lifeCount}`);
+  private createWorld(): World {
+    const random = this.random.fork(`life ${++this.incarnationCount}`);
     return {
-      clock: new SimulatedClock(this.life, this.wallClock, random.fork('turns')),
-      network: new MachineNetwork(this.network, this.life),
-      disk: new MachineDisk(this.disk, this.life),
+      clock: new SimulatedClock(this.incarnation, this.wallClock, random.fork('turns')),
+      network: new MachineNetwork(this.network, this.incarnation),
+      disk: new MachineDisk(this.disk, this.incarnation),
       random,
-      log: new SimulatedLog(this.life, this.logEntries as LogEntry[]),
+      log: new SimulatedLog(this.incarnation, this.logEntries as LogEntry[]),
     };
   }
 }

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import vm from 'node:vm';
 import { expect, test } from 'vitest';
-import { busyRun } from '#testing/fixtures/sample-simulation.js';
+import { runSampleSimulation } from '#testing/fixtures/sample-simulation.js';
 import { bundleScript } from '#testing/harness/bundle-script.node.js';
 
 const SEED = 7;
@@ -16,7 +16,7 @@ busyRun(${SEED}).then((lines) => report(lines.join('\\n')));`;
 test('in another process', async () => {
   const program = `const report = (text) => process.stdout.write(text);\n${await bundleScript(ENTRY, 'node')}`;
   const { stdout } = await promisify(execFile)(process.execPath, ['-e', program], { maxBuffer: 1 << 26 });
-  expect(stdout.split('\n')).toEqual(await busyRun(SEED));
+  expect(stdout.split('\n')).toEqual(await runSampleSimulation(SEED));
 });
 
 test('without Node', async () => {
@@ -33,5 +33,5 @@ test('without Node', async () => {
   });
   for (const { port1 } of channels) port1.close();
   expect(channels).toHaveLength(1);
-  expect(text.split('\n')).toEqual(await busyRun(SEED));
+  expect(text.split('\n')).toEqual(await runSampleSimulation(SEED));
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { Simulation, SimulationError } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
-import { busyRun, startChatter } from '#testing/fixtures/sample-simulation.js';
+import { runSampleSimulation, startTrafficGenerator } from '#testing/fixtures/sample-simulation.js';
 
 describe('a run', () => {
   test('with the same seed is the same, event by event and byte by byte', async () => {
-    const first = await busyRun(7);
-    expect(await busyRun(7)).toEqual(first);
+    const first = await runSampleSimulation(7);
+    expect(await runSampleSimulation(7)).toEqual(first);
     const kinds = new Set(first.map((line) => (JSON.parse(line) as SimulationEvent).kind));
     expect([...kinds].sort()).toEqual([
       'break',
@@ -36,7 +36,7 @@ describe('a run', () => {
   });
 
   test('with another seed is another', async () => {
-    expect(await busyRun(8)).not.toEqual(await busyRun(7));
+    expect(await runSampleSimulation(8)).not.toEqual(await runSampleSimulation(7));
   });
 
   test('is not changed by being watched', async () => {
@@ -44,7 +44,7 @@ describe('a run', () => {
     for (const isWatched of [true, false]) {
       const simulation = new Simulation({ seed: 3 });
       if (isWatched) simulation.onEvent(() => {});
-      for (const name of ['a', 'b']) startChatter(simulation.machine(name).world, ['a', 'b']);
+      for (const name of ['a', 'b']) startTrafficGenerator(simulation.machine(name).world, ['a', 'b']);
       await simulation.runFor(100);
       ends.push(
         `${simulation.eventCount} ${simulation

@@ -13,7 +13,7 @@
 
 import type { Timer } from '#00-introduction/world.js';
 import { type DeterminismGuard, guardDeterminism } from '#simulator/world/determinism.js';
-import { hop } from '#simulator/world/macrotask.js';
+import { queueMacrotask } from '#simulator/world/macrotask.js';
 import { SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { SimulatedMachine } from '#simulator/world/simulated-machine.js';
@@ -109,7 +109,7 @@ export class Simulation {
   async step(): Promise<boolean> {
     if (this.isIdle) return false;
     let steps = 0;
-    await this.drive(() => steps++ === 1, 2);
+    await this.runLoop(() => steps++ === 1, 2);
     return true;
   }
 
@@ -122,12 +122,12 @@ export class Simulation {
     options: { readonly untilMs?: number; readonly until?: () => boolean; readonly maxEvents?: number } = {},
   ): Promise<void> {
     const { untilMs = Number.POSITIVE_INFINITY, until = () => false, maxEvents = DEFAULT_MAX_EVENTS } = options;
-    let isThere = false;
-    await this.drive(() => {
-      isThere = until();
-      return isThere || this.timeline.nextMs > untilMs;
+    let isDone = false;
+    await this.runLoop(() => {
+      isDone = until();
+      return isDone || this.timeline.nextMs > untilMs;
     }, maxEvents);
-    if (!isThere && untilMs !== Number.POSITIVE_INFINITY) this.timeline.moveTo(untilMs);
+    if (!isDone && untilMs !== Number.POSITIVE_INFINITY) this.timeline.advanceTo(untilMs);
   }
 
   /** Lets an amount of simulated time pass. */
@@ -161,16 +161,16 @@ export class Simulation {
    */
   async settle<T>(promise: Promise<T>, limits: RunLimits = {}): Promise<T> {
     let isSettled = false;
-    const note = (): void => {
+    const onSettled = (): void => {
       isSettled = true;
     };
-    promise.then(note, note);
+    promise.then(onSettled, onSettled);
     await this.runUntil(() => isSettled, limits);
     return promise;
   }
 
   /** The loop. It makes no promise per event, for speed. */
-  private async drive(isThere: () => boolean, maxEvents: number): Promise<void> {
+  private async runLoop(isDone: () => boolean, maxEvents: number): Promise<void> {
     if (this.isRunning) throw new Error('the simulation is running already: await one run before the next');
     this.isRunning = true;
     const guard = guardDeterminism();
@@ -179,11 +179,11 @@ export class Simulation {
         let events = 0;
         const next = (): void => {
           try {
-            if (isThere() || this.isIdle) resolve();
+            if (isDone() || this.isIdle) resolve();
             else if (events++ === maxEvents) throw this.error(`no end after ${maxEvents} events`);
             else {
               this.runGuarded(guard);
-              hop(afterPromises);
+              queueMacrotask(afterPromises);
             }
           } catch (error) {
             reject(error);
@@ -194,7 +194,7 @@ export class Simulation {
           next();
         };
         // What the caller has started before runs on as far as it can, as if that had been an event.
-        hop(next);
+        queueMacrotask(next);
       });
     } finally {
       guard.remove();
@@ -213,9 +213,9 @@ export class Simulation {
     }
   }
 
-  private error(what: string): SimulationError {
+  private error(message: string): SimulationError {
     return new SimulationError(
-      `${what} (seed ${this.seed}, ${this.nowMs} ms of simulated time). The last events:\n${this.timeline.lastEvents()}`,
+      `${message} (seed ${this.seed}, ${this.nowMs} ms of simulated time). The last events:\n${this.timeline.formatRecentEvents()}`,
     );
   }
 }

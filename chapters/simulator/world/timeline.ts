@@ -9,7 +9,7 @@ import { type EventOwner, EventQueue, ScheduledEvent } from '#simulator/world/ev
 import type { SimulationEvent, SimulationEventDetails } from '#simulator/world/simulation-event.js';
 
 /** How many of the last events are kept for an error message. */
-const REMEMBERED_EVENTS = 20;
+const RECENT_EVENT_COUNT = 20;
 
 /** The description of an event that a program scheduled on its clock. */
 export const TIMER = 'timer';
@@ -18,8 +18,8 @@ export const TIMER = 'timer';
 export class Timeline {
   private nowMicros = 0;
   private readonly queue = new EventQueue();
-  private readonly remembered: ScheduledEvent[] = [];
-  private happened = 0;
+  private readonly recentEvents: ScheduledEvent[] = [];
+  private executedCount = 0;
   /** Replaced instead of changed, so that listeners can be added and removed while an event is delivered. */
   private listeners: readonly ((event: SimulationEvent) => void)[] = [];
 
@@ -30,7 +30,7 @@ export class Timeline {
 
   /** How many events have run. */
   get eventCount(): number {
-    return this.happened;
+    return this.executedCount;
   }
 
   /** When the next event is; Infinity when there is none. */
@@ -40,15 +40,15 @@ export class Timeline {
 
   /**
    * @param delayMs rounded up to a microsecond, so that nothing is early
-   * @param what a few words for the list of last events
+   * @param description a few words for the list of last events
    * @param owner null when it is nobody's: then neither a crash nor a freeze stops it
    */
-  schedule(delayMs: number, what: string, owner: EventOwner | null, run: () => void): Timer {
-    return this.add(this.nowMicros + Math.ceil(delayMs * 1000), what, owner, run);
+  schedule(delayMs: number, description: string, owner: EventOwner | null, run: () => void): Timer {
+    return this.add(this.nowMicros + Math.ceil(delayMs * 1000), description, owner, run);
   }
 
-  scheduleAt(timeMs: number, what: string, owner: EventOwner | null, run: () => void): Timer {
-    return this.add(Math.round(timeMs * 1000), what, owner, run);
+  scheduleAt(timeMs: number, description: string, owner: EventOwner | null, run: () => void): Timer {
+    return this.add(Math.round(timeMs * 1000), description, owner, run);
   }
 
   /** Moves on to the next event and runs it. */
@@ -57,7 +57,7 @@ export class Timeline {
     if (event === undefined) return;
     this.queue.remove(event);
     this.nowMicros = event.atMicros;
-    this.remembered[this.happened++ % REMEMBERED_EVENTS] = event;
+    this.recentEvents[this.executedCount++ % RECENT_EVENT_COUNT] = event;
     const { owner } = event;
     if (owner === null) {
       event.run();
@@ -65,12 +65,13 @@ export class Timeline {
     }
     const frozenUntilMicros = Math.round(owner.frozenUntilMs * 1000);
     // Like Node's event loop, a machine that resumes runs its overdue timers before it reads its sockets.
-    if (frozenUntilMicros > this.nowMicros) this.queue.add(event, frozenUntilMicros + (event.what === TIMER ? 0 : 1));
+    if (frozenUntilMicros > this.nowMicros)
+      this.queue.add(event, frozenUntilMicros + (event.description === TIMER ? 0 : 1));
     else owner.run(event.run);
   }
 
   /** Lets time pass in which nothing happens. */
-  moveTo(timeMs: number): void {
+  advanceTo(timeMs: number): void {
     if (timeMs > this.nowMs && timeMs <= this.nextMs) this.nowMicros = Math.round(timeMs * 1000);
   }
 
@@ -79,10 +80,13 @@ export class Timeline {
   }
 
   /** The last events, oldest first, a line each. */
-  lastEvents(): string {
-    const oldest = this.happened % REMEMBERED_EVENTS;
-    return [...this.remembered.slice(oldest), ...this.remembered.slice(0, oldest)]
-      .map(({ atMicros, owner, what }) => `  ${(atMicros / 1000).toFixed(3)} ms  ${owner?.name ?? '-'}: ${what}`)
+  formatRecentEvents(): string {
+    const oldest = this.executedCount % RECENT_EVENT_COUNT;
+    return [...this.recentEvents.slice(oldest), ...this.recentEvents.slice(0, oldest)]
+      .map(
+        ({ atMicros, owner, description }) =>
+          `  ${(atMicros / 1000).toFixed(3)} ms  ${owner?.name ?? '-'}: ${description}`,
+      )
       .join('\n');
   }
 
@@ -96,7 +100,7 @@ export class Timeline {
   }
 
   /** False: an event need not even be put together. */
-  get isWatched(): boolean {
+  get hasListeners(): boolean {
     return this.listeners.length > 0;
   }
 
@@ -113,8 +117,8 @@ export class Timeline {
     for (const listener of this.listeners) listener(event);
   }
 
-  private add(atMicros: number, what: string, owner: EventOwner | null, run: () => void): Timer {
-    const event = new ScheduledEvent(this.queue, what, owner, run);
+  private add(atMicros: number, description: string, owner: EventOwner | null, run: () => void): Timer {
+    const event = new ScheduledEvent(this.queue, description, owner, run);
     this.queue.add(event, Math.max(atMicros, this.nowMicros));
     return event;
   }

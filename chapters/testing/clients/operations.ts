@@ -4,15 +4,15 @@ import { type MultiResult, type MultiStep, readMultiResponse, writeMultiRequest 
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { operations as all } from '#06-network-protocol/operations.js';
 
-const steps = {
+const multiCodec = {
   request: { write: writeMultiRequest } satisfies Writer<readonly MultiStep[]>,
   reply: { read: readMultiResponse } satisfies Reader<MultiResult[]>,
 };
 
 export const operations = {
   ...all,
-  multi: { code: OpCode.multi, ...steps },
-  multiRead: { code: OpCode.multiRead, ...steps },
+  multi: { code: OpCode.multi, ...multiCodec },
+  multiRead: { code: OpCode.multiRead, ...multiCodec },
 };
 
 export type OperationName = keyof typeof operations;

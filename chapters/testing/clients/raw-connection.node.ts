@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import { connect, type Socket } from 'node:net';
 import tls from 'node:tls';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 export class ConnectionClosedError extends Error {
   override readonly name = 'ConnectionClosedError';
@@ -22,7 +22,7 @@ export interface RawConnection extends Disposable {
    */
   receive(): Promise<Buffer>;
   /** Every byte that no `receive` has taken, once the server has closed the connection. */
-  receiveRest(): Promise<Buffer>;
+  receiveRemaining(): Promise<Buffer>;
   /** Settles when the connection is closed, by whomever. */
   readonly closed: Promise<void>;
   /** Sends nothing more; the server closes its side too when it has seen that. */
@@ -32,19 +32,19 @@ export interface RawConnection extends Disposable {
 }
 
 /**
- * @param secure with which key and certificates; left out: without TLS
+ * @param tlsOptions with which key and certificates; left out: without TLS
  * @throws {Error} (as a rejection) when there is no connection
  */
 export function connectRaw(
   port: number,
   host = '127.0.0.1',
-  secure: tls.ConnectionOptions | null = null,
+  tlsOptions: tls.ConnectionOptions | null = null,
 ): Promise<RawConnection> {
   return new Promise((resolve, reject) => {
-    const socket = secure ? tls.connect({ ...secure, port, host }) : connect({ port, host });
+    const socket = tlsOptions ? tls.connect({ ...tlsOptions, port, host }) : connect({ port, host });
     socket.setNoDelay(true);
     socket.once('error', reject);
-    socket.once(secure ? 'secureConnect' : 'connect', () => {
+    socket.once(tlsOptions ? 'secureConnect' : 'connect', () => {
       socket.removeListener('error', reject);
       resolve(new SocketConnection(socket));
     });
@@ -65,7 +65,7 @@ class SocketConnection implements RawConnection {
   private received: Buffer = Buffer.alloc(0);
   private isClosed = false;
   /** Called when bytes arrived or the connection ended. */
-  private readonly waiting = new Set<() => void>();
+  private readonly waiters = new Set<() => void>();
 
   constructor(socket: Socket) {
     this.socket = socket;
@@ -91,10 +91,10 @@ class SocketConnection implements RawConnection {
   }
 
   receive(): Promise<Buffer> {
-    return this.waitFor('a frame', () => this.takeFrame());
+    return this.waitFor('a frame', () => this.readFrame());
   }
 
-  receiveRest(): Promise<Buffer> {
+  receiveRemaining(): Promise<Buffer> {
     return this.waitFor('the end of the connection', () => (this.isClosed ? this.received : null));
   }
 
@@ -110,16 +110,16 @@ class SocketConnection implements RawConnection {
     this.destroy();
   }
 
-  private takeFrame(): Buffer | null {
-    if (this.received.length < 4) return this.nothingMore();
+  private readFrame(): Buffer | null {
+    if (this.received.length < 4) return this.throwIfClosed();
     const end = 4 + this.received.readInt32BE();
-    if (this.received.length < end) return this.nothingMore();
+    if (this.received.length < end) return this.throwIfClosed();
     const frame = this.received.subarray(4, end);
     this.received = this.received.subarray(end);
     return frame;
   }
 
-  private nothingMore(): null {
+  private throwIfClosed(): null {
     if (this.isClosed) {
       throw new ConnectionClosedError(
         `the server closed the connection; ${this.received.length} bytes of no whole frame were left`,
@@ -128,33 +128,35 @@ class SocketConnection implements RawConnection {
     return null;
   }
 
-  private waitFor<T>(what: string, take: () => T | null): Promise<T> {
+  private waitFor<T>(description: string, poll: () => T | null): Promise<T> {
     return new Promise((resolve, reject) => {
       const attempt = () => {
         try {
-          const taken = take();
-          if (taken === null) return;
+          const value = poll();
+          if (value === null) return;
           done();
-          resolve(taken);
+          resolve(value);
         } catch (error) {
           done();
           reject(error);
         }
       };
-      const guard = setTimeout(() => {
+      const timer = setTimeout(() => {
         done();
-        reject(new Error(`waited ${GUARD_MS} ms for ${what}, with ${this.received.length} bytes received`));
-      }, GUARD_MS);
+        reject(
+          new Error(`waited ${HANG_TIMEOUT_MS} ms for ${description}, with ${this.received.length} bytes received`),
+        );
+      }, HANG_TIMEOUT_MS);
       const done = () => {
-        clearTimeout(guard);
-        this.waiting.delete(attempt);
+        clearTimeout(timer);
+        this.waiters.delete(attempt);
       };
-      this.waiting.add(attempt);
+      this.waiters.add(attempt);
       attempt();
     });
   }
 
   private wake(): void {
-    for (const attempt of [...this.waiting]) attempt();
+    for (const attempt of [...this.waiters]) attempt();
   }
 }

@@ -38,7 +38,7 @@ export interface RawReply {
 }
 
 /** The reply to a request of a known kind. */
-export interface Answer<Response> {
+export interface DecodedReply<Response> {
   readonly err: number;
   readonly zxid: Zxid;
   /** Null when the request failed, or when its kind has nothing to say. */
@@ -75,9 +75,9 @@ export async function handshake(connection: RawConnection, options: SessionOptio
     readOnly: options.readOnly ?? false,
   });
   connection.send(archive.bytes());
-  const answer = new BinaryInputArchive(await connection.receive());
-  const response = ConnectResponse.read(answer);
-  assertAllRead(answer, 'a ConnectResponse');
+  const input = new BinaryInputArchive(await connection.receive());
+  const response = ConnectResponse.read(input);
+  assertFullyRead(input, 'a ConnectResponse');
   return response;
 }
 
@@ -102,11 +102,11 @@ export class RawSession implements Disposable {
   }
 
   /** Sends a request and waits for its reply. For several at once use `send` and `reply`. */
-  async call<N extends OperationName>(name: N, request: RequestOf<N>): Promise<Answer<ResponseOf<N>>> {
+  async call<N extends OperationName>(name: N, request: RequestOf<N>): Promise<DecodedReply<ResponseOf<N>>> {
     const xid = this.send(name, request);
     const reply = await this.reply();
     if (reply.header.xid !== xid) throw new Error(`the reply to request ${xid} has the number ${reply.header.xid}`);
-    return this.answer(name, reply);
+    return this.decodeReply(name, reply);
   }
 
   /** Like `call`, for a request that must succeed. */
@@ -143,11 +143,11 @@ export class RawSession implements Disposable {
   }
 
   /** Reads the body of a reply that was asked for with `send`. */
-  answer<N extends OperationName>(name: N, reply: RawReply): Answer<ResponseOf<N>> {
+  decodeReply<N extends OperationName>(name: N, reply: RawReply): DecodedReply<ResponseOf<N>> {
     const { header, body } = reply;
     const record = operations[name].reply;
     const response = header.err === 0 && record ? (record.read(body) as ResponseOf<N>) : null;
-    assertAllRead(body, `the reply to ${name} (error ${header.err})`);
+    assertFullyRead(body, `the reply to ${name} (error ${header.err})`);
     return { err: header.err, zxid: header.zxid, response };
   }
 
@@ -160,7 +160,7 @@ export class RawSession implements Disposable {
    * The notifications that have come up to now: a ping is sent, and what came before its reply is returned. The
    * server sends in order, so what is not there was not sent.
    */
-  async notificationsSoFar(): Promise<Notification[]> {
+  async drainNotifications(): Promise<Notification[]> {
     await this.call('ping', null);
     return this.notifications.splice(0);
   }
@@ -183,10 +183,10 @@ export class RawSession implements Disposable {
     return this.lastXid;
   }
 
-  private async receiveUntil<T>(take: () => T | undefined): Promise<T> {
+  private async receiveUntil<T>(poll: () => T | undefined): Promise<T> {
     for (;;) {
-      const taken = take();
-      if (taken !== undefined) return taken;
+      const value = poll();
+      if (value !== undefined) return value;
       this.receiving ??= this.receiveOne().finally(() => {
         this.receiving = null;
       });
@@ -203,12 +203,12 @@ export class RawSession implements Disposable {
       return;
     }
     const event = WatcherEvent.read(body);
-    assertAllRead(body, 'a notification');
+    assertFullyRead(body, 'a notification');
     this.transcript.push(`event ${event.path}`);
     this.notifications.push({ header, ...event });
   }
 }
 
-function assertAllRead(archive: BinaryInputArchive, what: string): void {
-  if (archive.remainingBytes > 0) throw new Error(`${archive.remainingBytes} bytes are left over after ${what}`);
+function assertFullyRead(archive: BinaryInputArchive, description: string): void {
+  if (archive.remainingBytes > 0) throw new Error(`${archive.remainingBytes} bytes are left over after ${description}`);
 }

@@ -7,7 +7,7 @@ import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import { type OperationName, operations, type RequestOf } from '#testing/clients/operations.js';
 
-export class BareClient implements ConnectionHandler {
+export class SimulatedRawClient implements ConnectionHandler {
   isClosed = false;
   private readonly simulation: Simulation;
   private readonly connection: Connection;
@@ -16,7 +16,7 @@ export class BareClient implements ConnectionHandler {
   /** The bodies of those replies. */
   readonly bodies: BinaryInputArchive[] = [];
   private hasSession = false;
-  private rest: Buffer = Buffer.alloc(0);
+  private buffered: Buffer = Buffer.alloc(0);
   private xid = 0;
 
   constructor({ simulation }: { readonly simulation: Simulation }, name: string, host = 'server') {
@@ -25,17 +25,17 @@ export class BareClient implements ConnectionHandler {
   }
 
   data(chunk: Buffer): void {
-    this.rest = Buffer.concat([this.rest, chunk]);
-    while (this.rest.length >= 4) {
-      const end = 4 + this.rest.readInt32BE(0);
-      if (end > this.rest.length) return;
+    this.buffered = Buffer.concat([this.buffered, chunk]);
+    while (this.buffered.length >= 4) {
+      const end = 4 + this.buffered.readInt32BE(0);
+      if (end > this.buffered.length) return;
       if (this.hasSession) {
-        const frame = new BinaryInputArchive(this.rest, 4, end);
+        const frame = new BinaryInputArchive(this.buffered, 4, end);
         this.replies.push(ReplyHeader.read(frame));
         this.bodies.push(frame);
       }
       this.hasSession = true;
-      this.rest = this.rest.subarray(end);
+      this.buffered = this.buffered.subarray(end);
     }
   }
 

@@ -14,25 +14,25 @@ export interface NodeImage {
 export type TreeImage = Readonly<Record<string, NodeImage>>;
 
 /** Requests that are under way at a time. */
-const BATCH = 200;
+const BATCH_SIZE = 200;
 
 /**
  * Reads the whole tree, or the part below a node that is there.
- * @param isLeftOut says which nodes below it to leave out, with all that is below them
+ * @param isExcluded says which nodes below it to leave out, with all that is below them
  * @param session one that may read everything, and has ADMIN where an ACL has a digest: others see it masked
  * @throws {Error} (as a rejection) when something can't be read, or the tree changes meanwhile
  */
 export async function readTree(
   session: RawSession,
-  from = '/',
-  isLeftOut: (path: string) => boolean = () => false,
+  root = '/',
+  isExcluded: (path: string) => boolean = () => false,
 ): Promise<TreeImage> {
   const nodes = new Map<string, NodeImage>();
-  let waiting = [from];
-  while (waiting.length > 0) {
-    const batch = waiting.slice(0, BATCH);
+  let queue = [root];
+  while (queue.length > 0) {
+    const batch = queue.slice(0, BATCH_SIZE);
     const children = await readNodes(session, batch, nodes);
-    waiting = [...waiting.slice(BATCH), ...children.filter((path) => !isLeftOut(path))];
+    queue = [...queue.slice(BATCH_SIZE), ...children.filter((path) => !isExcluded(path))];
   }
   return Object.fromEntries([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
@@ -46,9 +46,9 @@ async function readNodes(session: RawSession, paths: string[], into: Map<string,
   }
   const childPaths: string[] = [];
   for (const path of paths) {
-    const data = session.answer('getData', await session.reply()).response;
-    const acl = session.answer('getACL', await session.reply()).response;
-    const children = session.answer('getChildren', await session.reply()).response?.children;
+    const data = session.decodeReply('getData', await session.reply()).response;
+    const acl = session.decodeReply('getACL', await session.reply()).response;
+    const children = session.decodeReply('getChildren', await session.reply()).response?.children;
     if (!data || !acl || !children) throw new Error(`${path} can't be read whole`);
     into.set(path, {
       data: data.data?.toString('base64') ?? null,

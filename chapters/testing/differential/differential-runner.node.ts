@@ -1,10 +1,10 @@
 /** Runs sequences on two servers at once, and stops at the first difference that nothing explains. */
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
-import { Comparer, type Difference, type ExplainedCounts } from '#testing/differential/compare.js';
-import { type NormalisationCounts, Normalizer, TxnTimes } from '#testing/differential/normalize.js';
+import { type Difference, type ExplainedCounts, ObservationComparator } from '#testing/differential/compare.js';
+import { type NormalizationCounts, Normalizer, TxnTimes } from '#testing/differential/normalize.js';
 import type { Fields, Observation, Value } from '#testing/differential/observation.js';
-import { Player } from '#testing/differential/sequence-executor.node.js';
+import { SequenceExecutor } from '#testing/differential/sequence-executor.node.js';
 import type { Slot, Step } from '#testing/differential/step.js';
 import { isAtLeast, OUR_VERSION } from '#testing/peers/versions.js';
 
@@ -28,23 +28,23 @@ export interface Failure {
   readonly stepIndex: number;
   readonly difference: Difference;
   /** What was seen at the steps before, ours, for the transcript. */
-  readonly seen: readonly (readonly Observation[])[];
+  readonly history: readonly (readonly Observation[])[];
 }
 
-export type AnswerCounts = Map<string, { readonly succeeded: number; readonly failed: number }>;
+export type ReplyCounts = Map<string, { readonly succeeded: number; readonly failed: number }>;
 
-export interface Tested {
+export interface ServerInfo {
   readonly port: number;
   readonly version: string;
 }
 
 export class DifferentialRunner implements AsyncDisposable {
-  readonly normalised: NormalisationCounts = new Map();
+  readonly normalizationCounts: NormalizationCounts = new Map();
   /** Steps that were compared. */
   steps = 0;
   /** How the requests of each kind went. */
-  readonly answers: AnswerCounts = new Map();
-  private readonly comparer: Comparer;
+  readonly replyCounts: ReplyCounts = new Map();
+  private readonly comparator: ObservationComparator;
   private readonly apache: Side;
   private readonly zoowalk: Side;
   private sequences = 0;
@@ -52,39 +52,42 @@ export class DifferentialRunner implements AsyncDisposable {
   private constructor(apache: Side, zoowalk: Side) {
     this.apache = apache;
     this.zoowalk = zoowalk;
-    this.comparer = new Comparer(apache.version);
+    this.comparator = new ObservationComparator(apache.version);
   }
 
   /** @param name of the nodes that the sequences get: no other run on these servers may have it */
-  static async start(apache: Tested, zoowalk: { readonly port: number }): Promise<DifferentialRunner> {
-    const sides = await Promise.all([adminOf(apache), adminOf({ ...zoowalk, version: OUR_VERSION })]);
+  static async start(apache: ServerInfo, zoowalk: { readonly port: number }): Promise<DifferentialRunner> {
+    const sides = await Promise.all([connectAdmin(apache), connectAdmin({ ...zoowalk, version: OUR_VERSION })]);
     return new DifferentialRunner(...sides);
   }
 
   get explained(): ExplainedCounts {
-    return this.comparer.explained;
+    return this.comparator.explained;
   }
 
   /** @returns null when both servers showed the same throughout */
   async run(sequence: readonly Step[]): Promise<Failure | null> {
     this.sequences++;
     const root = `/d${this.sequences}`;
-    const [apache, zoowalk] = await Promise.all([this.begin(this.apache, root), this.begin(this.zoowalk, root)]);
-    await using _apache = apache.player;
-    await using _zoowalk = zoowalk.player;
-    const seen: Observation[][] = [];
+    const [apache, zoowalk] = await Promise.all([
+      this.startSequence(this.apache, root),
+      this.startSequence(this.zoowalk, root),
+    ]);
+    await using _apache = apache.executor;
+    await using _zoowalk = zoowalk.executor;
+    const history: Observation[][] = [];
     for (const [stepIndex, step] of [...sequence, null].entries()) {
-      const play = async ({ player, normalizer }: Playing): Promise<Observation[]> =>
-        normalizer.step(step, step === null ? await player.finish() : await player.play(step));
-      const [theirs, ours] = await Promise.all([play(apache), play(zoowalk)]);
+      const executeStep = async ({ executor, normalizer }: SequenceContext): Promise<Observation[]> =>
+        normalizer.normalizeStep(step, step === null ? await executor.finish() : await executor.execute(step));
+      const [theirs, ours] = await Promise.all([executeStep(apache), executeStep(zoowalk)]);
       this.steps++;
-      if (step?.kind === 'requests') this.countAnswers(step.slot, ours);
-      const { difference, afterwards } = this.comparer.compare(step, theirs, ours);
-      if (difference) return { stepIndex, difference, seen };
-      for (const correction of afterwards) {
-        await Promise.all([apache.player.play(correction), zoowalk.player.play(correction)]);
+      if (step?.kind === 'requests') this.countReplies(step.slot, ours);
+      const { difference, resyncSteps } = this.comparator.compare(step, theirs, ours);
+      if (difference) return { stepIndex, difference, history };
+      for (const correction of resyncSteps) {
+        await Promise.all([apache.executor.execute(correction), zoowalk.executor.execute(correction)]);
       }
-      seen.push(ours);
+      history.push(ours);
     }
     return null;
   }
@@ -93,44 +96,44 @@ export class DifferentialRunner implements AsyncDisposable {
     for (const { admin } of [this.apache, this.zoowalk]) admin[Symbol.dispose]();
   }
 
-  private countAnswers(slot: Slot, observations: readonly Observation[]): void {
+  private countReplies(slot: Slot, observations: readonly Observation[]): void {
     for (const { kind, about, fields, slot: seenBy } of observations) {
       if (kind !== 'reply' || seenBy !== slot) continue;
-      const what = about.startsWith('opcode') ? 'other numbers and bytes' : about;
-      const counts = this.answers.get(what) ?? { succeeded: 0, failed: 0 };
+      const label = about.startsWith('opcode') ? 'other numbers and bytes' : about;
+      const counts = this.replyCounts.get(label) ?? { succeeded: 0, failed: 0 };
       const isFailure = fields.err !== 0 || (Array.isArray(fields.body) && fields.body.some(isError));
-      this.answers.set(what, {
+      this.replyCounts.set(label, {
         succeeded: counts.succeeded + (isFailure ? 0 : 1),
         failed: counts.failed + (isFailure ? 1 : 0),
       });
     }
   }
 
-  private async begin(side: Side, root: string): Promise<Playing> {
-    const player = await Player.start(side.port, root, side.admin);
+  private async startSequence(side: Side, root: string): Promise<SequenceContext> {
+    const executor = await SequenceExecutor.start(side.port, root, side.admin);
     const normalizer = new Normalizer({
-      counts: this.normalised,
-      baseZxid: player.baseZxid,
+      counts: this.normalizationCounts,
+      baseZxid: executor.baseZxid,
       times: side.times,
       eventsHaveZxid: isAtLeast(side.version, '3.9.0'),
     });
-    return { player, normalizer };
+    return { executor, normalizer };
   }
 }
 
 const isError = (result: Value): boolean => (result as Fields).type === OpCode.error;
 
-interface Side extends Tested {
+interface Side extends ServerInfo {
   readonly times: TxnTimes;
   readonly admin: RawSession;
 }
 
-interface Playing {
-  readonly player: Player;
+interface SequenceContext {
+  readonly executor: SequenceExecutor;
   readonly normalizer: Normalizer;
 }
 
-async function adminOf(server: Tested): Promise<Side> {
+async function connectAdmin(server: ServerInfo): Promise<Side> {
   const admin = await openSession(server.port, { timeoutMs: 2_000_000 });
   await admin.call('auth', { type: 0, scheme: 'digest', auth: Buffer.from('super:super') });
   return { ...server, admin, times: new TxnTimes(Date.now) };

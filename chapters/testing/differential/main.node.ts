@@ -10,7 +10,7 @@ import {
   differentialProperties,
 } from '#testing/differential/differential-runner.node.js';
 import { generateSequence, type SequenceShape } from '#testing/differential/generate.js';
-import { differentialReport } from '#testing/differential/report.js';
+import { formatDifferentialReport } from '#testing/differential/report.js';
 import { explainFailure } from '#testing/differential/transcript.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { apacheVersion } from '#testing/peers/peers.node.js';
@@ -22,18 +22,18 @@ interface Options extends SequenceShape {
 
 const program = new Command('npm run diff --')
   .description("Sends the same random requests to Apache's server and to ours, and compares all that comes back.")
-  .option('--seed <number>', 'of the first sequence; each further one has the next', count, Date.now() % 1_000_000)
-  .option('--sequences <number>', 'how many', count, 100)
-  .option('--steps <number>', 'of each sequence', count, 200)
-  .option('--sessions <number>', 'of each sequence', count, 3)
-  .option('--expirations <number>', 'how many steps of each sequence wait for the end of a session', count, 0)
+  .option('--seed <number>', 'of the first sequence; each further one has the next', parseCount, Date.now() % 1_000_000)
+  .option('--sequences <number>', 'how many', parseCount, 100)
+  .option('--steps <number>', 'of each sequence', parseCount, 200)
+  .option('--sessions <number>', 'of each sequence', parseCount, 3)
+  .option('--expirations <number>', 'how many steps of each sequence wait for the end of a session', parseCount, 0)
   .action(async (options: Options) => {
     process.exitCode = await runAll(options);
   });
 await program.parseAsync();
 
 /** @throws {InvalidArgumentError} no whole number */
-function count(text: string): number {
+function parseCount(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It has to be a whole number.');
   return Number(text);
 }
@@ -54,6 +54,6 @@ async function runAll({ seed, sequences, ...shape }: Options): Promise<number> {
     console.log(await explainFailure(runner, sequence, failure));
     return 1;
   }
-  console.log(`Seeds ${seed} to ${seed + sequences - 1}: no difference.\n${differentialReport(runner)}`);
+  console.log(`Seeds ${seed} to ${seed + sequences - 1}: no difference.\n${formatDifferentialReport(runner)}`);
   return 0;
 }

@@ -12,7 +12,7 @@ import type { Fields, Observation, Value } from '#testing/differential/observati
 import { type Step, slotName } from '#testing/differential/step.js';
 
 /** What each rule does, and why it must. */
-export const normalisations = {
+export const normalizationRules = {
   zxid: 'counted from the begin of the sequence: a server may have done something for itself before it',
   'event-zxid':
     'as "of its transaction" when it is that: 3.8.0 sends -1 with every notification, since 3.9.0 it is the zxid (DV-01)',
@@ -27,14 +27,14 @@ export const normalisations = {
     'a session that ends takes its ephemerals along in the order of a set, so the events of that are sorted (PR-06, WM-3)',
 } as const;
 
-export type Normalisation = keyof typeof normalisations;
-export type NormalisationCounts = Map<Normalisation, number>;
+export type NormalizationRule = keyof typeof normalizationRules;
+export type NormalizationCounts = Map<NormalizationRule, number>;
 
 /** Apart from the second at which the runner looked at the clock, times lie within the run. */
 const CLOCK_SLACK_MS = 1000;
 
 export interface NormalizerOptions {
-  readonly counts: NormalisationCounts;
+  readonly counts: NormalizationCounts;
   readonly baseZxid: bigint;
   /** What is known of the server's transactions. One of these serves all sequences on it. */
   readonly times: TxnTimes;
@@ -55,10 +55,10 @@ export class TxnTimes {
   }
 
   /** Whether it says the same each time, and the run has lasted that long. */
-  fits(zxid: bigint, timeMs: number): boolean {
-    const known = this.byZxid.get(zxid) ?? timeMs;
-    this.byZxid.set(zxid, known);
-    return known === timeMs && timeMs >= this.startMs - CLOCK_SLACK_MS && timeMs <= this.nowMs() + CLOCK_SLACK_MS;
+  isConsistent(zxid: bigint, timeMs: number): boolean {
+    const recordedMs = this.byZxid.get(zxid) ?? timeMs;
+    this.byZxid.set(zxid, recordedMs);
+    return recordedMs === timeMs && timeMs >= this.startMs - CLOCK_SLACK_MS && timeMs <= this.nowMs() + CLOCK_SLACK_MS;
   }
 }
 
@@ -78,15 +78,15 @@ export class Normalizer {
   }
 
   /** @param observations all that was seen of the step, in its order for each session */
-  step(step: Step | null, observations: readonly Observation[]): Observation[] {
+  normalizeStep(normalizeStep: Step | null, observations: readonly Observation[]): Observation[] {
     this.stepBaseZxid = this.lastZxid;
-    this.mayLackZxid = asksForWatches(step);
+    this.mayLackZxid = isSetWatchesStep(normalizeStep);
     for (const { kind, fields } of observations) {
       if (kind === 'reply' && typeof fields.zxid === 'bigint' && fields.zxid > this.lastZxid)
         this.lastZxid = fields.zxid;
     }
-    const normal = observations.map((observation) => this.observation(observation));
-    return endsSessions(step) ? this.sortEvents(normal) : normal;
+    const normalized = observations.map((observation) => this.observation(observation));
+    return endsSessions(normalizeStep) ? this.sortEvents(normalized) : normalized;
   }
 
   private observation(observation: Observation): Observation {
@@ -100,12 +100,12 @@ export class Normalizer {
     const { sessionId, passwd } = fields;
     if (typeof sessionId !== 'bigint' || sessionId === 0n) return fields;
     this.sessionNames.set(sessionId, this.sessionNames.get(sessionId) ?? this.newName(slot));
-    const own = `0x${Buffer.from(sessionPassword(sessionId as SessionId)).toString('hex')}`;
+    const expectedPassword = `0x${Buffer.from(sessionPassword(sessionId as SessionId)).toString('hex')}`;
     this.count('password');
     return {
       ...fields,
       sessionId: this.sessionName(sessionId),
-      passwd: passwd === own ? 'of its session' : (passwd as Value),
+      passwd: passwd === expectedPassword ? 'of its session' : (passwd as Value),
     };
   }
 
@@ -125,40 +125,40 @@ export class Normalizer {
   }
 
   private fields(fields: Fields): Fields {
-    const normal: Record<string, Value> = {};
+    const normalized: Record<string, Value> = {};
     for (const [name, value] of Object.entries(fields)) {
-      if (name === 'ctime') normal[name] = this.time(value, fields.czxid);
-      else if (name === 'mtime') normal[name] = this.time(value, fields.mzxid);
-      else normal[name] = this.value(name, value);
+      if (name === 'ctime') normalized[name] = this.time(value, fields.czxid);
+      else if (name === 'mtime') normalized[name] = this.time(value, fields.mzxid);
+      else normalized[name] = this.value(name, value);
     }
-    return normal;
+    return normalized;
   }
 
   private list(name: string, values: readonly Value[]): Value {
-    const normal = values.map((value) => this.value('', value));
-    if (name === 'acl') return this.sortProved(normal);
-    const rule = sets[name];
-    if (rule === undefined) return normal;
+    const normalized = values.map((value) => this.value('', value));
+    if (name === 'acl') return this.sortAuthEntries(normalized);
+    const rule = UNORDERED_FIELDS[name];
+    if (rule === undefined) return normalized;
     this.count(rule);
-    return normal.sort(byText);
+    return normalized.sort(compareSerialized);
   }
 
   /** An entry `auth` became one for each identity of the session: such neighbours are sorted, all others stay. */
-  private sortProved(entries: readonly Value[]): Value[] {
+  private sortAuthEntries(entries: readonly Value[]): Value[] {
     const sorted: Value[] = [];
     let run: Value[] = [];
     for (const entry of [...entries, null]) {
       if (
         entry !== null &&
-        provedWith(entry) !== null &&
-        (run.length === 0 || provedWith(run[0]) === provedWith(entry))
+        authEntryPerms(entry) !== null &&
+        (run.length === 0 || authEntryPerms(run[0]) === authEntryPerms(entry))
       ) {
         run.push(entry);
         continue;
       }
       if (run.length > 1) this.count('order of identities');
-      sorted.push(...run.sort(byText));
-      run = entry !== null && provedWith(entry) !== null ? [entry] : [];
+      sorted.push(...run.sort(compareSerialized));
+      run = entry !== null && authEntryPerms(entry) !== null ? [entry] : [];
       if (entry !== null && run.length === 0) sorted.push(entry);
     }
     return sorted;
@@ -174,8 +174,8 @@ export class Normalizer {
   private eventZxid(value: Value | undefined): Value {
     this.count('event-zxid');
     if (!this.options.eventsHaveZxid) return value === -1n ? 'of its transaction' : (value as Value);
-    const isOfStep = typeof value === 'bigint' && value > this.stepBaseZxid && value <= this.lastZxid;
-    return isOfStep || (value === -1n && this.mayLackZxid) ? 'of its transaction' : (value as Value);
+    const isInStepRange = typeof value === 'bigint' && value > this.stepBaseZxid && value <= this.lastZxid;
+    return isInStepRange || (value === -1n && this.mayLackZxid) ? 'of its transaction' : (value as Value);
   }
 
   private sessionName(id: bigint): Value {
@@ -188,7 +188,7 @@ export class Normalizer {
     // the nodes that every tree has were made by no transaction
     if (Number(value) === 0) return value as Value;
     this.count('time');
-    return this.options.times.fits(txn, Number(value)) ? 'of its transaction' : (value as Value);
+    return this.options.times.isConsistent(txn, Number(value)) ? 'of its transaction' : (value as Value);
   }
 
   private sortEvents(observations: readonly Observation[]): Observation[] {
@@ -196,7 +196,7 @@ export class Normalizer {
     let events: Observation[] = [];
     const flush = (): void => {
       if (events.length > 1) this.count('order of ends');
-      sorted.push(...events.sort((a, b) => byText(a.fields, b.fields)));
+      sorted.push(...events.sort((a, b) => compareSerialized(a.fields, b.fields)));
       events = [];
     };
     for (const observation of observations) {
@@ -212,13 +212,13 @@ export class Normalizer {
     return sorted;
   }
 
-  private count(rule: Normalisation): void {
+  private count(rule: NormalizationRule): void {
     const { counts } = this.options;
     counts.set(rule, (counts.get(rule) ?? 0) + 1);
   }
 }
 
-const sets: Readonly<Record<string, Normalisation>> = {
+const UNORDERED_FIELDS: Readonly<Record<string, NormalizationRule>> = {
   children: 'order of children',
   ephemerals: 'order of ephemerals',
   clientInfo: 'order of identities',
@@ -229,19 +229,19 @@ function endsSessions(step: Step | null): boolean {
   return step.kind === 'requests' && step.requests.some(({ operation }) => operation === 'closeSession');
 }
 
-function asksForWatches(step: Step | null): boolean {
+function isSetWatchesStep(step: Step | null): boolean {
   if (step?.kind !== 'requests') return false;
   return step.requests.some(({ operation }) => operation === 'setWatches' || operation === 'setWatches2');
 }
 
 /** The permissions of an entry that may have come from `auth`, of a getACL or of a tree image; null for others. */
-function provedWith(entry: Value | undefined): Value {
+function authEntryPerms(entry: Value | undefined): Value {
   if (typeof entry === 'string') return entry.startsWith('digest:') ? (entry.split('=').at(-1) ?? null) : null;
   const { id, perms } = entry as Fields;
   return (id as Fields).scheme === 'digest' ? (perms ?? null) : null;
 }
 
-const byText = (a: Value, b: Value): number => (textOf(a) < textOf(b) ? -1 : 1);
+const compareSerialized = (a: Value, b: Value): number => (serialize(a) < serialize(b) ? -1 : 1);
 
-const textOf = (value: Value): string =>
+const serialize = (value: Value): string =>
   JSON.stringify(value, (_name, inner) => (typeof inner === 'bigint' ? String(inner) : inner));

@@ -33,13 +33,17 @@ export function toFields(record: object): Fields {
 }
 
 /** Where two values differ first, as `fields.stat.version`; null when they don't. */
-export function firstDifference(a: Value | undefined, b: Value | undefined, at = ''): string | null {
+export function firstDifference(a: Value | undefined, b: Value | undefined, fieldPath = ''): string | null {
   if (Object.is(a, b)) return null;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return at;
-  if (Array.isArray(a) !== Array.isArray(b)) return at;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return fieldPath;
+  if (Array.isArray(a) !== Array.isArray(b)) return fieldPath;
   const names = new Set([...Object.keys(a), ...Object.keys(b)]);
   for (const name of names) {
-    const difference = firstDifference((a as Fields)[name], (b as Fields)[name], at === '' ? name : `${at}.${name}`);
+    const difference = firstDifference(
+      (a as Fields)[name],
+      (b as Fields)[name],
+      fieldPath === '' ? name : `${fieldPath}.${name}`,
+    );
     if (difference !== null) return difference;
   }
   return null;

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { startServer } from '#commands/server/start-server.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
-import { Comparer } from '#testing/differential/compare.js';
+import { ObservationComparator } from '#testing/differential/compare.js';
 import {
   DifferentialRunner,
   differentialConfig,
@@ -10,10 +10,10 @@ import {
 } from '#testing/differential/differential-runner.node.js';
 import { generateSequence } from '#testing/differential/generate.js';
 import { knownDifferences } from '#testing/differential/known-differences.js';
-import { type Normalisation, Normalizer, normalisations, TxnTimes } from '#testing/differential/normalize.js';
+import { type NormalizationRule, Normalizer, normalizationRules, TxnTimes } from '#testing/differential/normalize.js';
 import type { Fields, Observation, Value } from '#testing/differential/observation.js';
-import { Player } from '#testing/differential/sequence-executor.node.js';
-import { requestPart, type Step } from '#testing/differential/step.js';
+import { SequenceExecutor } from '#testing/differential/sequence-executor.node.js';
+import { requestSpec, type Step } from '#testing/differential/step.js';
 import { explainFailure } from '#testing/differential/transcript.js';
 import { readFacts } from '#testing/harness/facts.node.js';
 import { OUR_VERSION } from '#testing/peers/versions.js';
@@ -71,8 +71,8 @@ describe('what is compared', () => {
       const failure = await runner.run(sequence);
       if (failure) expect.fail(await explainFailure(runner, sequence, failure));
     }
-    for (const rule of Object.keys(normalisations) as Normalisation[]) {
-      expect(runner.normalised.get(rule), rule).toBeGreaterThan(0);
+    for (const rule of Object.keys(normalizationRules) as NormalizationRule[]) {
+      expect(runner.normalizationCounts.get(rule), rule).toBeGreaterThan(0);
     }
   });
 
@@ -84,7 +84,7 @@ describe('what is compared', () => {
 
   test('each known difference is a row of the facts', () => {
     const facts = readFacts();
-    for (const { row } of knownDifferences) expect(facts.has(row), row).toBe(true);
+    for (const { factId } of knownDifferences) expect(facts.has(factId), factId).toBe(true);
   });
 });
 
@@ -122,28 +122,28 @@ describe('a server that does something else', () => {
 const everyOperation: readonly Step[] = [
   { kind: 'open', slot: 0, timeoutMs: 600_000 },
   ...[
-    requestPart('create', { path: '~/one', data: null, acl: OPEN(), flags: 0 }),
-    requestPart('create2', { path: '~/two', data: Buffer.from('2'), acl: OPEN(), flags: 1 }),
-    requestPart('multiRead', [
+    requestSpec('create', { path: '~/one', data: null, acl: OPEN(), flags: 0 }),
+    requestSpec('create2', { path: '~/two', data: Buffer.from('2'), acl: OPEN(), flags: 1 }),
+    requestSpec('multiRead', [
       { type: 4, record: { path: '~/two', watch: false } },
       { type: 8, record: { path: '~', watch: false } },
       { type: 4, record: { path: '~/none', watch: false } },
     ]),
-    requestPart('multi', [
+    requestSpec('multi', [
       { type: 1, record: { path: '~/m', data: null, acl: OPEN(), flags: 0 } },
       { type: 15, record: { path: '~/n', data: null, acl: OPEN(), flags: 0 } },
       { type: 5, record: { path: '~/n', data: Buffer.from('n'), version: 0 } },
       { type: 13, record: { path: '~/n', version: 1 } },
       { type: 2, record: { path: '~/n', version: 1 } },
     ]),
-    requestPart('multi', [{ type: 2, record: { path: '~/none', version: 1 } }]),
-    requestPart('getChildren2', { path: '~', watch: false }),
-    requestPart('getEphemerals', { prefixPath: '/' }),
-    requestPart('getACL', { path: '~' }),
-    requestPart('sync', { path: '/x' }),
-    requestPart('setACL', { path: '~/one', acl: OPEN(), version: 0 }),
-    requestPart('whoAmI', null),
-    requestPart('checkWatches', { path: '~/none', type: 3 }),
+    requestSpec('multi', [{ type: 2, record: { path: '~/none', version: 1 } }]),
+    requestSpec('getChildren2', { path: '~', watch: false }),
+    requestSpec('getEphemerals', { prefixPath: '/' }),
+    requestSpec('getACL', { path: '~' }),
+    requestSpec('sync', { path: '/x' }),
+    requestSpec('setACL', { path: '~/one', acl: OPEN(), version: 0 }),
+    requestSpec('whoAmI', null),
+    requestSpec('checkWatches', { path: '~/none', type: 3 }),
   ].map((part): Step => ({ kind: 'requests', slot: 0, requests: [part] })),
 ];
 
@@ -157,9 +157,9 @@ async function record(steps: readonly Step[]): Promise<{ seen: Observation[][]; 
   using admin = await openSession(server.port, { timeoutMs: 2_000_000 });
   await admin.ok('auth', { type: 0, scheme: 'digest', auth: Buffer.from('super:super') }).catch(() => {});
   await admin.ok('create', { path: '/root', data: null, acl: OPEN(), flags: 0 });
-  await using player = await Player.start(server.port, '/root', admin);
+  await using player = await SequenceExecutor.start(server.port, '/root', admin);
   const seen: Observation[][] = [];
-  for (const step of steps) seen.push(await player.play(step));
+  for (const step of steps) seen.push(await player.execute(step));
   seen.push(await player.finish());
   return { seen, baseZxid: player.baseZxid };
 }
@@ -171,10 +171,10 @@ function differ(
   one: readonly (readonly Observation[])[],
   two: readonly (readonly Observation[])[],
 ): boolean {
-  const comparer = new Comparer(OUR_VERSION);
+  const comparer = new ObservationComparator(OUR_VERSION);
   const [first, second] = [normalizer(baseZxid), normalizer(baseZxid)];
   return [...steps, null].some((step, i) => {
-    const [ours, theirs] = [first.step(step, one[i] ?? []), second.step(step, two[i] ?? [])];
+    const [ours, theirs] = [first.normalizeStep(step, one[i] ?? []), second.normalizeStep(step, two[i] ?? [])];
     return comparer.compare(step, ours, theirs).difference !== null;
   });
 }

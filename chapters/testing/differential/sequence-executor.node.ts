@@ -18,10 +18,10 @@ import { readTree } from '#testing/clients/tree-image.js';
 import { type Observation, toFields, toValue } from '#testing/differential/observation.js';
 import {
   encodeRequest,
-  isQuiet,
+  isReadOnlyStep,
   LONG_TIMEOUT_MS,
-  type RequestPart,
-  requestPart,
+  type RequestSpec,
+  requestSpec,
   resolveBody,
   type Slot,
   type Step,
@@ -31,9 +31,9 @@ import {
 const SHORT_TIMEOUT_MS = 200;
 const MARKER = '~/about to expire';
 /** Far more than a run has. */
-const TOO_MUCH = 1_000_000n;
+const FUTURE_ZXID_OFFSET = 1_000_000n;
 
-interface PlayedSession {
+interface SessionState {
   id: SessionId;
   password: Buffer;
   lastZxidSeen: Zxid;
@@ -41,13 +41,13 @@ interface PlayedSession {
   lastXid: number;
 }
 
-export class Player implements AsyncDisposable {
+export class SequenceExecutor implements AsyncDisposable {
   /** What the server had done before the sequence began. */
   readonly baseZxid: Zxid;
   private readonly port: number;
   private readonly root: string;
   private readonly admin: RawSession;
-  private readonly sessions = new Map<Slot, PlayedSession>();
+  private readonly sessions = new Map<Slot, SessionState>();
 
   private constructor(port: number, root: string, admin: RawSession, baseZxid: Zxid) {
     this.port = port;
@@ -60,17 +60,17 @@ export class Player implements AsyncDisposable {
    * @param root the sequence's node, `/name`, which nobody has used before
    * @param admin a session that may read everything; it writes nothing
    */
-  static async start(port: number, root: string, admin: RawSession): Promise<Player> {
-    return new Player(port, root, admin, (await admin.call('ping', null)).zxid);
+  static async start(port: number, root: string, admin: RawSession): Promise<SequenceExecutor> {
+    return new SequenceExecutor(port, root, admin, (await admin.call('ping', null)).zxid);
   }
 
   /** @returns what every client sees of it; nothing when the step makes no sense, such as a request without a session */
-  async play(step: Step): Promise<Observation[]> {
+  async execute(step: Step): Promise<Observation[]> {
     const observations = await this.perform(step);
-    if (isQuiet(step)) return observations;
+    if (isReadOnlyStep(step)) return observations;
     const slots = [...this.sessions.keys()];
-    const seen = await Promise.all(slots.map((slot) => this.exchange(slot, [requestPart('ping', null)])));
-    return [...observations, ...seen.flat()];
+    const pingObservations = await Promise.all(slots.map((slot) => this.exchange(slot, [requestSpec('ping', null)])));
+    return [...observations, ...pingObservations.flat()];
   }
 
   /** Ends every session, with what is seen of that, and reads what is left of the tree. */
@@ -78,8 +78,8 @@ export class Player implements AsyncDisposable {
     const observations = [await this.tree()];
     for (const [slot, session] of [...this.sessions]) {
       if (session.connection === null) observations.push(...(await this.reconnect(slot, session, LONG_TIMEOUT_MS)));
-      const requests = [requestPart('closeSession', null)];
-      observations.push(...(await this.play({ kind: 'requests', slot, requests })));
+      const requests = [requestSpec('closeSession', null)];
+      observations.push(...(await this.execute({ kind: 'requests', slot, requests })));
     }
     return [...observations, await this.tree()];
   }
@@ -94,7 +94,7 @@ export class Player implements AsyncDisposable {
       case 'open':
         return this.sessions.has(slot) ? [] : this.connect(slot, { timeoutMs: step.timeoutMs });
       case 'return':
-        return this.comeBack(step);
+        return this.resumeSession(step);
       case 'drop':
         await this.drop(slot);
         return [];
@@ -117,12 +117,12 @@ export class Player implements AsyncDisposable {
         await connection.closed;
         return [connected, { slot, kind: 'closed', about: 'the new connection', fields: {} }];
       }
-      const known = this.sessions.get(slot);
+      const previous = this.sessions.get(slot);
       this.sessions.set(slot, {
         id: response.sessionId,
         password: response.passwd ?? Buffer.alloc(0),
-        lastZxidSeen: known?.lastZxidSeen ?? this.baseZxid,
-        lastXid: known?.lastXid ?? 0,
+        lastZxidSeen: previous?.lastZxidSeen ?? this.baseZxid,
+        lastXid: previous?.lastXid ?? 0,
         connection,
       });
       return [connected];
@@ -132,29 +132,30 @@ export class Player implements AsyncDisposable {
     }
   }
 
-  private reconnect(slot: Slot, session: PlayedSession, timeoutMs: number): Promise<Observation[]> {
+  private reconnect(slot: Slot, session: SessionState, timeoutMs: number): Promise<Observation[]> {
     const { id: sessionId, password, lastZxidSeen } = session;
     return this.connect(slot, { timeoutMs, sessionId, password, lastZxidSeen });
   }
 
-  private async comeBack(step: Extract<Step, { kind: 'return' }>): Promise<Observation[]> {
+  private async resumeSession(step: Extract<Step, { kind: 'return' }>): Promise<Observation[]> {
     const { slot, timeoutMs } = step;
     const session = this.sessions.get(slot);
     if (!session) return [];
     // Apache's server ends the old connection before it looks at the password (HS-6).
     if (step.password === 'wrong') await this.drop(slot);
-    const before = session.connection;
-    const lastZxidSeen = step.seen === 'true' ? session.lastZxidSeen : zxid(session.lastZxidSeen + TOO_MUCH);
+    const oldConnection = session.connection;
+    const lastZxidSeen =
+      step.claimedZxid === 'true' ? session.lastZxidSeen : zxid(session.lastZxidSeen + FUTURE_ZXID_OFFSET);
     const password = step.password === 'right' ? session.password : Buffer.alloc(session.password.length, 7);
     const observations = await this.connect(slot, { timeoutMs, sessionId: session.id, password, lastZxidSeen });
-    const now = this.sessions.get(slot)?.connection ?? null;
-    if (before !== null && now !== before) {
-      await before.closed;
+    const currentConnection = this.sessions.get(slot)?.connection ?? null;
+    if (oldConnection !== null && currentConnection !== oldConnection) {
+      await oldConnection.closed;
       observations.push({ slot, kind: 'replaced', about: '', fields: {} });
     }
     const last = observations.find(({ kind }) => kind === 'connected');
     // it has expired meanwhile
-    if (last?.fields.timeOut === 0 && step.password === 'right') await this.forget(slot);
+    if (last?.fields.timeOut === 0 && step.password === 'right') await this.discardSession(slot);
     return observations;
   }
 
@@ -166,7 +167,7 @@ export class Player implements AsyncDisposable {
     session.connection = null;
   }
 
-  private async forget(slot: Slot): Promise<void> {
+  private async discardSession(slot: Slot): Promise<void> {
     await this.drop(slot);
     this.sessions.delete(slot);
   }
@@ -178,7 +179,7 @@ export class Player implements AsyncDisposable {
     await this.drop(slot);
     const observations = await this.reconnect(slot, session, LONG_TIMEOUT_MS);
     const acl = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
-    const marker = requestPart('create', { path: MARKER, data: null, acl, flags: 1 });
+    const marker = requestSpec('create', { path: MARKER, data: null, acl, flags: 1 });
     observations.push(...(await this.exchange(slot, [marker])));
     await this.drop(slot);
     observations.push(...(await this.reconnect(slot, session, SHORT_TIMEOUT_MS)));
@@ -194,18 +195,18 @@ export class Player implements AsyncDisposable {
   // -------------------------------------------------------------------------------------- requests
 
   /** Sends all of them, then takes what comes until the last one is answered, or the server has had enough. */
-  private async exchange(slot: Slot, requests: readonly RequestPart[]): Promise<Observation[]> {
+  private async exchange(slot: Slot, requests: readonly RequestSpec[]): Promise<Observation[]> {
     const session = this.sessions.get(slot);
     const connection = session?.connection;
     if (!session || !connection) return [];
     const observations: Observation[] = [];
-    const waiting = requests.map((part) => ({ part, xid: this.send(session, connection, part) }));
+    const outstanding = requests.map((part) => ({ part, xid: this.send(session, connection, part) }));
     try {
-      for (const { part, xid } of waiting) {
+      for (const { part, xid } of outstanding) {
         const received = await this.receive(slot, session, part, xid);
         observations.push(...received);
         // The end comes soon, but not at once.
-        if (isEndAnnounced(part, received)) await connection.receive();
+        if (expectsClose(part, received)) await connection.receive();
       }
       if (requests.at(-1)?.opcode !== OpCode.closeSession) return observations;
       await connection.closed;
@@ -218,7 +219,7 @@ export class Player implements AsyncDisposable {
   }
 
   /** Everything up to the reply to a request. */
-  private async receive(slot: Slot, session: PlayedSession, part: RequestPart, xid: number): Promise<Observation[]> {
+  private async receive(slot: Slot, session: SessionState, part: RequestSpec, xid: number): Promise<Observation[]> {
     const observations: Observation[] = [];
     for (;;) {
       const frame = (await session.connection?.receive()) as Buffer;
@@ -229,13 +230,13 @@ export class Player implements AsyncDisposable {
         return [...observations, readReply(slot, part, header, xid, archive, frame)];
       }
       const event = { zxid: header.zxid, err: header.err, ...WatcherEvent.read(archive) };
-      const fields = { ...toFields(event), rest: restOf(frame, archive) };
+      const fields = { ...toFields(event), rest: trailingBytesOf(frame, archive) };
       observations.push({ slot, kind: 'event', about: '', fields });
     }
   }
 
   /** @returns the number of the request */
-  private send(session: PlayedSession, connection: RawConnection, part: RequestPart): number {
+  private send(session: SessionState, connection: RawConnection, part: RequestSpec): number {
     const { opcode } = part;
     const xid = opcode === OpCode.ping ? Xid.ping : opcode === OpCode.auth ? Xid.auth : ++session.lastXid;
     connection.send(encodeRequest(part, xid, this.root, session.lastZxidSeen));
@@ -244,47 +245,50 @@ export class Player implements AsyncDisposable {
 
   /** Which nodes of a setWatches have a list that lets not everybody read them, before the step or after it. */
   private async request({ slot, requests }: Extract<Step, { kind: 'requests' }>): Promise<Observation[]> {
-    const lost = requests.filter(({ operation }) => operation === 'setWatches' || operation === 'setWatches2');
-    if (lost.length === 0) return this.exchange(slot, requests);
-    const lists = lost.map(({ body }) => resolveBody(body, this.root, 0n) as object);
+    const setWatchesRequests = requests.filter(
+      ({ operation }) => operation === 'setWatches' || operation === 'setWatches2',
+    );
+    if (setWatchesRequests.length === 0) return this.exchange(slot, requests);
+    const lists = setWatchesRequests.map(({ body }) => resolveBody(body, this.root, 0n) as object);
     const paths = [...new Set(lists.flatMap(Object.values).flat())];
-    const before = await this.guarded(paths);
+    const before = await this.restrictedPaths(paths);
     const observations = await this.exchange(slot, requests);
-    const guarded = [...new Set([...before, ...(await this.guarded(paths))])];
-    return [{ slot, kind: 'guarded', about: '', fields: { paths: guarded } }, ...observations];
+    const restrictedPaths = [...new Set([...before, ...(await this.restrictedPaths(paths))])];
+    return [{ slot, kind: 'guarded', about: '', fields: { paths: restrictedPaths } }, ...observations];
   }
 
-  private async guarded(paths: readonly unknown[]): Promise<string[]> {
-    const guarded: string[] = [];
+  private async restrictedPaths(paths: readonly unknown[]): Promise<string[]> {
+    const restrictedPaths: string[] = [];
     for (const path of paths) {
       if (typeof path !== 'string') continue;
       const { acl } = (await this.admin.call('getACL', { path })).response ?? {};
-      if (acl && !acl.some(({ perms, id }) => id.scheme === 'world' && (perms & Perms.read) !== 0)) guarded.push(path);
+      if (acl && !acl.some(({ perms, id }) => id.scheme === 'world' && (perms & Perms.read) !== 0))
+        restrictedPaths.push(path);
     }
-    return guarded;
+    return restrictedPaths;
   }
 
   private async tree(): Promise<Observation> {
     const exists = (await this.admin.call('exists', { path: this.root, watch: false })).err === 0;
-    const own = exists ? await readTree(this.admin, this.root) : {};
+    const subtree = exists ? await readTree(this.admin, this.root) : {};
     // Earlier sequences have left their quotas.
     const quotas = '/zookeeper/quota/';
-    const isLeftOut = (path: string): boolean =>
+    const isExcluded = (path: string): boolean =>
       path.startsWith(quotas) && !`${path}/`.startsWith(`${quotas.slice(0, -1)}${this.root}/`);
-    const nodes = { ...own, ...(await readTree(this.admin, '/zookeeper', isLeftOut)) };
+    const nodes = { ...subtree, ...(await readTree(this.admin, '/zookeeper', isExcluded)) };
     return { slot: 0, kind: 'tree', about: '', fields: toFields(nodes) };
   }
 }
 
 /** Whoever asks for what there is not, or can't prove who it is, is told so and cut off. */
-function isEndAnnounced({ operation }: RequestPart, received: readonly Observation[]): boolean {
+function expectsClose({ operation }: RequestSpec, received: readonly Observation[]): boolean {
   const err = received.at(-1)?.fields.err;
   return operation === null ? err === ErrorCode.Unimplemented : err === ErrorCode.AuthFailed;
 }
 
 function readReply(
   slot: Slot,
-  { operation, opcode }: RequestPart,
+  { operation, opcode }: RequestSpec,
   header: ReplyHeader,
   xid: number,
   archive: BinaryInputArchive,
@@ -295,9 +299,10 @@ function readReply(
   const about = operation ?? `opcode ${opcode}`;
   // to which request, not by which number: that of a request depends on what came before
   const isMine = header.xid === xid;
-  const fields = { isMine, zxid: header.zxid, err: header.err, body, rest: restOf(frame, archive) };
+  const fields = { isMine, zxid: header.zxid, err: header.err, body, rest: trailingBytesOf(frame, archive) };
   return { slot, kind: 'reply', about, fields };
 }
 
 /** Bytes behind the record: there should be none. */
-const restOf = (frame: Buffer, archive: BinaryInputArchive): string => frame.subarray(archive.position).toString('hex');
+const trailingBytesOf = (frame: Buffer, archive: BinaryInputArchive): string =>
+  frame.subarray(archive.position).toString('hex');

@@ -2,9 +2,9 @@
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { DifferentialRunner, Failure } from '#testing/differential/differential-runner.node.js';
 import { shrink } from '#testing/differential/shrink.js';
-import type { RequestPart, Step } from '#testing/differential/step.js';
+import type { RequestSpec, Step } from '#testing/differential/step.js';
 
-export interface ShortFailure {
+export interface MinimalFailure {
   readonly sequence: readonly Step[];
   readonly failure: Failure;
 }
@@ -17,23 +17,23 @@ export async function shrinkFailure(
   runner: Pick<DifferentialRunner, 'run'>,
   sequence: readonly Step[],
   failure: Failure,
-): Promise<ShortFailure | null> {
-  let shortest: ShortFailure | null = null;
-  const wanted = signature(failure);
-  const fails = async (part: readonly Step[]): Promise<boolean> => {
-    const found = await runner.run(part);
-    if (!found || signature(found) !== wanted) return false;
-    shortest = { sequence: part, failure: found };
+): Promise<MinimalFailure | null> {
+  let minimal: MinimalFailure | null = null;
+  const expectedSignature = signature(failure);
+  const stillFails = async (part: readonly Step[]): Promise<boolean> => {
+    const result = await runner.run(part);
+    if (!result || signature(result) !== expectedSignature) return false;
+    minimal = { sequence: part, failure: result };
     return true;
   };
   const failing = sequence.slice(0, failure.stepIndex + 1);
-  if (await fails(failing)) await shrink(failing, fails, simplerSteps);
-  return shortest;
+  if (await stillFails(failing)) await shrink(failing, stillFails, simplerSteps);
+  return minimal;
 }
 
 /** Not just any difference: a part of the sequence may well show another one. */
-function signature({ difference: { at, apache, zoowalk } }: Failure): string {
-  return `${apache?.kind} ${apache?.about} ${zoowalk?.kind} ${zoowalk?.about} ${at.replace(/\/[^.]*/g, '/')}`;
+function signature({ difference: { fieldPath, apache, zoowalk } }: Failure): string {
+  return `${apache?.kind} ${apache?.about} ${zoowalk?.kind} ${zoowalk?.about} ${fieldPath.replace(/\/[^.]*/g, '/')}`;
 }
 
 /** Fewer requests at once, fewer steps of a multi. */
@@ -44,7 +44,7 @@ function simplerSteps(step: Step): Step[] {
   return requests.flatMap(simplerRequests).map((part) => ({ ...step, requests: [part] }));
 }
 
-function simplerRequests(part: RequestPart): RequestPart[] {
+function simplerRequests(part: RequestSpec): RequestSpec[] {
   const { opcode, body } = part;
   if ((opcode !== OpCode.multi && opcode !== OpCode.multiRead) || !Array.isArray(body)) return [];
   return body.map((_step, i) => ({ ...part, body: body.toSpliced(i, 1) }));

@@ -10,28 +10,28 @@
  */
 export async function shrink<T>(
   items: readonly T[],
-  stillFails: (part: readonly T[]) => Promise<boolean>,
+  stillFails: (candidate: readonly T[]) => Promise<boolean>,
   simpler: (item: T) => readonly T[] = () => [],
 ): Promise<readonly T[]> {
   let smallest = items;
   for (;;) {
     const before = smallest;
-    smallest = await leaveOut(smallest, stillFails);
+    smallest = await removeChunks(smallest, stillFails);
     smallest = await simplify(smallest, stillFails, simpler);
     if (smallest === before) return smallest;
   }
 }
 
-async function leaveOut<T>(
+async function removeChunks<T>(
   items: readonly T[],
-  stillFails: (part: readonly T[]) => Promise<boolean>,
+  stillFails: (candidate: readonly T[]) => Promise<boolean>,
 ): Promise<readonly T[]> {
   let smallest = items;
   for (let size = Math.ceil(items.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     // from the end: what comes late seldom is the reason
     for (let end = smallest.length; end > 0; end -= size) {
-      const part = [...smallest.slice(0, Math.max(0, end - size)), ...smallest.slice(end)];
-      if (part.length < smallest.length && (await stillFails(part))) smallest = part;
+      const candidate = [...smallest.slice(0, Math.max(0, end - size)), ...smallest.slice(end)];
+      if (candidate.length < smallest.length && (await stillFails(candidate))) smallest = candidate;
     }
   }
   return smallest;
@@ -39,15 +39,15 @@ async function leaveOut<T>(
 
 async function simplify<T>(
   items: readonly T[],
-  stillFails: (part: readonly T[]) => Promise<boolean>,
+  stillFails: (candidate: readonly T[]) => Promise<boolean>,
   simpler: (item: T) => readonly T[],
 ): Promise<readonly T[]> {
   let smallest = items;
   for (let i = 0; i < smallest.length; i++) {
     for (const item of simpler(smallest[i] as T)) {
-      const part = smallest.with(i, item);
-      if (!(await stillFails(part))) continue;
-      smallest = part;
+      const candidate = smallest.with(i, item);
+      if (!(await stillFails(candidate))) continue;
+      smallest = candidate;
       break;
     }
   }

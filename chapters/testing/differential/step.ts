@@ -3,7 +3,7 @@
  * left out, and they can be printed.
  *
  * Each sequence has a node of its own under `/`, so that many can run on one server, one after the other. It is written
- * `~` wherever a path has it, and a zxid that is meant relative to what the session has seen is a `ZxidBack`.
+ * `~` wherever a path has it, and a zxid that is meant relative to what the session has seen is a `RelativeZxid`.
  */
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -27,35 +27,35 @@ export type Step =
       readonly timeoutMs: number;
       readonly password: 'right' | 'wrong';
       /** What the client says that it has seen: more than there is, or what it has. */
-      readonly seen: 'true' | 'too much';
+      readonly claimedZxid: 'true' | 'too much';
     }
   /** The connection ends; the session stays. */
   | { readonly kind: 'drop'; readonly slot: Slot }
   /** The session is left alone until the server has ended it. */
   | { readonly kind: 'expire'; readonly slot: Slot }
   /** One request, or several that are sent without waiting for a reply. */
-  | { readonly kind: 'requests'; readonly slot: Slot; readonly requests: readonly RequestPart[] };
+  | { readonly kind: 'requests'; readonly slot: Slot; readonly requests: readonly RequestSpec[] };
 
-export interface RequestPart {
+export interface RequestSpec {
   /** What the reply is read as; null: a number that stands for no operation, or a body that is none of it. */
   readonly operation: OperationName | null;
   readonly opcode: number;
-  /** A record of the operation, with `~` and `ZxidBack`; or bytes. */
+  /** A record of the operation, with `~` and `RelativeZxid`; or bytes. */
   readonly body: unknown;
 }
 
 /** So many transactions before the last one that the session has seen. */
-export interface ZxidBack {
+export interface RelativeZxid {
   readonly zxidBack: number;
 }
 
-export const isZxidBack = (value: object): value is ZxidBack => 'zxidBack' in value;
+export const isRelativeZxid = (value: object): value is RelativeZxid => 'zxidBack' in value;
 
-/** A request of a known operation. Its record may have `ZxidBack` in place of a zxid. */
-export function requestPart<N extends OperationName>(
+/** A request of a known operation. Its record may have `RelativeZxid` in place of a zxid. */
+export function requestSpec<N extends OperationName>(
   operation: N,
-  body: { readonly [Field in keyof RequestOf<N>]: RequestOf<N>[Field] | ZxidBack } | null,
-): RequestPart {
+  body: { readonly [Field in keyof RequestOf<N>]: RequestOf<N>[Field] | RelativeZxid } | null,
+): RequestSpec {
   return { operation, opcode: operations[operation].code, body };
 }
 
@@ -65,15 +65,15 @@ export function resolveBody(body: unknown, root: string, lastZxidSeen: bigint): 
     if (typeof value === 'string') return value.replaceAll('~', root);
     if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return value;
     if (Array.isArray(value)) return value.map(resolve);
-    if (isZxidBack(value)) return lastZxidSeen - BigInt(value.zxidBack);
+    if (isRelativeZxid(value)) return lastZxidSeen - BigInt(value.zxidBack);
     return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, resolve(field)]));
   };
   return resolve(body);
 }
 
 /** The frame of a request, without its length. */
-export function encodeRequest(part: RequestPart, xid: number, root: string, lastZxidSeen: bigint): Buffer {
-  const { operation, opcode, body } = part;
+export function encodeRequest(spec: RequestSpec, xid: number, root: string, lastZxidSeen: bigint): Buffer {
+  const { operation, opcode, body } = spec;
   const archive = new BinaryOutputArchive();
   RequestHeader.write(archive, { xid, type: opcode });
   if (operation === null) archive.writeRaw(body as Buffer);
@@ -104,6 +104,6 @@ const readOpcodes: ReadonlySet<number> = new Set([
 ]);
 
 /** Whether all that comes of a step comes to the session that it is about. */
-export function isQuiet(step: Step): boolean {
+export function isReadOnlyStep(step: Step): boolean {
   return step.kind === 'requests' && step.requests.every(({ opcode }) => readOpcodes.has(opcode));
 }

@@ -67,17 +67,17 @@ export const FAULTS = {
     // No availability check: a server that sends votes but receives none can win elections that it cannot complete.
     async inject(context) {
       const { ensemble, random, leader, follower } = context;
-      const id = random.chance(0.5) ? leader : follower;
-      const block = random.chance(0.5) ? 'blockInbound' : 'blockOutbound';
+      const id = random.withProbability(0.5) ? leader : follower;
+      const block = random.withProbability(0.5) ? 'blockInbound' : 'blockOutbound';
       context.clients.note(`${block} of server ${id}`);
-      await disturbNetwork(context, () => ensemble.network[block](id));
+      await injectNetworkFault(context, () => ensemble.network[block](id));
       await sleep(BEYOND_SYNC_LIMIT_MS);
     },
   },
   'accept-and-drop': {
     summary: 'proxies accept quorum connections and drop them',
     async inject(context) {
-      await disturbNetwork(context, () => context.ensemble.network.dropQuorumConnections());
+      await injectNetworkFault(context, () => context.ensemble.network.dropQuorumConnections());
       await sleep(context.random.betweenMs([TICK_MS, 3 * TICK_MS]));
     },
   },
@@ -127,14 +127,14 @@ async function kill(context: FaultContext, id: number): Promise<void> {
 }
 
 function isolate(context: FaultContext, id: number): Promise<void> {
-  return disturbNetwork(context, () => {
+  return injectNetworkFault(context, () => {
     context.ensemble.network.blockInbound(id);
     context.ensemble.network.blockOutbound(id);
   });
 }
 
 /** Starts a network fault, and waits until it has affected traffic. */
-function disturbNetwork({ ensemble: { network } }: FaultContext, start: () => void): Promise<void> {
+function injectNetworkFault({ ensemble: { network } }: FaultContext, start: () => void): Promise<void> {
   const before = network.interferences;
   start();
   return waitUntilResolved('the-fault-takes-effect', RECOVERY_LIMIT_MS, () =>

@@ -1,7 +1,7 @@
 /** Three server processes with a network and disks that can fail, and a watch on their memory and their exits. */
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { MIB, RSS_LIMIT_BYTES, ZOO_CFG } from '#testing/faults/limits.js';
 import { ProxiedNetwork } from '#testing/faults/proxied-network.node.js';
 import { Violation } from '#testing/faults/violation.node.js';
@@ -81,7 +81,7 @@ export class FaultyEnsemble implements AsyncDisposable {
   /** One value from `mntr`, such as `zk_server_state`; null when the server does not report it. */
   async metric(id: number, name: string): Promise<string | null> {
     const { clientPort, host } = this.servers.member(id);
-    const reply = await fourLetterWord(clientPort, 'mntr', host, MNTR_TIMEOUT_MS).catch(() => '');
+    const reply = await sendFourLetterWord(clientPort, 'mntr', host, MNTR_TIMEOUT_MS).catch(() => '');
     return new RegExp(`^${name}\\t(.*)$`, 'm').exec(reply)?.[1] ?? null;
   }
 
@@ -106,7 +106,7 @@ export class FaultyEnsemble implements AsyncDisposable {
   private async start(id: number): Promise<void> {
     const preload = new URL('./stall-fsync.node.mjs', import.meta.url);
     preload.searchParams.set('marker', this.markerOf(id));
-    const server = await this.servers.startOurs(id, { program: ['--import', preload.href, ...this.program] });
+    const server = await this.servers.startZoowalk(id, { program: ['--import', preload.href, ...this.program] });
     this.started.push({ id, server });
     this.running.set(id, server);
     void server.exited.then(({ exitCode, signal }) => {

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { ReplyHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
-import { exchangesOf } from '#simulator/cluster/server/exchanges.js';
+import { extractExchanges } from '#simulator/cluster/server/exchanges.js';
 import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { waitForRecovery } from '#testing/faults/availability.node.js';
 import { FaultyEnsemble, SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
@@ -34,7 +34,7 @@ describe('a history recorded from real servers', () => {
   });
 
   const lastReplyTo = (opcode: OpCode): PacketEntry =>
-    exchangesOf(entries).findLast((exchange) => exchange.opcode === opcode)?.entry as PacketEntry;
+    extractExchanges(entries).findLast((exchange) => exchange.opcode === opcode)?.entry as PacketEntry;
   const zxidOfWrite = (): bigint => (lastReplyTo(OpCode.setData).packet.details.header as ReplyHeader).zxid;
 
   function withChangedRead(change: Partial<PacketEntry['packet']['details']>): TranscriptEntry[] {
@@ -52,12 +52,12 @@ describe('a history recorded from real servers', () => {
 
   test('is rejected when the logs end before an acknowledged write', () => {
     const truncated = records.filter(({ txn }) => txn.zxid < zxidOfWrite());
-    expect(checkHistory(entries, truncated)?.promise).toBe('no-acknowledged-write-is-lost');
+    expect(checkHistory(entries, truncated)?.invariant).toBe('no-acknowledged-write-is-lost');
   });
 
   test('is rejected when every log skips a transaction', () => {
     const withGap = records.filter(({ txn }) => txn.zxid !== zxidOfWrite());
-    expect(checkHistory(entries, withGap)?.promise).toBe('primary-order');
+    expect(checkHistory(entries, withGap)?.invariant).toBe('primary-order');
   });
 
   test('is rejected when two servers logged different transactions under one zxid', () => {
@@ -65,16 +65,16 @@ describe('a history recorded from real servers', () => {
     const transaction = decodeTransaction(original.txn.bytes);
     const bytes = encodeTransaction({ ...transaction, header: { ...transaction.header, cxid: 999 } });
     const diverged = records.with(records.indexOf(original), { ...original, txn: { ...original.txn, bytes } });
-    expect(checkHistory(entries, diverged)?.promise).toBe('integrity');
+    expect(checkHistory(entries, diverged)?.invariant).toBe('integrity');
   });
 
   test('is rejected when a read returns stale data', () => {
     const record = { ...lastReplyTo(OpCode.getData).packet.details.record, data: Buffer.from('old') };
-    expect(checkHistory(withChangedRead({ record }), records)?.promise).toBe('a-read-tells-what-was-committed');
+    expect(checkHistory(withChangedRead({ record }), records)?.invariant).toBe('a-read-tells-what-was-committed');
   });
 
   test('is rejected when a reply belongs to another request', () => {
     const header = { ...(lastReplyTo(OpCode.getData).packet.details.header as ReplyHeader), xid: 999 };
-    expect(checkHistory(withChangedRead({ header }), records)?.promise).toBe('fifo-client-order');
+    expect(checkHistory(withChangedRead({ header }), records)?.invariant).toBe('fifo-client-order');
   });
 });

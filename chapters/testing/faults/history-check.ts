@@ -6,9 +6,9 @@ import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
-import { type Breach, ZabChecker } from '#29-zab/simulation/zab-checker.js';
+import { type Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { exchangesOf, WrongAnswer } from '#simulator/cluster/server/exchanges.js';
+import { extractExchanges, ReplyViolation } from '#simulator/cluster/server/exchanges.js';
 import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
 /** A committed transaction as one server logged it. */
@@ -29,20 +29,20 @@ export interface HistoryCounts {
 }
 
 /** @returns the first guarantee that the run violated; null when it kept all of them */
-export function checkHistory(entries: readonly TranscriptEntry[], records: readonly LogRecord[]): Breach | null {
-  const { breach, history } = replay(records);
-  if (breach) return breach;
+export function checkHistory(entries: readonly TranscriptEntry[], records: readonly LogRecord[]): Violation | null {
+  const { violation, history } = replay(records);
+  if (violation) return violation;
   try {
     return checkSessions(entries, history);
   } catch (error) {
-    if (error instanceof WrongAnswer) return { promise: 'fifo-client-order', story: error.message };
+    if (error instanceof ReplyViolation) return { invariant: 'fifo-client-order', details: error.message };
     throw error;
   }
 }
 
 /** Counts what a history contains that `checkHistory` has accepted. */
 export function countHistory(entries: readonly TranscriptEntry[], records: readonly LogRecord[]): HistoryCounts {
-  const exchanges = exchangesOf(entries);
+  const exchanges = extractExchanges(entries);
   const acknowledgedWrites = exchanges.filter(({ isWrite }) => isWrite).length;
   const zxids = new Set(records.map(({ txn }) => txn.zxid));
   const epochs = new Set([...zxids].map(epochOf));
@@ -68,14 +68,14 @@ function replay(records: readonly LogRecord[]): ZabChecker {
     const server = serverId(BigInt(record.server));
     if (epochOf(txn.zxid) !== epochOf(last)) {
       leader = server;
-      checker.note({ kind: 'leads', server, epoch: epochOf(txn.zxid), last });
+      checker.onEvent({ kind: 'leads', server, epoch: epochOf(txn.zxid), last });
     }
     if (txn.zxid !== last) {
       [beforeLast, last] = [last, txn.zxid];
-      checker.note({ kind: 'proposes', server: leader, txn, previous: beforeLast });
-      checker.note({ kind: 'delivers', server, zxid: last, previous: beforeLast });
+      checker.onEvent({ kind: 'proposes', server: leader, txn, previous: beforeLast });
+      checker.onEvent({ kind: 'delivers', server, zxid: last, previous: beforeLast });
     }
-    checker.note({ kind: 'logs', server, txn, previous: record.previous ?? beforeLast });
+    checker.onEvent({ kind: 'logs', server, txn, previous: record.previous ?? beforeLast });
   }
   return checker;
 }

@@ -8,7 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { DiskError } from '#00-introduction/world.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
-import { logsFrom, sortLogNames, VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { logsFrom, sortLogNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { withSource } from '#commands/files/file-source.node.js';
@@ -47,7 +47,7 @@ export class LogCollector {
   }
 
   private async collectFrom(server: number, committed: Zxid): Promise<void> {
-    const directory = join(this.servers.member(server).dataDir, VERSION_FOLDER);
+    const directory = join(this.servers.member(server).dataDir, VERSION_DIR);
     const after = this.lastCollected.get(server) ?? NO_ZXID;
     for (const { name } of logsFrom(sortLogNames(readdirSync(directory)), after)) {
       // The proxies run on this event loop: blocking it for long would partition the ensemble.

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { FAULT_NAMES, FAULTS, type FaultName } from '#testing/faults/faults.node.js';
-import { failureOf, progressLine, reportText } from '#testing/faults/report.js';
+import { failureOf, formatProgress, formatReport } from '#testing/faults/report.js';
 import { type RoundProgress, type RoundResult, runRound } from '#testing/faults/round.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
@@ -60,7 +60,7 @@ async function run({ seed = Date.now() % 1_000_000, duration, faults, server }: 
     faultStarted: (name) => status.show(name),
     faultSurvived: (result) => {
       status.clear();
-      console.log(progressLine(result));
+      console.log(formatProgress(result));
     },
   };
   const endMs = performance.now() + duration * 1000;
@@ -71,7 +71,7 @@ async function run({ seed = Date.now() % 1_000_000, duration, faults, server }: 
     rounds.push(await runRound(plan, progress));
     status.clear();
   } while (failureOf(rounds) === null && performance.now() < endMs);
-  console.log(`\n${reportText(rounds)}`);
+  console.log(`\n${formatReport(rounds)}`);
   if (failureOf(rounds) === null) return 0;
   const chosen = faults.length === FAULT_NAMES.length ? '' : ` --faults ${faults.join(',')}`;
   const build = server === undefined ? '' : ` --server ${server}`;

@@ -8,7 +8,7 @@ import { Buffer } from 'node:buffer';
 import type { Address, Connection, ConnectionHandler, Network } from '#00-introduction/world.js';
 import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { altered } from '#29-zab/simulation/with-overrides.js';
+import { withOverrides } from '#29-zab/simulation/with-overrides.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { Transcript } from '#simulator/cluster/server/transcript.js';
@@ -44,7 +44,7 @@ export class RecordedClients implements Disposable {
 
   /** @param ids the servers that the client may connect to */
   async connect(name: string, ids: readonly number[], options: ConnectOptions): Promise<ZooKeeper> {
-    const network = altered<Network>(this.world.network, {
+    const network = withOverrides<Network>(this.world.network, {
       connect: (address, handler) => this.recordedConnection(name, address, handler),
     });
     const allOptions = { ...CLIENT_OPTIONS, ...options, signal: this.disposal.signal };
@@ -90,12 +90,12 @@ export class RecordedClients implements Disposable {
       transfer(server, client, chunk);
       handler.data(chunk);
     };
-    const real = this.world.network.connect(address, altered(handler, { data }));
+    const real = this.world.network.connect(address, withOverrides(handler, { data }));
     const write = (bytes: Uint8Array): boolean => {
       transfer(client, server, bytes);
       return real.write(bytes);
     };
-    return altered(real, { write });
+    return withOverrides(real, { write });
   }
 
   private record(event: SimulationEventDetails): void {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failureOf, progressLine, reportText } from '#testing/faults/report.js';
+import { failureOf, formatProgress, formatReport } from '#testing/faults/report.js';
 import type { FaultResult, RoundResult } from '#testing/faults/round.node.js';
 
 const fault: FaultResult = { name: 'fsync-follower-short', heldMs: 45_000, recoveryMs: 1200, inconclusive: null };
@@ -8,11 +8,11 @@ const round: RoundResult = { seed: 7, faults: [fault], history, peakRssBytes: 90
 
 test('the report adds up the rounds, and fits 80 columns', () => {
   const slower = { ...round, faults: [{ ...fault, recoveryMs: 3400, inconclusive: 'the machine was busy' }] };
-  const lines = reportText([round, slower]).split('\n');
+  const lines = formatReport([round, slower]).split('\n');
   expect(lines).toContain('fsync-follower-short           2             1             3.4 s');
   expect(lines).toContain('Operations:      200 acknowledged writes, 100 reads');
   expect(lines.at(-1)).toBe('PASSED');
-  for (const line of [...lines, progressLine(fault)]) expect(line.length).toBeLessThanOrEqual(80);
+  for (const line of [...lines, formatProgress(fault)]) expect(line.length).toBeLessThanOrEqual(80);
 });
 
 test('a failure names the seed, the fault, the check and the saved files', () => {

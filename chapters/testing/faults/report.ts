@@ -3,8 +3,8 @@ import type { HistoryCounts } from '#testing/faults/history-check.js';
 import { MIB, RECOVERY_LIMIT_MS, RSS_LIMIT_BYTES } from '#testing/faults/limits.js';
 import type { FaultResult, RoundResult } from '#testing/faults/round.node.js';
 
-export function progressLine({ name, heldMs, recoveryMs, inconclusive }: FaultResult): string {
-  const line = `  ${name.padEnd(23)}held ${seconds(heldMs).padStart(6)}, recovered in ${seconds(recoveryMs).padStart(6)}`;
+export function formatProgress({ name, heldMs, recoveryMs, inconclusive }: FaultResult): string {
+  const line = `  ${name.padEnd(23)}held ${formatSeconds(heldMs).padStart(6)}, recovered in ${formatSeconds(recoveryMs).padStart(6)}`;
   return inconclusive === null ? line : `${line}\n    inconclusive: ${inconclusive}`;
 }
 
@@ -21,19 +21,24 @@ export function failureOf(rounds: readonly RoundResult[]): string | null {
   return null;
 }
 
-export function reportText(rounds: readonly RoundResult[]): string {
+export function formatReport(rounds: readonly RoundResult[]): string {
   const faults = rounds.flatMap((round) => round.faults);
   const rows = [...new Set(faults.map(({ name }) => name))].sort().map((name) => {
     const results = faults.filter((result) => result.name === name);
     const inconclusive = results.filter((result) => result.inconclusive !== null).length;
-    return row(name, results.length, inconclusive, seconds(Math.max(...results.map(({ recoveryMs }) => recoveryMs))));
+    return formatRow(
+      name,
+      results.length,
+      inconclusive,
+      formatSeconds(Math.max(...results.map(({ recoveryMs }) => recoveryMs))),
+    );
   });
   const peakRssBytes = Math.max(0, ...rounds.map((round) => round.peakRssBytes));
   const rss = peakRssBytes === 0 ? 'not measured (needs /proc)' : `${Math.round(peakRssBytes / MIB)} MiB`;
   const failure = failureOf(rounds);
   const passed = rounds.filter(({ history }) => history !== null).length;
   return [
-    row('fault', 'survived', 'inconclusive', 'slowest recovery'),
+    formatRow('fault', 'survived', 'inconclusive', 'slowest recovery'),
     ...rows,
     '',
     `Rounds passed:   ${passed} of ${rounds.length}`,
@@ -54,7 +59,7 @@ const historyLines = (rounds: readonly RoundResult[]): string[] => [
 const total = (rounds: readonly RoundResult[], key: keyof HistoryCounts): number =>
   rounds.reduce((sum, { history }) => sum + (history?.[key] ?? 0), 0);
 
-const row = (name: string, survived: number | string, inconclusive: number | string, recovery: string): string =>
+const formatRow = (name: string, survived: number | string, inconclusive: number | string, recovery: string): string =>
   `${name.padEnd(22)}${String(survived).padStart(10)}${String(inconclusive).padStart(14)}${recovery.padStart(18)}`;
 
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

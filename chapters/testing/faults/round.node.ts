@@ -17,7 +17,7 @@ import { LogCollector } from '#testing/faults/log-collector.node.js';
 import { RecordedClients } from '#testing/faults/recorded-clients.node.js';
 import { Violation, waitUntilResolved, withDeadline } from '#testing/faults/violation.node.js';
 import { Workload } from '#testing/faults/workload.node.js';
-import { treeOfAll } from '#testing/processes/converged-tree.node.js';
+import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
 
 export interface RoundPlan {
   readonly seed: number;
@@ -151,7 +151,7 @@ class Round {
     const { ensemble, clients } = this.cluster;
     clients.closeAll();
     await this.waitForEphemeralsToVanish();
-    await treeOfAll(ensemble.servers).catch((error: Error) => {
+    await readConvergedTree(ensemble.servers).catch((error: Error) => {
       throw new Violation('trees-converge', error.message);
     });
     // The history ends before the last probe, so the logs are read beyond every reply in it.
@@ -161,7 +161,7 @@ class Round {
     await ensemble.kill(...SERVER_IDS);
     await this.logs.collectAfterStop(committed);
     const breach = checkHistory(entries, this.logs.records);
-    if (breach) throw new Violation(breach.promise, breach.story);
+    if (breach) throw new Violation(breach.invariant, breach.details);
     return countHistory(entries, this.logs.records);
   }
 

@@ -6,7 +6,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 import type { FaultContext } from '#testing/faults/fault-context.js';
 import { SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
 import {
@@ -126,8 +126,8 @@ async function isSessionAlive(client: ZooKeeper): Promise<boolean> {
       await client.setData('/', 'alive');
       return true;
     } catch (error) {
-      if (isCode(error, ErrorCode.SessionExpired)) return false;
-      if (!isCode(error, ErrorCode.ConnectionLoss)) throw error;
+      if (hasErrorCode(error, ErrorCode.SessionExpired)) return false;
+      if (!hasErrorCode(error, ErrorCode.ConnectionLoss)) throw error;
     }
   }
 }

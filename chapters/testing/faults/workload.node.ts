@@ -1,10 +1,10 @@
 /**
- * The background load: the simulator's `BusyClient`, running against real servers. Each server has one client that stays with
+ * The background load: the simulator's `ClientWorkload`, running against real servers. Each server has one client that stays with
  * it through every fault. As many clients again fail over between all servers.
  */
 
 import type { ConnectOptions } from '#10-client-cnxn/connect.js';
-import { BusyClient } from '#simulator/cluster/ensemble/client-workload.js';
+import { ClientWorkload } from '#simulator/cluster/ensemble/client-workload.js';
 import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { SERVER_IDS } from '#testing/faults/faulty-ensemble.node.js';
@@ -12,13 +12,13 @@ import { RECOVERY_LIMIT_MS } from '#testing/faults/limits.js';
 import type { RecordedClients } from '#testing/faults/recorded-clients.node.js';
 import { Violation, waitUntilResolved } from '#testing/faults/violation.node.js';
 
-/** Divides the think time of a `BusyClient`, for a few hundred operations per second in total. */
+/** Divides the think time of a `ClientWorkload`, for a few hundred operations per second in total. */
 const SPEEDUP = 4;
 
 export class Workload implements Disposable {
   /** The first unexpected error of a client. */
   violation: Violation | null = null;
-  private readonly clients: BusyClient[] = [];
+  private readonly clients: ClientWorkload[] = [];
   private readonly running = new Set<string>();
   /** While the load is suspended: the clients that wait to continue. */
   private suspended: (() => void)[] | null = null;
@@ -59,9 +59,9 @@ export class Workload implements Disposable {
       setTimeout(() => (this.suspended ? this.suspended.push(run) : run()), delayMs / SPEEDUP);
     };
     const connect = (_: string, options: ConnectOptions) => recorded.connect(name, ids, options);
-    // These are the only parts of a simulated ensemble that a BusyClient uses.
+    // These are the only parts of a simulated ensemble that a ClientWorkload uses.
     const host = { connect, simulation: { random, schedule } } as unknown as SimulatedEnsemble;
-    const client = new BusyClient(host, name);
+    const client = new ClientWorkload(host, name);
     this.clients.push(client);
     this.running.add(name);
     client

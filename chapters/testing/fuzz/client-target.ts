@@ -34,15 +34,15 @@ export class ClientTarget implements FuzzTarget {
   readonly isFramed = true;
   readonly seeds = clientSeeds();
 
-  async run({ frames, cuts }: FuzzInput): Promise<string> {
+  async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
     const world = new DirectWorld();
     const settled: string[] = [];
-    let asked = 1;
+    let expectedCount = 1;
     let client: ZooKeeper | null = null;
-    const outcomeOf = (promise: Promise<unknown>, what: string): void => {
+    const trackOutcome = (promise: Promise<unknown>, label: string): void => {
       promise.then(
-        () => settled.push(what),
-        (error) => settled.push(`${what}: ${error instanceof Error ? error.message : 'no error'}`),
+        () => settled.push(label),
+        (error) => settled.push(`${label}: ${error instanceof Error ? error.message : 'no error'}`),
       );
     };
     const connecting = connect(world, 'server:2181', { sessionTimeoutMs: 10_000 });
@@ -52,34 +52,35 @@ export class ClientTarget implements FuzzTarget {
       },
       () => {},
     );
-    outcomeOf(connecting, 'connect');
+    trackOutcome(connecting, 'connect');
     await world.settle();
     const connection = world.opened[0];
-    connection?.opens();
+    connection?.simulateOpen();
     await world.settle();
     const feed = async (part: readonly Frame[]): Promise<void> => {
-      for (const chunk of chunksOf({ frames: part, cuts })) {
+      for (const chunk of chunksOf({ frames: part, chunkSeed })) {
         connection?.feed(chunk);
         await world.settle();
       }
     };
     await feed(frames.slice(0, 1));
     if (client) {
-      const promises = everyRequest(client);
-      asked += promises.length;
-      for (const [i, promise] of promises.entries()) outcomeOf(promise, String(i));
+      const promises = sendAllRequests(client);
+      expectedCount += promises.length;
+      for (const [i, promise] of promises.entries()) trackOutcome(promise, String(i));
       await world.settle();
     }
     await feed(frames.slice(1));
-    connection?.hangUp();
+    connection?.closeFromRemote();
     await world.settle();
     // Nobody is there any more: the session ends, and with it all that waits.
     for (let i = 0; i < 8; i++) {
       world.clock.advance(5000);
-      world.opened.at(-1)?.hangUp();
+      world.opened.at(-1)?.closeFromRemote();
       await world.settle();
     }
-    if (settled.length !== asked) throw new Error(`${asked - settled.length} of ${asked} promises have not settled`);
+    if (settled.length !== expectedCount)
+      throw new Error(`${expectedCount - settled.length} of ${expectedCount} promises have not settled`);
     const error = world.lines.find(({ level }) => level === 'error');
     if (error) throw new Error(`it logged an error: ${error.text}`);
     return client ? `connected, ${settled.filter((text) => !text.includes(':')).length} answers` : 'not connected';
@@ -89,7 +90,7 @@ export class ClientTarget implements FuzzTarget {
 const noop = (): void => {};
 
 /** In the order of the replies in the seeds. */
-function everyRequest(client: ZooKeeper): Promise<unknown>[] {
+function sendAllRequests(client: ZooKeeper): Promise<unknown>[] {
   return [
     client.create('/a', 'data'),
     client.getData('/a', { watch: noop }),
@@ -158,11 +159,11 @@ function clientSeeds(): FuzzInput[] {
     reply(Xid.notification, 0, (archive) => WatcherEvent.write(archive, { type, state: 3, path: '/a' }));
   const replies = bodies.map((write, i) => reply(i + 1, 0, write));
   return [
-    { frames: [connected, ...replies], cuts: 0 },
-    { frames: [connected, event(3), ...replies.flatMap((frame, i) => [frame, event((i % 5) - 1)])], cuts: 1 },
-    { frames: [connected, ...bodies.map((_write, i) => reply(i + 1, -101, noop))], cuts: 2 },
-    { frames: [connected, reply(Xid.ping, 0, noop), reply(Xid.auth, -115, noop)], cuts: 0 },
-    ...replies.map((frame) => ({ frames: [connected, frame], cuts: 0 })),
+    { frames: [connected, ...replies], chunkSeed: 0 },
+    { frames: [connected, event(3), ...replies.flatMap((frame, i) => [frame, event((i % 5) - 1)])], chunkSeed: 1 },
+    { frames: [connected, ...bodies.map((_write, i) => reply(i + 1, -101, noop))], chunkSeed: 2 },
+    { frames: [connected, reply(Xid.ping, 0, noop), reply(Xid.auth, -115, noop)], chunkSeed: 0 },
+    ...replies.map((frame) => ({ frames: [connected, frame], chunkSeed: 0 })),
   ];
 }
 

@@ -16,25 +16,25 @@ interface Coverage {
 
 export class CodeCoverage implements Disposable {
   private readonly session = new Session();
-  private readonly isWanted: (url: string) => boolean;
+  private readonly isIncluded: (url: string) => boolean;
 
-  /** @param isWanted says which files count */
-  constructor(isWanted: (url: string) => boolean) {
-    this.isWanted = isWanted;
+  /** @param isIncluded says which files count */
+  constructor(isIncluded: (url: string) => boolean) {
+    this.isIncluded = isIncluded;
     this.session.connect();
     this.session.post('Profiler.enable');
     this.session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-    this.take();
+    this.collect();
   }
 
   /** The blocks that the program was in since this was last called. */
-  take(): Set<string> {
+  collect(): Set<string> {
     const blocks = new Set<string>();
     // Within one thread the answer comes before `post` returns.
     this.session.post('Profiler.takePreciseCoverage', (error: Error | null, coverage: object) => {
       if (error) throw error;
       for (const { scriptId, url, functions } of (coverage as Coverage).result) {
-        if (!this.isWanted(url)) continue;
+        if (!this.isIncluded(url)) continue;
         for (const { ranges } of functions) {
           for (const { startOffset, endOffset, count } of ranges) {
             if (count > 0) blocks.add(`${scriptId}:${startOffset}:${endOffset}`);

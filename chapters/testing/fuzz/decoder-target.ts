@@ -11,10 +11,10 @@ export class DecoderTarget implements FuzzTarget {
   readonly seeds = decoderSeeds();
 
   /** Even frames are the client's, odd ones the server's. */
-  async run({ frames, cuts }: FuzzInput): Promise<string> {
+  async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
     const decoder = new PacketDecoder();
-    const clientChunks = chunksOf({ frames: frames.filter((_frame, i) => i % 2 === 0), cuts });
-    const serverChunks = chunksOf({ frames: frames.filter((_frame, i) => i % 2 === 1), cuts });
+    const clientChunks = chunksOf({ frames: frames.filter((_frame, i) => i % 2 === 0), chunkSeed });
+    const serverChunks = chunksOf({ frames: frames.filter((_frame, i) => i % 2 === 1), chunkSeed });
     const packets = [
       ...clientChunks.flatMap((chunk) => decoder.feedClientBytes(chunk)),
       ...serverChunks.flatMap((chunk) => decoder.feedServerBytes(chunk)),
@@ -28,8 +28,8 @@ export class DecoderTarget implements FuzzTarget {
 
 function decoderSeeds(): FuzzInput[] {
   const server = new ClientTarget().seeds;
-  return new ServerTarget().seeds.map(({ frames, cuts }, i) => {
+  return new ServerTarget().seeds.map(({ frames, chunkSeed }, i) => {
     const answers = server[i % server.length]?.frames ?? [];
-    return { frames: frames.flatMap((frame, at) => (answers[at] ? [frame, answers[at]] : [frame])), cuts };
+    return { frames: frames.flatMap((frame, at) => (answers[at] ? [frame, answers[at]] : [frame])), chunkSeed };
   });
 }

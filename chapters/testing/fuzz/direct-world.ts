@@ -75,7 +75,7 @@ export class DirectWorld implements World {
 
 class DirectClock implements Clock {
   private nowMs = 1_000_000;
-  private turn: (() => void)[] = [];
+  private endOfTurnCallbacks: (() => void)[] = [];
   private readonly timers = new Set<{ readonly atMs: number; readonly run: () => void }>();
 
   monotonicMs(): number {
@@ -93,15 +93,15 @@ class DirectClock implements Clock {
   }
 
   atEndOfTurn(run: () => void): void {
-    this.turn.push(run);
+    this.endOfTurnCallbacks.push(run);
   }
 
   /** @returns false when there was nothing to do */
   runTurn(): boolean {
-    const { turn } = this;
-    if (turn.length === 0) return false;
-    this.turn = [];
-    for (const run of turn) run();
+    const { endOfTurnCallbacks } = this;
+    if (endOfTurnCallbacks.length === 0) return false;
+    this.endOfTurnCallbacks = [];
+    for (const run of endOfTurnCallbacks) run();
     return true;
   }
 
@@ -129,7 +129,7 @@ export class DirectConnection implements Connection {
   private readonly clock: DirectClock;
   private handler: ConnectionHandler = { data() {}, closed() {} };
   private written: Buffer[] = [];
-  private waiting: Buffer[] = [];
+  private pendingChunks: Buffer[] = [];
 
   constructor(clock: DirectClock, remote: Address) {
     this.clock = clock;
@@ -151,7 +151,7 @@ export class DirectConnection implements Connection {
 
   resume(): void {
     this.isPaused = false;
-    this.clock.atEndOfTurn(() => this.deliverWaiting());
+    this.clock.atEndOfTurn(() => this.deliverPending());
   }
 
   end(): void {
@@ -164,31 +164,31 @@ export class DirectConnection implements Connection {
 
   // ------------------------------------------------------------------------------- for the other side
 
-  opens(): void {
+  simulateOpen(): void {
     this.handler.opened?.();
   }
 
   /** Bytes arrive; while reading is paused they wait. */
   feed(bytes: Buffer): void {
-    if (this.isPaused) this.waiting.push(bytes);
+    if (this.isPaused) this.pendingChunks.push(bytes);
     else if (this.state === 'open') this.handler.data(bytes);
   }
 
   /** The other side closes. */
-  hangUp(): void {
+  closeFromRemote(): void {
     this.close('destroyed');
   }
 
   /** All that was written since this was last called. */
-  takeWritten(): Buffer {
+  drainWritten(): Buffer {
     const bytes = Buffer.concat(this.written);
     this.written = [];
     return bytes;
   }
 
-  private deliverWaiting(): void {
-    while (this.waiting.length > 0 && !this.isPaused && this.state === 'open') {
-      this.handler.data(this.waiting.shift() as Buffer);
+  private deliverPending(): void {
+    while (this.pendingChunks.length > 0 && !this.isPaused && this.state === 'open') {
+      this.handler.data(this.pendingChunks.shift() as Buffer);
     }
   }
 
@@ -221,7 +221,7 @@ class MemoryDisk extends InstantDisk implements Disk {
     if (mode === 'create') this.files.set(path, { bytes: Buffer.alloc(0), sizeBytes: 0 });
     const content = this.files.get(path);
     if (!content) throw new Error(`there is no ${path}`);
-    return fileOf(path, content);
+    return createMemoryFile(path, content);
   }
 
   readFile(path: string): Buffer {
@@ -244,7 +244,7 @@ class MemoryDisk extends InstantDisk implements Disk {
   }
 }
 
-function fileOf(path: string, content: { bytes: Buffer; sizeBytes: number }): DiskFile {
+function createMemoryFile(path: string, content: { bytes: Buffer; sizeBytes: number }): DiskFile {
   const writeNow = (bytes: Uint8Array, at: number): void => {
     const endBytes = at + bytes.length;
     if (endBytes > content.bytes.length) {

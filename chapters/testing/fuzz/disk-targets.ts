@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
-import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { TERMINATOR } from '#20-data-files/snapshot-format.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
@@ -24,11 +24,11 @@ export class LogTarget implements FuzzTarget {
     const entries = [...readTxnLog(bufferSource('seed', log))].map(({ startBytes, endBytes }): Frame => {
       return { body: log.subarray(startBytes + CHECKSUM_AND_LENGTH_BYTES, endBytes - 1), length: null };
     });
-    this.seeds = entries.map((_entry, i) => ({ frames: entries.slice(i, i + 6), cuts: 0 }));
+    this.seeds = entries.map((_entry, i) => ({ frames: entries.slice(i, i + 6), chunkSeed: 0 }));
   }
 
   /** A frame is the body of an entry. */
-  async run({ frames, cuts }: FuzzInput): Promise<string> {
+  async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
     const archive = new BinaryOutputArchive();
     archive.writeRaw(txnLogHeader());
     for (const { body, length } of frames) {
@@ -37,11 +37,11 @@ export class LogTarget implements FuzzTarget {
       else encodeSerializedEntry(archive, body);
       if (typeof length === 'number') archive.patchInt(start + 8, length | 0);
     }
-    archive.writeRaw(Buffer.alloc(cuts % 3));
-    const isLastLog = cuts % 2 === 0;
+    archive.writeRaw(Buffer.alloc(chunkSeed % 3));
+    const isLastLog = chunkSeed % 2 === 0;
     try {
       const entries = [
-        ...readTxnLog(bufferSource('log.1', archive.bytes()), { ...SMALL, isLastLog, onTornTail: 'cut' }),
+        ...readTxnLog(bufferSource('log.1', archive.bytes()), { ...SMALL_WINDOW, isLastLog, onTornTail: 'cut' }),
       ];
       return `${entries.length === frames.length ? 'all' : 'some'} entries read`;
     } catch (error) {
@@ -52,7 +52,7 @@ export class LogTarget implements FuzzTarget {
 }
 
 /** A large window takes longer to make than the input to read. */
-const SMALL = { windowBytes: 4096 };
+const SMALL_WINDOW = { windowBytes: 4096 };
 
 const CHECKSUM_AND_LENGTH_BYTES = 12;
 
@@ -66,11 +66,14 @@ export class SnapshotTarget implements FuzzTarget {
     const sealed = snapshot.subarray(0, snapshot.length - SEAL_AND_DIGEST_BYTES);
     const contents = sealed.subarray(0, sealed.length - SEAL_BYTES);
     const digest = snapshot.subarray(sealed.length, snapshot.length - SEAL_BYTES);
-    const [whole, second] = [contents, digest].map((body): Frame => ({ body, length: null })) as [Frame, Frame];
+    const [contentFrame, digestFrame] = [contents, digest].map((body): Frame => ({ body, length: null })) as [
+      Frame,
+      Frame,
+    ];
     this.seeds = [
-      { frames: [whole], cuts: 0 },
-      { frames: [whole, second], cuts: 0 },
-      { frames: [whole, second, { body: Buffer.alloc(8, 1), length: null }], cuts: 0 },
+      { frames: [contentFrame], chunkSeed: 0 },
+      { frames: [contentFrame, digestFrame], chunkSeed: 0 },
+      { frames: [contentFrame, digestFrame, { body: Buffer.alloc(8, 1), length: null }], chunkSeed: 0 },
     ];
   }
 
@@ -85,7 +88,7 @@ export class SnapshotTarget implements FuzzTarget {
     let nodes = 0;
     const visitor = { session() {}, acl() {}, node: () => void nodes++ };
     try {
-      readSnapshot(bufferSource('snapshot.1', archive.bytes()), visitor, SMALL);
+      readSnapshot(bufferSource('snapshot.1', archive.bytes()), visitor, SMALL_WINDOW);
       return 'read';
     } catch (error) {
       if (error instanceof SnapshotError) return `refused: ${error.reason}`;
@@ -98,29 +101,30 @@ const SEAL_BYTES = 13;
 const SEAL_AND_DIGEST_BYTES = 20 + SEAL_BYTES;
 
 /** What is read of a packed file; no reader wants more before it has looked at it. */
-const MOST_UNPACKED_BYTES = 0x10_0000;
+const MAX_DECOMPRESSED_BYTES = 0x10_0000;
 
-export class PackedTarget implements FuzzTarget {
+export class CompressedSnapshotTarget implements FuzzTarget {
   readonly name = 'packed';
   readonly isFramed = false;
   readonly seeds: readonly FuzzInput[];
 
   /** @param files snapshots that Apache's server has packed, with gzip and with Snappy */
   constructor(files: { readonly gz: Buffer; readonly snappy: Buffer }) {
-    this.seeds = [files.snappy, files.gz].map((body, cuts) => ({ frames: [{ body, length: null }], cuts }));
+    this.seeds = [files.snappy, files.gz].map((body, chunkSeed) => ({ frames: [{ body, length: null }], chunkSeed }));
   }
 
-  /** The frames are the file, and `cuts` says what has packed it. */
-  async run({ frames, cuts }: FuzzInput): Promise<string> {
-    const compression = cuts % 2 === 0 ? 'snappy' : 'gz';
+  /** The frames are the file, and `chunkSeed` says what has packed it. */
+  async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
+    const compression = chunkSeed % 2 === 0 ? 'snappy' : 'gz';
     const file = bufferSource('snapshot.1', Buffer.concat(frames.map(({ body }) => body)));
-    const source = unpacked(file, compression);
-    const piece = Buffer.alloc(0x1000);
-    let at = 0;
-    for (let read = -1; read !== 0 && at < MOST_UNPACKED_BYTES; at += read) read = source.read(piece, at);
-    return `${compression}: ${at === 0 ? 'nothing' : at < UNPACKED_BYTES ? 'a part' : 'all, or more'}`;
+    const source = decompress(file, compression);
+    const chunk = Buffer.alloc(0x1000);
+    let position = 0;
+    for (let read = -1; read !== 0 && position < MAX_DECOMPRESSED_BYTES; position += read)
+      read = source.read(chunk, position);
+    return `${compression}: ${position === 0 ? 'nothing' : position < SEED_DECOMPRESSED_BYTES ? 'a part' : 'all, or more'}`;
   }
 }
 
 /** What is in the seeds. */
-const UNPACKED_BYTES = 2012;
+const SEED_DECOMPRESSED_BYTES = 2012;

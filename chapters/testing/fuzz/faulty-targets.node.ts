@@ -4,14 +4,14 @@ import { fuzzInThread } from '#testing/fuzz/fuzz-in-thread.node.js';
 import type { FuzzTarget } from '#testing/fuzz/fuzz-target.js';
 
 /** The first byte has to be changed to get there. */
-const START = 0x40;
+const SEED_BYTE = 0x40;
 
-const bad = (name: string, misbehave: () => Promise<void>): FuzzTarget => ({
+const faultyTarget = (name: string, misbehave: () => Promise<void>): FuzzTarget => ({
   name,
   isFramed: false,
-  seeds: [{ frames: [{ body: Buffer.of(START, 1, 2, 3), length: 'none' }], cuts: 0 }],
+  seeds: [{ frames: [{ body: Buffer.of(SEED_BYTE, 1, 2, 3), length: 'none' }], chunkSeed: 0 }],
   async run({ frames }) {
-    if (frames[0]?.body[0] !== START) await misbehave();
+    if (frames[0]?.body[0] !== SEED_BYTE) await misbehave();
     return 'borne';
   },
 });
@@ -25,8 +25,8 @@ const hangs = async (): Promise<void> => {
   }
 };
 const floods = async (): Promise<void> => {
-  const kept: number[][] = [];
-  for (;;) kept.push(Array.from({ length: 10_000 }, Math.random));
+  const retained: number[][] = [];
+  for (;;) retained.push(Array.from({ length: 10_000 }, Math.random));
 };
 const leaks = async (): Promise<void> => {
   setImmediate(() => {
@@ -36,8 +36,8 @@ const leaks = async (): Promise<void> => {
 };
 
 fuzzInThread({
-  throws: () => bad('throws', throws),
-  hangs: () => bad('hangs', hangs),
-  floods: () => bad('floods', floods),
-  leaks: () => bad('leaks', leaks),
+  throws: () => faultyTarget('throws', throws),
+  hangs: () => faultyTarget('hangs', hangs),
+  floods: () => faultyTarget('floods', floods),
+  leaks: () => faultyTarget('leaks', leaks),
 });

@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { fuzz } from '#testing/fuzz/fuzz.node.js';
 import type { FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
 import { formatInput, parseInput } from '#testing/fuzz/input-bytes.js';
-import { type GuardedResult, Progress, type ThreadData } from '#testing/fuzz/watchdog.node.js';
+import { SharedProgress, type ThreadData, type WatchdogResult } from '#testing/fuzz/watchdog.node.js';
 
 type Targets = Readonly<Record<string, () => FuzzTarget | Promise<FuzzTarget>>>;
 
@@ -15,18 +15,18 @@ export function fuzzInThread(targets: Targets): void {
 async function run(
   targets: Targets,
   { target: name, seed, inputs, input, shared }: ThreadData,
-): Promise<GuardedResult> {
-  const progress = new Progress(shared);
+): Promise<WatchdogResult> {
+  const progress = new SharedProgress(shared);
   const target = await targets[name]?.();
   if (!target) return { kind: 'failure', message: `there is no target ${name}` };
   try {
     if (input !== null) {
-      progress.begins(input);
+      progress.startInput(input);
       const outcomes = new Map([[await target.run(parseInput(input)), 1]]);
-      return { kind: 'report', report: { inputs: 1, kept: 0, blocks: 0, outcomes } };
+      return { kind: 'report', report: { inputs: 1, addedToCorpus: 0, blocks: 0, outcomes } };
     }
-    const begins = (next: FuzzInput): void => progress.begins(formatInput(next));
-    return { kind: 'report', report: await fuzz(target, { seed, inputs, begins }) };
+    const onInput = (next: FuzzInput): void => progress.startInput(formatInput(next));
+    return { kind: 'report', report: await fuzz(target, { seed, inputs, onInput }) };
   } catch (error) {
     return { kind: 'failure', message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
   }

@@ -7,7 +7,7 @@ import type { Buffer } from 'node:buffer';
 export interface FuzzInput {
   readonly frames: readonly Frame[];
   /** Where the stream is cut into chunks: 0 is nowhere, each other number is one way to do it. */
-  readonly cuts: number;
+  readonly chunkSeed: number;
 }
 
 export interface Frame {

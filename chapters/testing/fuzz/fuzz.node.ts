@@ -9,13 +9,13 @@ export interface FuzzOptions {
   readonly seed: number;
   readonly inputs: number;
   /** Is called before each input: whoever ends a run that hangs knows which one it was. */
-  readonly begins?: (input: FuzzInput) => void;
+  readonly onInput?: (input: FuzzInput) => void;
 }
 
 export interface FuzzReport {
   readonly inputs: number;
   /** Inputs that were kept because they got somewhere new. */
-  readonly kept: number;
+  readonly addedToCorpus: number;
   /** Blocks of code of the chapters that were reached. */
   readonly blocks: number;
   /** How the inputs went, by word. */
@@ -27,24 +27,24 @@ export class FuzzFailure extends Error {
   override readonly name = 'FuzzFailure';
   readonly input: FuzzInput;
   constructor(target: string, input: FuzzInput, cause: unknown) {
-    const what = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
-    super(`${target} did not bear this input:\n${formatInput(input)}\n${what}`, { cause });
+    const details = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
+    super(`${target} did not bear this input:\n${formatInput(input)}\n${details}`, { cause });
     this.input = input;
   }
 }
 
 /** To ask for the coverage takes as long as many inputs: it is asked for once for so many. */
-const BATCH = 500;
-const RECENT = 50;
+const BATCH_SIZE = 500;
+const RECENT_INPUTS = 50;
 
 /** @throws {FuzzFailure} (as a rejection) */
-export async function fuzz(target: FuzzTarget, { seed, inputs, begins }: FuzzOptions): Promise<FuzzReport> {
+export async function fuzz(target: FuzzTarget, { seed, inputs, onInput }: FuzzOptions): Promise<FuzzReport> {
   using coverage = new CodeCoverage((url) => /\/chapters\/\d/.test(url));
   const random = new SeededRandom(`${target.name} ${seed}`);
   const corpus: FuzzInput[] = [...target.seeds];
   const outcomes = new Map<string, number>();
   const run = async (input: FuzzInput): Promise<void> => {
-    begins?.(input);
+    onInput?.(input);
     try {
       const outcome = await target.run(input);
       outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
@@ -53,39 +53,40 @@ export async function fuzz(target: FuzzTarget, { seed, inputs, begins }: FuzzOpt
     }
   };
 
-  /** Those of the inputs that reach the blocks, found by halving. They are run again for that, right after a `take`. */
-  const reaching = async (blocks: Set<string>, among: readonly FuzzInput[]): Promise<FuzzInput[]> => {
-    for (const input of among) await run(input);
-    const reached = [...coverage.take()].filter((block) => blocks.has(block));
+  /** Those of the inputs that reach the blocks, found by halving. They are run again for that, right after a `collect`. */
+  const findInputsReaching = async (blocks: Set<string>, candidates: readonly FuzzInput[]): Promise<FuzzInput[]> => {
+    for (const input of candidates) await run(input);
+    const reached = [...coverage.collect()].filter((block) => blocks.has(block));
     if (reached.length === 0) return [];
-    if (among.length === 1) {
+    if (candidates.length === 1) {
       for (const block of reached) blocks.delete(block);
-      return [...among];
+      return [...candidates];
     }
-    const middle = among.length >> 1;
-    const first = await reaching(blocks, among.slice(0, middle));
-    return [...first, ...(blocks.size > 0 ? await reaching(blocks, among.slice(middle)) : [])];
+    const middle = candidates.length >> 1;
+    const first = await findInputsReaching(blocks, candidates.slice(0, middle));
+    return [...first, ...(blocks.size > 0 ? await findInputsReaching(blocks, candidates.slice(middle)) : [])];
   };
 
   for (const input of target.seeds) await run(input);
-  const known = coverage.take();
+  const covered = coverage.collect();
   let done = target.seeds.length;
   while (done < inputs) {
-    const batch = Array.from({ length: Math.min(BATCH, inputs - done) }, () => {
+    const batch = Array.from({ length: Math.min(BATCH_SIZE, inputs - done) }, () => {
       // What was kept last is most worth another try.
-      const recent = corpus.length > RECENT && random.chance(0.5) ? corpus.slice(-RECENT) : corpus;
+      const recent =
+        corpus.length > RECENT_INPUTS && random.withProbability(0.5) ? corpus.slice(-RECENT_INPUTS) : corpus;
       const { isFramed } = target;
-      return mutate(recent[random.integer(recent.length)] as FuzzInput, { random, others: corpus, isFramed });
+      return mutate(recent[random.integer(recent.length)] as FuzzInput, { random, corpus, isFramed });
     });
     for (const input of batch) await run(input);
     done += batch.length;
-    const fresh = without(coverage.take(), known);
-    if (fresh.size === 0) continue;
-    for (const block of fresh) known.add(block);
-    corpus.push(...(await reaching(fresh, batch)));
+    const newBlocks = setDifference(coverage.collect(), covered);
+    if (newBlocks.size === 0) continue;
+    for (const block of newBlocks) covered.add(block);
+    corpus.push(...(await findInputsReaching(newBlocks, batch)));
   }
-  return { inputs: done, kept: corpus.length - target.seeds.length, blocks: known.size, outcomes };
+  return { inputs: done, addedToCorpus: corpus.length - target.seeds.length, blocks: covered.size, outcomes };
 }
 
-const without = (blocks: ReadonlySet<string>, known: ReadonlySet<string>): Set<string> =>
-  new Set([...blocks].filter((block) => !known.has(block)));
+const setDifference = (blocks: ReadonlySet<string>, covered: ReadonlySet<string>): Set<string> =>
+  new Set([...blocks].filter((block) => !covered.has(block)));

@@ -8,8 +8,8 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { FuzzInput } from '#testing/fuzz/fuzz-target.js';
 import { chunksOf, formatInput, parseInput } from '#testing/fuzz/input-bytes.js';
 import { mutate } from '#testing/fuzz/mutate.js';
-import { fuzzReport } from '#testing/fuzz/report.js';
-import { runGuarded } from '#testing/fuzz/watchdog.node.js';
+import { formatFuzzReport } from '#testing/fuzz/report.js';
+import { runWithWatchdog } from '#testing/fuzz/watchdog.node.js';
 import { testSeed } from '#testing/harness/test-seed.node.js';
 
 const thread = new URL('./thread.node.ts', import.meta.url);
@@ -26,26 +26,26 @@ describe('changed bytes', () => {
   ];
   for (const { target, inputs } of targets) {
     test(`${inputs} of them are borne by the ${target}`, async (context) => {
-      const result = await runGuarded(thread, { target, inputs, seed: testSeed, input: null });
+      const result = await runWithWatchdog(thread, { target, inputs, seed: testSeed, input: null });
       if (result.kind === 'failure') expect.fail(result.message);
       expect(result.report.inputs).toBe(inputs);
       expect(result.report.outcomes.size, 'more than one way to go').toBeGreaterThan(3);
-      context.annotate(fuzzReport(target, testSeed, result.report, 1000));
+      context.annotate(formatFuzzReport(target, testSeed, result.report, 1000));
     });
   }
 });
 
 describe('what is not borne', () => {
   const faults = [
-    { target: 'throws', message: 'RangeError: not borne', hangMs: 20_000 },
-    { target: 'hangs', message: 'it has been busy for 2 s', hangMs: 2000 },
-    { target: 'floods', message: 'reaching memory limit', hangMs: 60_000 },
-    { target: 'leaks', message: 'thrown past the promise', hangMs: 20_000 },
+    { target: 'throws', message: 'RangeError: not borne', hangTimeoutMs: 20_000 },
+    { target: 'hangs', message: 'it has been busy for 2 s', hangTimeoutMs: 2000 },
+    { target: 'floods', message: 'reaching memory limit', hangTimeoutMs: 60_000 },
+    { target: 'leaks', message: 'thrown past the promise', hangTimeoutMs: 20_000 },
   ];
-  for (const { target, message, hangMs } of faults) {
+  for (const { target, message, hangTimeoutMs } of faults) {
     test(`is told when it ${target}, with the input`, async () => {
-      const options = { target, inputs: 1000, seed: 1, input: null, hangMs };
-      const result = await runGuarded(badTargets, options);
+      const options = { target, inputs: 1000, seed: 1, input: null, hangTimeoutMs };
+      const result = await runWithWatchdog(badTargets, options);
       if (result.kind === 'report') expect.fail('it was not noticed');
       expect(result.message).toContain(message);
       const line = /^\d+ \S*:[\da-f]*.*$/m.exec(result.message)?.[0] ?? '';
@@ -54,16 +54,16 @@ describe('what is not borne', () => {
   }
 
   test('is so again when its input is played', async () => {
-    const result = await runGuarded(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:41' });
+    const result = await runWithWatchdog(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:41' });
     expect(result).toMatchObject({ kind: 'failure', message: expect.stringContaining('not borne') });
-    const borne = await runGuarded(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:40' });
+    const borne = await runWithWatchdog(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:40' });
     expect(borne).toMatchObject({ kind: 'report' });
   });
 });
 
 describe('inputs', () => {
   const input: FuzzInput = {
-    cuts: 7,
+    chunkSeed: 7,
     frames: [
       { body: Buffer.from('0001', 'hex'), length: null },
       { body: Buffer.alloc(0), length: 'none' },
@@ -82,12 +82,12 @@ describe('inputs', () => {
     const chunks = chunksOf(long);
     expect(chunks.length).toBeGreaterThan(3);
     expect(chunksOf(long)).toEqual(chunks);
-    expect(Buffer.concat(chunks)).toEqual(Buffer.concat(chunksOf({ ...long, cuts: 0 })));
+    expect(Buffer.concat(chunks)).toEqual(Buffer.concat(chunksOf({ ...long, chunkSeed: 0 })));
   });
 
   test('are changed the same way with the same seed, and in many ways', () => {
     const changed = (seed: number): string => {
-      const options = { random: new SeededRandom(seed), others: [input], isFramed: true };
+      const options = { random: new SeededRandom(seed), corpus: [input], isFramed: true };
       return formatInput(mutate(input, options));
     };
     const variants = new Set(Array.from({ length: 500 }, (_, seed) => changed(seed)));

@@ -4,15 +4,15 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Frame, FuzzInput } from '#testing/fuzz/fuzz-target.js';
 
 /** The stream in the chunks in which it arrives. */
-export function chunksOf({ frames, cuts }: FuzzInput): Buffer[] {
+export function chunksOf({ frames, chunkSeed }: FuzzInput): Buffer[] {
   const bytes = Buffer.concat(frames.map(frameBytes));
-  if (cuts === 0) return [bytes];
-  const random = new SeededRandom(cuts);
+  if (chunkSeed === 0) return [bytes];
+  const random = new SeededRandom(chunkSeed);
   const chunks: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
-    const end = at + 1 + random.integer(random.chance(0.5) ? 6 : 200);
-    chunks.push(bytes.subarray(at, end));
-    at = end;
+  for (let offset = 0; offset < bytes.length; ) {
+    const end = offset + 1 + random.integer(random.withProbability(0.5) ? 6 : 200);
+    chunks.push(bytes.subarray(offset, end));
+    offset = end;
   }
   return chunks;
 }
@@ -25,8 +25,8 @@ function frameBytes({ body, length }: Frame): Buffer {
 }
 
 /** One line. `parseInput` reads it. */
-export function formatInput({ frames, cuts }: FuzzInput): string {
-  return [String(cuts), ...frames.map(({ body, length }) => `${length ?? ''}:${body.toString('hex')}`)].join(' ');
+export function formatInput({ frames, chunkSeed }: FuzzInput): string {
+  return [String(chunkSeed), ...frames.map(({ body, length }) => `${length ?? ''}:${body.toString('hex')}`)].join(' ');
 }
 
 /** @throws {Error} it is no such line */
@@ -34,7 +34,7 @@ export function parseInput(line: string): FuzzInput {
   const [cuts, ...frames] = line.trim().split(' ');
   if (cuts === undefined || !/^\d+$/.test(cuts)) throw new Error('an input begins with the number of its cuts');
   return {
-    cuts: Number(cuts),
+    chunkSeed: Number(cuts),
     frames: frames.map((text) => {
       const match = /^(none|-?\d+|):([\da-f]*)$/.exec(text);
       if (!match) throw new Error(`"${text}" is no frame: it should be length:hex`);

@@ -12,9 +12,9 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { generateSequence } from '#testing/differential/generate.js';
-import { encodeRequest, type RequestPart, requestPart, type Step } from '#testing/differential/step.js';
+import { encodeRequest, type RequestSpec, requestSpec, type Step } from '#testing/differential/step.js';
 import { type DirectConnection, DirectWorld } from '#testing/fuzz/direct-world.js';
 import { encodeRecord } from '#testing/fuzz/encode-record.js';
 import type { Frame, FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
@@ -30,7 +30,7 @@ export class ServerTarget implements FuzzTarget {
   readonly name = 'server';
   readonly isFramed = true;
   readonly seeds = serverSeeds();
-  private running: Running | null = null;
+  private running: RunningServer | null = null;
   private inputsLeft = 0;
 
   async run(input: FuzzInput): Promise<string> {
@@ -45,55 +45,57 @@ export class ServerTarget implements FuzzTarget {
       connection.feed(chunk);
       await world.settle();
     }
-    const outcome = judge(connection, world);
-    connection.hangUp();
+    const outcome = classifyOutcome(connection, world);
+    connection.closeFromRemote();
     await world.settle();
-    assertNothingLeft(server);
-    await askCanary(this.running);
+    assertNoLeaks(server);
+    await checkCanary(this.running);
     return outcome;
   }
 }
 
-interface Running {
+interface RunningServer {
   readonly world: DirectWorld;
   readonly server: ZooKeeperServer;
   readonly canary: DirectConnection;
 }
 
-async function start(): Promise<Running> {
+async function start(): Promise<RunningServer> {
   const world = new DirectWorld();
   const config = { dataDir: '/data', clientPort: PORT, maxClientCnxns: 0, preAllocSizeBytes: 0, snapCount: 1_000_000 };
   const allowed = { fourLetterWordsWhitelist: ['*'], enforceQuota: true, extendedTypesEnabled: true };
-  const alone = new StandaloneServer(world, withDefaults({ ...config, ...allowed }), { words: fourLetterWords() });
-  void alone.failed.then((error) => world.log.error('the server has failed', error));
-  await alone.start();
-  const server = alone.server as ZooKeeperServer;
+  const standalone = new StandaloneServer(world, withDefaults({ ...config, ...allowed }), {
+    words: createFourLetterWords(),
+  });
+  void standalone.failed.then((error) => world.log.error('the server has failed', error));
+  await standalone.start();
+  const server = standalone.server as ZooKeeperServer;
   const canary = world.connect(PORT);
   const acl = [{ perms: 31, id: { scheme: 'auth', id: '' } }];
   const flags = 0;
   send(canary, connectFrame(NO_SESSION, Buffer.alloc(16)));
   await world.settle();
-  const auth = requestPart('auth', { type: 0, scheme: 'digest', auth: Buffer.from('canary:canary') });
+  const auth = requestSpec('auth', { type: 0, scheme: 'digest', auth: Buffer.from('canary:canary') });
   const create = (path: string, data: string) =>
-    requestPart('create', { path, data: Buffer.from(data), acl: path === '/r' ? OPEN : acl, flags });
+    requestSpec('create', { path, data: Buffer.from(data), acl: path === '/r' ? OPEN_ACL : acl, flags });
   for (const part of [auth, create('/canary', CANARY_DATA), create('/r', '')]) send(canary, request(part, 1));
   await world.settle();
-  canary.takeWritten();
+  canary.drainWritten();
   return { world, server, canary };
 }
 
 /** What came back has to be frames, and what is said in the log has to fit. */
-function judge(connection: DirectConnection, world: DirectWorld): string {
+function classifyOutcome(connection: DirectConnection, world: DirectWorld): string {
   const lines = world.lines.splice(0);
   const error = lines.find(({ level }) => level === 'error');
   if (error) throw new Error(`it logged an error: ${error.text}`);
-  const written = connection.takeWritten();
-  const isCutOff = connection.state === 'destroyed';
-  const why = lines.find(({ level, text }) => level === 'warn' && /^(closing|refusing)/.test(text));
-  if (isCutOff && !why) throw new Error('it has closed the connection without a word in its log');
-  if (isCutOff) return `cut off: ${kindOfReason(why?.text ?? '')}`;
+  const written = connection.drainWritten();
+  const wasDropped = connection.state === 'destroyed';
+  const warning = lines.find(({ level, text }) => level === 'warn' && /^(closing|refusing)/.test(text));
+  if (wasDropped && !warning) throw new Error('it has closed the connection without a word in its log');
+  if (wasDropped) return `cut off: ${normalizeReason(warning?.text ?? '')}`;
   if (connection.state === 'ended' && isText(written)) return 'a word answered';
-  const replies = framesOf(written);
+  const replies = parseReplies(written);
   if (replies.length === 0) return 'nothing came back';
   if (connection.state === 'ended') return 'ended after replies';
   const errors = replies.slice(1).map(({ err }) => err);
@@ -101,22 +103,22 @@ function judge(connection: DirectConnection, world: DirectWorld): string {
 }
 
 /** Without what is different each time. */
-const kindOfReason = (text: string): string =>
+const normalizeReason = (text: string): string =>
   text
     .replace(/^.*? at 10\.0\.0\.1:2181: /, '')
     .replace(/^refusing .*/, 'has seen too much')
     .replace(/-?\d+/g, 'n');
 
-interface SeenReply {
+interface ParsedReply {
   readonly xid: number;
   readonly err: number;
 }
 
 /** @throws {Error} these are no frames with headers */
-function framesOf(bytes: Buffer): SeenReply[] {
+function parseReplies(bytes: Buffer): ParsedReply[] {
   const parser = new FrameParser(MAX_REPLY_BYTES);
   parser.push(bytes);
-  const replies: SeenReply[] = [];
+  const replies: ParsedReply[] = [];
   let readBytes = 0;
   while (parser.next()) {
     readBytes = parser.end;
@@ -124,7 +126,7 @@ function framesOf(bytes: Buffer): SeenReply[] {
       replies.push({ xid: 0, err: 0 });
       continue;
     }
-    const { xid, err } = ReplyHeader.read(new BinaryInputArchive(parser.memory, parser.start, parser.end));
+    const { xid, err } = ReplyHeader.read(new BinaryInputArchive(parser.buffer, parser.start, parser.end));
     replies.push({ xid, err });
   }
   if (readBytes !== bytes.length) throw new Error(`${bytes.length - readBytes} bytes that are no frame came back`);
@@ -134,34 +136,34 @@ function framesOf(bytes: Buffer): SeenReply[] {
 /** An answer to a four-letter word has no length in front. */
 const isText = (bytes: Buffer): boolean => bytes.length > 0 && (bytes[0] as number) >= 0x20;
 
-function assertNothingLeft(server: ZooKeeperServer): void {
+function assertNoLeaks(server: ZooKeeperServer): void {
   const { connections, outstanding, watches } = server;
-  const left = { connections: connections.length, outstanding, watchers: watches.data.watcherCount };
-  if (left.connections !== 1 || left.outstanding !== 0 || left.watchers !== 0) {
-    throw new Error(`when the connection has gone there are still ${JSON.stringify(left)}`);
+  const remaining = { connections: connections.length, outstanding, watchers: watches.data.watcherCount };
+  if (remaining.connections !== 1 || remaining.outstanding !== 0 || remaining.watchers !== 0) {
+    throw new Error(`when the connection has gone there are still ${JSON.stringify(remaining)}`);
   }
 }
 
 /** The neighbour. */
-async function askCanary({ world, canary }: Running): Promise<void> {
-  send(canary, request(requestPart('ping', null), Xid.ping));
-  send(canary, request(requestPart('getData', { path: '/canary', watch: false }), 7));
+async function checkCanary({ world, canary }: RunningServer): Promise<void> {
+  send(canary, request(requestSpec('ping', null), Xid.ping));
+  send(canary, request(requestSpec('getData', { path: '/canary', watch: false }), 7));
   await world.settle();
-  const bytes = canary.takeWritten();
+  const bytes = canary.drainWritten();
   const parser = new FrameParser(MAX_REPLY_BYTES);
   parser.push(bytes);
-  const seen: string[] = [];
+  const actual: string[] = [];
   while (parser.next()) {
-    const archive = new BinaryInputArchive(parser.memory, parser.start, parser.end);
+    const archive = new BinaryInputArchive(parser.buffer, parser.start, parser.end);
     const { xid, err } = ReplyHeader.read(archive);
     const data = xid === 7 && err === 0 ? GetDataResponse.read(archive).data?.toString() : '';
-    seen.push(`${xid} ${err} ${data}`);
+    actual.push(`${xid} ${err} ${data}`);
   }
   const expected = ['-2 0 ', `7 0 ${CANARY_DATA}`];
-  if (seen.join() !== expected.join()) throw new Error(`the neighbour was answered ${seen.join() || 'nothing'}`);
+  if (actual.join() !== expected.join()) throw new Error(`the neighbour was answered ${actual.join() || 'nothing'}`);
 }
 
-const OPEN = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
+const OPEN_ACL = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 
 function send(connection: DirectConnection, body: Buffer): void {
   const length = Buffer.alloc(4);
@@ -169,12 +171,12 @@ function send(connection: DirectConnection, body: Buffer): void {
   connection.feed(Buffer.concat([length, body]));
 }
 
-const request = (part: RequestPart, xid: number): Buffer => encodeRequest(part, xid, '/r', 0n);
+const request = (part: RequestSpec, xid: number): Buffer => encodeRequest(part, xid, '/r', 0n);
 
 // -------------------------------------------------------------------------------------------- inputs
 
 const framed = (body: Buffer): Frame => ({ body, length: null });
-const bare = (text: string): Frame => ({ body: Buffer.from(text, 'latin1'), length: 'none' });
+const unframed = (text: string): Frame => ({ body: Buffer.from(text, 'latin1'), length: 'none' });
 
 function connectFrame(sessionId: SessionId, passwd: Buffer): Buffer {
   const record = { protocolVersion: 0, lastZxidSeen: NO_ZXID, timeOut: 30_000, sessionId, passwd, readOnly: false };
@@ -188,17 +190,17 @@ function serverSeeds(): FuzzInput[] {
   const seeds: FuzzInput[] = [];
   for (let at = 0; at < parts.length; at += 5) {
     const requests = parts.slice(at, at + 5).map((part, i) => framed(Buffer.from(request(part, i + 1))));
-    seeds.push({ frames: [connect, ...requests], cuts: at % 3 });
+    seeds.push({ frames: [connect, ...requests], chunkSeed: at % 3 });
   }
   const olderConnect = framed(connect.body.subarray(0, connect.body.length - 1));
-  const stranger = framed(connectFrame(0x1234n as SessionId, Buffer.alloc(16, 1)));
-  for (const first of [olderConnect, stranger])
-    seeds.push({ frames: [first, ...(seeds[0]?.frames.slice(1) ?? [])], cuts: 0 });
-  for (const word of ['ruok', 'srvr', 'stat', 'envi', 'wchs', 'none', 'conf', 'mntr', 'dump', '\xff\xf4\xff\xfd']) {
-    seeds.push({ frames: [bare(word)], cuts: 0 });
+  const unknownSessionConnect = framed(connectFrame(0x1234n as SessionId, Buffer.alloc(16, 1)));
+  for (const first of [olderConnect, unknownSessionConnect])
+    seeds.push({ frames: [first, ...(seeds[0]?.frames.slice(1) ?? [])], chunkSeed: 0 });
+  for (const command of ['ruok', 'srvr', 'stat', 'envi', 'wchs', 'none', 'conf', 'mntr', 'dump', '\xff\xf4\xff\xfd']) {
+    seeds.push({ frames: [unframed(command)], chunkSeed: 0 });
   }
   return seeds;
 }
 
-const requestsOf = (step: Step): readonly RequestPart[] =>
+const requestsOf = (step: Step): readonly RequestSpec[] =>
   step.kind === 'requests' ? step.requests.filter(({ opcode }) => opcode !== OpCode.closeSession) : [];

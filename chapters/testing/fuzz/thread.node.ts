@@ -14,5 +14,8 @@ fuzzInThread({
   log: async () => new (await diskTargets()).LogTarget(golden('log.1')),
   snapshot: async () => new (await diskTargets()).SnapshotTarget(golden('snapshot.1b')),
   packed: async () =>
-    new (await diskTargets()).PackedTarget({ gz: golden('snapshot.1b.gz'), snappy: golden('snapshot.1b.snappy') }),
+    new (await diskTargets()).CompressedSnapshotTarget({
+      gz: golden('snapshot.1b.gz'),
+      snappy: golden('snapshot.1b.snappy'),
+    }),
 });

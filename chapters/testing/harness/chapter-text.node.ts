@@ -10,9 +10,9 @@ export interface ChapterText {
   /** The cells of the table with this first line, row by row; without that line and the dashes. */
   table(header: string): string[][];
   /** The lines of the first fence after these words, of those in a language. Default: `text` */
-  fenceAfter(words: string, language?: string): string[];
+  fenceAfter(phrase: string, language?: string): string[];
   /** The option that is right, of the prediction whose question has these words. */
-  answerTo(words: string): string | undefined;
+  answerTo(phrase: string): string | undefined;
 }
 
 /** @param directory the chapter's folder: `import.meta.dirname` of its test */
@@ -20,9 +20,9 @@ export function chapterText(directory: string): ChapterText {
   const source = readFileSync(join(directory, 'index.mdx'), 'utf8');
   const prose = source.replace(/\s+/g, ' ');
   const lines = source.split('\n');
-  const from = (text: string, words: string): string => {
-    const start = text.indexOf(words);
-    if (start < 0) throw new Error(`${directory}/index.mdx does not say: ${words}`);
+  const sliceFrom = (text: string, phrase: string): string => {
+    const start = text.indexOf(phrase);
+    if (start < 0) throw new Error(`${directory}/index.mdx does not say: ${phrase}`);
     return text.slice(start);
   };
   return {
@@ -39,20 +39,21 @@ export function chapterText(directory: string): ChapterText {
           .map((cell) => cell.trim()),
       );
     },
-    fenceAfter: (words, language = 'text') =>
-      new RegExp(`\`\`\`${language}\\n([\\s\\S]*?)\\n\`\`\``).exec(from(source, words))?.[1]?.split('\n') ?? [],
-    answerTo(words) {
-      const [, options = '', answer] = /options=\{\[ ?'(.*?)',? ?\]\} answer=\{(\d)\}/.exec(from(prose, words)) ?? [];
+    fenceAfter: (phrase, language = 'text') =>
+      new RegExp(`\`\`\`${language}\\n([\\s\\S]*?)\\n\`\`\``).exec(sliceFrom(source, phrase))?.[1]?.split('\n') ?? [],
+    answerTo(phrase) {
+      const [, options = '', answer] =
+        /options=\{\[ ?'(.*?)',? ?\]\} answer=\{(\d)\}/.exec(sliceFrom(prose, phrase)) ?? [];
       return options.split(/', ?'/)[Number(answer)];
     },
   };
 }
 
 /** A number as the texts have it: 65 459. */
-export const grouped = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ' ');
+export const formatThousands = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ' ');
 
 /** With a minus, not a hyphen. */
-export const signed = (value: number | undefined): string => String(value).replace('-', '−');
+export const formatSigned = (value: number | undefined): string => String(value).replace('-', '−');
 
 /** Whole milliseconds, in groups from five digits on: 7208, 13 408. */
-export const wholeMs = (timeMs: number): string => `${Math.round(timeMs)}`.replace(/^(\d\d)(\d{3})$/, '$1 $2');
+export const formatRoundedMs = (timeMs: number): string => `${Math.round(timeMs)}`.replace(/^(\d\d)(\d{3})$/, '$1 $2');

@@ -7,8 +7,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Reporter, TestCase } from 'vitest/node';
-import { readFacts, readLeftOut } from '#testing/harness/facts.node.js';
-import { coverageByChapter, coverageTable, type Proof } from '#testing/harness/facts-coverage.js';
+import { readExcludedFacts, readFacts } from '#testing/harness/facts.node.js';
+import { coverageByChapter, formatCoverageTable, type Proof } from '#testing/harness/facts-coverage.js';
 // For what it adds to vitest's TaskMeta.
 import type {} from '#testing/harness/proves.js';
 import { missingPeersMessage } from '#testing/peers/peers.node.js';
@@ -49,7 +49,7 @@ export default class FactsCoverageReporter implements Reporter {
     if (missing) console.log(`\n${missing}`);
     if (process.env.ZOOWALK_FACTS) {
       console.log('');
-      for (const line of coverageTable(coverageByChapter(readFacts().values(), readLeftOut(), this.proofs)))
+      for (const line of formatCoverageTable(coverageByChapter(readFacts().values(), readExcludedFacts(), this.proofs)))
         console.log(line);
     }
   }

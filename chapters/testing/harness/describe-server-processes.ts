@@ -15,13 +15,13 @@ export interface ServerProcessOptions {
   readonly config?: Readonly<Record<string, string>>;
 }
 
-export interface ServerProgram extends Pick<ServerUnderTest, 'name' | 'version' | 'has'> {
+export interface ServerLauncher extends Pick<ServerUnderTest, 'name' | 'version' | 'has'> {
   /** Starts one that serves clients. Use `await using`. */
   start(options?: ServerProcessOptions): Promise<ServerProcess>;
 }
 
 /** Describes tests once for each server; the name of each stands in the title. */
-export function describeServerProcesses(title: string, tests: (server: ServerProgram) => void): void {
+export function describeServerProcesses(title: string, tests: (server: ServerLauncher) => void): void {
   describeServers(title, ({ name, version, has }) => {
     tests({ name, version, has, start: name === 'apache' ? startApacheServer : startZoowalkProcess });
   });

@@ -9,7 +9,7 @@ import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import {
   apacheVersion,
   assertInstalled,
-  howToInstallPeers,
+  PEER_INSTALL_HINT,
   type Peer,
   peers,
   peersAreRequired,
@@ -68,10 +68,10 @@ function apache(): ServerUnderTest {
 /** Describes tests once for each server; the name of each stands in the title. */
 export function describeServers(title: string, tests: (server: ServerUnderTest) => void): void {
   for (const server of [zoowalk, apache()]) {
-    const named = `${title} [${server.name}]`;
+    const fullTitle = `${title} [${server.name}]`;
     const only = process.env.ZOOWALK_SERVERS;
     if (only !== undefined && !only.split(',').includes(server.name)) {
-      describe.skip(`${named}: left out by ZOOWALK_SERVERS=${only}`, () => tests(server));
+      describe.skip(`${fullTitle}: left out by ZOOWALK_SERVERS=${only}`, () => tests(server));
       continue;
     }
     const body = () => {
@@ -80,15 +80,15 @@ export function describeServers(title: string, tests: (server: ServerUnderTest) 
       });
       tests(server);
     };
-    if (server.name === 'apache') describeWithPeers([peers.apacheServer], named, body);
-    else describe(named, body);
+    if (server.name === 'apache') describeWithPeers([peers.apacheServer], fullTitle, body);
+    else describe(fullTitle, body);
   }
 }
 
 /** One server for all tests of a `describe`: started before the first, ended after the last. */
-export function startedOnce(server: ServerUnderTest, options: ServerOptions = {}): Omit<RunningServer, symbol> {
+export function useSharedServer(server: ServerUnderTest, options: ServerOptions = {}): Omit<RunningServer, symbol> {
   let running: RunningServer | null = null;
-  const now = (): RunningServer => {
+  const requireRunning = (): RunningServer => {
     if (!running) throw new Error('the server runs only while tests do');
     return running;
   };
@@ -101,31 +101,31 @@ export function startedOnce(server: ServerUnderTest, options: ServerOptions = {}
   });
   return {
     get host() {
-      return now().host;
+      return requireRunning().host;
     },
     get port() {
-      return now().port;
+      return requireRunning().port;
     },
     get dataDir() {
-      return now().dataDir;
+      return requireRunning().dataDir;
     },
   };
 }
 
 /** Describes tests that need programs of others. */
-export function describeWithPeers(needed: readonly Peer[], title: string, tests: () => void): void {
+export function describeWithPeers(requiredPeers: readonly Peer[], title: string, tests: () => void): void {
   if (peersAreSkipped()) {
     describe.skip(`${title}: left out by ZOOWALK_SKIP_PEERS=1`, tests);
     return;
   }
-  const missing = needed.filter((peer) => !peer.isInstalled());
+  const missing = requiredPeers.filter((peer) => !peer.isInstalled());
   if (missing.length === 0) {
     describe(title, tests);
     return;
   }
   const names = missing.map((peer) => peer.title).join(' and ');
   if (!peersAreRequired()) {
-    describe.skip(`${title}: ${names} not installed, ${howToInstallPeers}`, tests);
+    describe.skip(`${title}: ${names} not installed, ${PEER_INSTALL_HINT}`, tests);
     return;
   }
   describe(title, () => {

@@ -1,7 +1,7 @@
 /**
  * From "this test proved these rows against this server" to the table of how much is proved, chapter by chapter.
  */
-import type { Fact, LeftOut } from '#testing/harness/facts.node.js';
+import type { ExcludedFact, Fact } from '#testing/harness/facts.node.js';
 
 /** What one passed test proved. */
 export interface Proof {
@@ -29,13 +29,13 @@ export interface ChapterCoverage {
 
 export function coverageByChapter(
   facts: Iterable<Fact>,
-  leftOut: Iterable<LeftOut>,
+  leftOut: Iterable<ExcludedFact>,
   proofs: Iterable<Proof>,
 ): ChapterCoverage[] {
-  const omitted = new Set([...leftOut].map(({ id }) => id));
-  const here = new Set<string>();
+  const excludedIds = new Set([...leftOut].map(({ id }) => id));
+  const provedIds = new Set<string>();
   const apache = new Set<string>();
-  for (const proof of proofs) (proof.server === 'apache' ? apache : here).add(proof.id);
+  for (const proof of proofs) (proof.server === 'apache' ? apache : provedIds).add(proof.id);
   const chapters = new Map<string, Fact[]>();
   for (const fact of facts) {
     const rows = chapters.get(fact.chapter) ?? [];
@@ -45,16 +45,16 @@ export function coverageByChapter(
   return [...chapters].map(([chapter, rows]) => ({
     chapter,
     rows: rows.length,
-    provedHere: rows.filter((fact) => here.has(fact.id)).length,
+    provedHere: rows.filter((fact) => provedIds.has(fact.id)).length,
     provedAgainstApache: rows.filter((fact) => apache.has(fact.id)).length,
-    leftOut: rows.filter(({ id }) => omitted.has(id) && !here.has(id)).length,
-    unprovedIds: rows.filter(({ id }) => !here.has(id) && !omitted.has(id)).map(({ id }) => id),
-    provedAfterAllIds: rows.filter(({ id }) => here.has(id) && omitted.has(id)).map(({ id }) => id),
+    leftOut: rows.filter(({ id }) => excludedIds.has(id) && !provedIds.has(id)).length,
+    unprovedIds: rows.filter(({ id }) => !provedIds.has(id) && !excludedIds.has(id)).map(({ id }) => id),
+    provedAfterAllIds: rows.filter(({ id }) => provedIds.has(id) && excludedIds.has(id)).map(({ id }) => id),
   }));
 }
 
 /** The table as lines of text, with a sum at its end. */
-export function coverageTable(chapters: readonly ChapterCoverage[]): string[] {
+export function formatCoverageTable(chapters: readonly ChapterCoverage[]): string[] {
   const sum = (of: (chapter: ChapterCoverage) => number) => chapters.reduce((total, chapter) => total + of(chapter), 0);
   const total = {
     chapter: 'all',
@@ -65,13 +65,13 @@ export function coverageTable(chapters: readonly ChapterCoverage[]): string[] {
     open: sum((c) => c.unprovedIds.length),
   };
   const width = Math.max('chapter'.length, ...chapters.map((c) => c.chapter.length));
-  const line = (chapter: string, ...cells: (string | number)[]) =>
+  const formatRow = (chapter: string, ...cells: (string | number)[]) =>
     [chapter.padEnd(width), ...cells.map((cell) => String(cell).padStart(10))].join('');
   return [
-    line('chapter', 'rows', 'proved', '+ Apache', 'left out', 'open'),
+    formatRow('chapter', 'rows', 'proved', '+ Apache', 'left out', 'open'),
     ...chapters.map((c) =>
-      line(c.chapter, c.rows, c.provedHere, c.provedAgainstApache, c.leftOut, c.unprovedIds.length),
+      formatRow(c.chapter, c.rows, c.provedHere, c.provedAgainstApache, c.leftOut, c.unprovedIds.length),
     ),
-    line(total.chapter, total.rows, total.provedHere, total.provedAgainstApache, total.leftOut, total.open),
+    formatRow(total.chapter, total.rows, total.provedHere, total.provedAgainstApache, total.leftOut, total.open),
   ];
 }

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { parseFacts, parseLeftOut, readFacts, readLeftOut } from '#testing/harness/facts.node.js';
-import { coverageByChapter, coverageTable, type Proof } from '#testing/harness/facts-coverage.js';
+import { parseExcludedFacts, parseFacts, readExcludedFacts, readFacts } from '#testing/harness/facts.node.js';
+import { coverageByChapter, formatCoverageTable, type Proof } from '#testing/harness/facts-coverage.js';
 import { nearestId, proves } from '#testing/harness/proves.js';
 
 describe("the chapters' facts", () => {
@@ -52,19 +52,19 @@ describe("the chapters' facts", () => {
   test('may be left out, with a reason', () => {
     const table = '| ID | Fact | Since |\n|---|---|---|\n| AB-1 | text | |\n| AB-2 | text | |\n| AB-3 | text | |\n\n';
     const leftOut = (rows: string): string => `${table}| Not proved | Why |\n|---|---|\n${rows}`;
-    expect(parseLeftOut(leftOut('| AB-1, AB-3 | later |'), '01-x')).toEqual([
+    expect(parseExcludedFacts(leftOut('| AB-1, AB-3 | later |'), '01-x')).toEqual([
       { id: 'AB-1', chapter: '01-x', reason: 'later' },
       { id: 'AB-3', chapter: '01-x', reason: 'later' },
     ]);
     expect(parseFacts(leftOut('| AB-1, AB-3 | later |'), '01-x')).toHaveLength(3);
-    expect(() => parseLeftOut(leftOut('| AB-4 | later |'), '01-x')).toThrow(
+    expect(() => parseExcludedFacts(leftOut('| AB-4 | later |'), '01-x')).toThrow(
       'line 9: there is no row AB-4 in this file',
     );
-    expect(() => parseLeftOut(leftOut('| AB-1 | |'), '01-x')).toThrow('there is no reason');
+    expect(() => parseExcludedFacts(leftOut('| AB-1 | |'), '01-x')).toThrow('there is no reason');
   });
 
   test('that are left out are all known', () => {
-    expect(readLeftOut().length).toBeGreaterThan(0);
+    expect(readExcludedFacts().length).toBeGreaterThan(0);
   });
 
   function folderWith(files: Record<string, string>): string {
@@ -118,7 +118,7 @@ describe('the coverage table', () => {
   });
 
   test('ends with a sum', () => {
-    const lines = coverageTable(coverageByChapter(facts, [], [proof('AB-2', null)]));
+    const lines = formatCoverageTable(coverageByChapter(facts, [], [proof('AB-2', null)]));
     expect(lines.map((line) => line.split(/ {2,}/))).toEqual([
       ['chapter', 'rows', 'proved', '+ Apache', 'left out', 'open'],
       ['01-x', '2', '1', '0', '0', '1'],

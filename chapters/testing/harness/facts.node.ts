@@ -43,7 +43,7 @@ export function readFacts(directory: string = chaptersDirectory): ReadonlyMap<st
 }
 
 /** Why a row is proved by no test: it belongs to a part that is not there yet, or it tells of Apache's sources alone. */
-export interface LeftOut {
+export interface ExcludedFact {
   readonly id: string;
   readonly chapter: string;
   readonly reason: string;
@@ -53,31 +53,31 @@ export interface LeftOut {
  * @param directory the folder with the chapters
  * @throws {Error} a row that its chapter does not have
  */
-export function readLeftOut(directory: string = chaptersDirectory): LeftOut[] {
-  const leftOut: LeftOut[] = [];
+export function readExcludedFacts(directory: string = chaptersDirectory): ExcludedFact[] {
+  const excluded: ExcludedFact[] = [];
   for (const chapter of readdirSync(directory).sort()) {
     const file = join(directory, chapter, 'facts.md');
-    if (existsSync(file)) leftOut.push(...parseLeftOut(readFileSync(file, 'utf8'), chapter));
+    if (existsSync(file)) excluded.push(...parseExcludedFacts(readFileSync(file, 'utf8'), chapter));
   }
-  return leftOut;
+  return excluded;
 }
 
 /**
  * The tables of one file whose head begins with `Not proved`: IDs with commas between them, and why.
  * @throws {Error} a row that the file does not have, or no reason
  */
-export function parseLeftOut(markdown: string, chapter: string): LeftOut[] {
-  const known = new Set(parseFacts(markdown, chapter).map(({ id }) => id));
-  return tablesOf(markdown)
-    .filter(({ head }) => head[0] === 'Not proved')
+export function parseExcludedFacts(markdown: string, chapter: string): ExcludedFact[] {
+  const knownIds = new Set(parseFacts(markdown, chapter).map(({ id }) => id));
+  return parseTables(markdown)
+    .filter(({ header }) => header[0] === 'Not proved')
     .flatMap(({ rows }) => rows)
     .flatMap(({ cells, line }) => {
       const [ids = '', reason = ''] = cells;
-      const where = `${chapter}/facts.md, line ${line}`;
-      if (reason === '') throw new Error(`${where}: there is no reason`);
+      const location = `${chapter}/facts.md, line ${line}`;
+      if (reason === '') throw new Error(`${location}: there is no reason`);
       return ids.split(',').map((part) => {
         const id = part.trim();
-        if (!known.has(id)) throw new Error(`${where}: there is no row ${id} in this file`);
+        if (!knownIds.has(id)) throw new Error(`${location}: there is no row ${id} in this file`);
         return { id, chapter, reason };
       });
     });
@@ -85,18 +85,18 @@ export function parseLeftOut(markdown: string, chapter: string): LeftOut[] {
 
 /** The rows of one file's tables. A table of facts is one whose head begins with `ID`. */
 export function parseFacts(markdown: string, chapter: string): Fact[] {
-  return tablesOf(markdown)
-    .filter(({ head }) => head[0] === 'ID')
-    .flatMap(({ head, rows }) => rows.map(({ cells, line }) => factOf(cells, head, chapter, line)));
+  return parseTables(markdown)
+    .filter(({ header }) => header[0] === 'ID')
+    .flatMap(({ header, rows }) => rows.map(({ cells, line }) => parseFactRow(cells, header, chapter, line)));
 }
 
 interface Table {
-  readonly head: readonly string[];
+  readonly header: readonly string[];
   /** Their cells, and the number of their line. */
   readonly rows: { readonly cells: readonly string[]; readonly line: number }[];
 }
 
-function tablesOf(markdown: string): Table[] {
+function parseTables(markdown: string): Table[] {
   const tables: Table[] = [];
   let table: Table | null = null;
   for (const [index, line] of markdown.split('\n').entries()) {
@@ -104,32 +104,32 @@ function tablesOf(markdown: string): Table[] {
       table = null;
       continue;
     }
-    const cells = cellsOf(line);
+    const cells = splitCells(line);
     if (table === null) {
-      table = { head: cells, rows: [] };
+      table = { header: cells, rows: [] };
       tables.push(table);
     } else if (!/^-+$/.test(cells[0] ?? '')) table.rows.push({ cells, line: index + 1 });
   }
   return tables;
 }
 
-function factOf(cells: readonly string[], head: readonly string[], chapter: string, lineNumber: number): Fact {
+function parseFactRow(cells: readonly string[], header: readonly string[], chapter: string, lineNumber: number): Fact {
   const id = cells[0] ?? '';
-  const where = `${chapter}/facts.md, line ${lineNumber}`;
-  if (!/^[A-Z]{2,4}-\d+$/.test(id)) throw new Error(`${where}: "${id}" is no ID of a fact; one looks like FR-05`);
-  if (cells.length !== head.length) {
+  const location = `${chapter}/facts.md, line ${lineNumber}`;
+  if (!/^[A-Z]{2,4}-\d+$/.test(id)) throw new Error(`${location}: "${id}" is no ID of a fact; one looks like FR-05`);
+  if (cells.length !== header.length) {
     throw new Error(
-      `${where}: ${id} has ${cells.length} cells, the table's head has ${head.length} (write \\| for a bar in a cell)`,
+      `${location}: ${id} has ${cells.length} cells, the table's head has ${header.length} (write \\| for a bar in a cell)`,
     );
   }
-  const sinceAt = head.indexOf('Since');
-  const text = cells.filter((cell, at) => at !== 0 && at !== sinceAt && cell !== '').join(' · ');
-  if (text === '') throw new Error(`${where}: ${id} says nothing`);
-  return { id, chapter, text, since: sinceAt === -1 ? '' : (cells[sinceAt] ?? '') };
+  const sinceColumn = header.indexOf('Since');
+  const text = cells.filter((cell, column) => column !== 0 && column !== sinceColumn && cell !== '').join(' · ');
+  if (text === '') throw new Error(`${location}: ${id} says nothing`);
+  return { id, chapter, text, since: sinceColumn === -1 ? '' : (cells[sinceColumn] ?? '') };
 }
 
 /** A bar ends a cell unless a backslash stands before it. */
-function cellsOf(line: string): string[] {
+function splitCells(line: string): string[] {
   const inner = line.trim().replace(/^\|/, '').replace(/\|$/, '');
   return inner.split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll('\\|', '|'));
 }

@@ -21,17 +21,17 @@ export interface NestedResult {
 export async function runVitestOn(testFile: string, env: Readonly<Record<string, string>>): Promise<NestedResult> {
   // Inside the project, since `#testing` means this project's folder only there.
   mkdirSync(join(project, '.scratch'), { recursive: true });
-  const folder = mkdtempSync(join(project, '.scratch', 'vitest-'));
+  const directory = mkdtempSync(join(project, '.scratch', 'vitest-'));
   try {
-    const config = join(folder, 'vitest.config.ts');
+    const config = join(directory, 'vitest.config.ts');
     writeFileSync(
       config,
-      `export default ${JSON.stringify({ root: project, test: { include: [`.scratch/${basename(folder)}/*.test.ts`] } })};`,
+      `export default ${JSON.stringify({ root: project, test: { include: [`.scratch/${basename(directory)}/*.test.ts`] } })};`,
     );
-    writeFileSync(join(folder, 'sample.test.ts'), testFile);
-    const factsFile = join(folder, 'facts.json');
-    const outcomeFile = join(folder, 'outcome.json');
-    const reportFile = join(folder, 'report.json');
+    writeFileSync(join(directory, 'sample.test.ts'), testFile);
+    const factsFile = join(directory, 'facts.json');
+    const outcomeFile = join(directory, 'outcome.json');
+    const reportFile = join(directory, 'report.json');
     const { stdout } = await runProgram(
       process.execPath,
       [
@@ -56,7 +56,7 @@ export async function runVitestOn(testFile: string, env: Readonly<Record<string,
       outcome: JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome,
     };
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

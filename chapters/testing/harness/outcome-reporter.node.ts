@@ -22,14 +22,14 @@ export default class OutcomeReporter implements Reporter {
     const tests = modules.flatMap((module) => [...module.children.allTests()]);
     const inState = (state: string) => tests.filter((test) => test.result().state === state);
     const failures = [
-      ...inState('failed').map((test) => failure(`${fileOf(test)} > ${test.fullName}`, test.result().errors)),
+      ...inState('failed').map((test) => formatFailure(`${fileOf(test)} > ${test.fullName}`, test.result().errors)),
       // A hook that failed, or a file that can't be loaded: no test stands for these, and theirs are skipped.
       ...modules.flatMap((module) =>
         [module, ...module.children.allSuites()]
           .filter((suite) => suite.errors().length > 0)
-          .map((suite) => failure(`${fileOf(suite)} > ${nameOf(suite)}`, suite.errors())),
+          .map((suite) => formatFailure(`${fileOf(suite)} > ${nameOf(suite)}`, suite.errors())),
       ),
-      ...unhandledErrors.map((error) => failure('outside of all tests', [error])),
+      ...unhandledErrors.map((error) => formatFailure('outside of all tests', [error])),
     ];
     const outcome: VitestOutcome = {
       passed: inState('passed').length,
@@ -46,7 +46,7 @@ const fileOf = (task: TestCase | TestSuite | TestModule): string =>
 
 const nameOf = (suite: TestSuite | TestModule): string => (suite.type === 'module' ? 'the file' : suite.fullName);
 
-function failure(where: string, errors: readonly SerializedError[] = []): string {
+function formatFailure(location: string, errors: readonly SerializedError[] = []): string {
   // The stack of a timeout does not contain its message.
-  return [where, ...errors.map(({ stack, message }) => (stack?.includes(message) ? stack : message))].join('\n');
+  return [location, ...errors.map(({ stack, message }) => (stack?.includes(message) ? stack : message))].join('\n');
 }

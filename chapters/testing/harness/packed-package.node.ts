@@ -28,8 +28,8 @@ export async function installPacked(scratch: string): Promise<PackedPackage> {
   const stage = join(scratch, 'stage');
   mkdirSync(stage);
   for (const name of ['package.json', 'README.md', 'LICENSE', 'NOTICE']) cpSync(join(project, name), join(stage, name));
-  await run(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], project);
-  const pack = await run('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], stage);
+  await runOrThrow(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], project);
+  const pack = await runOrThrow('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], stage);
   const [tarball] = JSON.parse(pack.stdout) as [{ filename: string; files: { path: string }[] }];
 
   const consumer = join(scratch, 'consumer');
@@ -41,12 +41,12 @@ export async function installPacked(scratch: string): Promise<PackedPackage> {
     files: tarball.files.map((file) => file.path),
     consumer,
     installed: join(consumer, 'node_modules/zoowalk'),
-    warnings: (await run('npm', install, consumer)).stderr,
+    warnings: (await runOrThrow('npm', install, consumer)).stderr,
   };
 }
 
 /** @throws {Error} (as a rejection) when it fails, with what it printed */
-export async function run(command: string, args: readonly string[], cwd: string): Promise<RunResult> {
+export async function runOrThrow(command: string, args: readonly string[], cwd: string): Promise<RunResult> {
   const result = await runProgram(command, args, { cwd });
   if (result.exitCode !== 0) throw new Error(`${command} ${args.join(' ')}:\n${result.stdout}\n${result.stderr}`);
   return result;

@@ -11,7 +11,7 @@ export const isLinux: boolean = process.platform === 'linux';
 export const isWindows: boolean = process.platform === 'win32';
 
 /** The exit status of a server that was sent SIGINT or SIGTERM. */
-export const endingAfter = (signal: NodeJS.Signals): { exitCode: number | null; signal: NodeJS.Signals | null } =>
+export const exitStatusAfter = (signal: NodeJS.Signals): { exitCode: number | null; signal: NodeJS.Signals | null } =>
   isWindows ? { exitCode: null, signal } : { exitCode: 0, signal: null };
 
 /** Like `join`, but with the forward slashes that the server uses in its messages. */

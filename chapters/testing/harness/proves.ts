@@ -25,9 +25,10 @@ declare module 'vitest' {
 export function proves(...ids: string[]): void {
   const test = TestRunner.getCurrentTest();
   if (!test) throw new Error(`proves(${ids.join(', ')}) was called outside a test`);
-  const known = factsById();
+  const knownFacts = factsById();
   for (const id of ids) {
-    if (!known.has(id)) throw new Error(`there is no fact ${id}; the nearest ID is ${nearestId(id, known.keys())}`);
+    if (!knownFacts.has(id))
+      throw new Error(`there is no fact ${id}; the nearest ID is ${nearestId(id, knownFacts.keys())}`);
   }
   test.meta.proves = [...(test.meta.proves ?? []), ...ids];
 }
@@ -42,11 +43,11 @@ function factsById(): ReadonlyMap<string, Fact> {
 /** The ID with the fewest letters to change. */
 export function nearestId(id: string, ids: Iterable<string>): string {
   let nearest = '(none)';
-  let fewest = Number.POSITIVE_INFINITY;
+  let minDistance = Number.POSITIVE_INFINITY;
   for (const candidate of ids) {
-    const changes = editDistance(id, candidate);
-    if (changes < fewest) {
-      fewest = changes;
+    const distance = editDistance(id, candidate);
+    if (distance < minDistance) {
+      minDistance = distance;
       nearest = candidate;
     }
   }
@@ -58,8 +59,8 @@ function editDistance(from: string, to: string): number {
   for (let i = 1; i <= from.length; i++) {
     const row = [i];
     for (let j = 1; j <= to.length; j++) {
-      const changed = (previous[j - 1] as number) + (from[i - 1] === to[j - 1] ? 0 : 1);
-      row.push(Math.min(changed, (previous[j] as number) + 1, (row[j - 1] as number) + 1));
+      const substitutionCost = (previous[j - 1] as number) + (from[i - 1] === to[j - 1] ? 0 : 1);
+      row.push(Math.min(substitutionCost, (previous[j] as number) + 1, (row[j - 1] as number) + 1));
     }
     previous = row;
   }

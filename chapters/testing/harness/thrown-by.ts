@@ -3,12 +3,12 @@
  * @returns the error; others are thrown on
  * @throws {Error} nothing was thrown
  */
-export function thrownBy<E extends Error>(kind: new (...args: never[]) => E, run: () => unknown): E {
+export function thrownBy<E extends Error>(errorClass: new (...args: never[]) => E, run: () => unknown): E {
   try {
     run();
   } catch (error) {
-    if (error instanceof kind) return error;
+    if (error instanceof errorClass) return error;
     throw error;
   }
-  throw new Error(`no ${kind.name} was thrown`);
+  throw new Error(`no ${errorClass.name} was thrown`);
 }

@@ -6,12 +6,12 @@
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { propertiesText } from '#07-standalone-startup/config/properties-writer.js';
+import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { jvmOptions } from '#testing/peers/java.node.js';
 import { assertInstalled, javaBinary, peers, zookeeperClassPath } from '#testing/peers/peers.node.js';
-import { GUARD_MS, spawnTied } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, spawnManaged } from '#testing/processes/child-process.node.js';
 
 export interface ApacheServerOptions {
   /** The port for clients; a free one by default. */
@@ -57,7 +57,7 @@ export const apacheDefaults: Readonly<Record<string, string>> = {
   clientPortAddress: '127.0.0.1',
 };
 
-export const apacheServerIsInstalled = (): boolean => peers.apacheServer.isInstalled();
+export const isApacheServerInstalled = (): boolean => peers.apacheServer.isInstalled();
 
 /**
  * Starts a server and waits until it answers.
@@ -70,27 +70,30 @@ export async function startApacheServer(options: ApacheServerOptions = {}): Prom
       return await startOnce(options, options.port ?? (await freePort()));
     } catch (error) {
       // Somebody else may have taken the port between our look and the server's start.
-      const taken = String(error).includes('Address already in use') && options.port === undefined;
-      if (!taken || attempt === 3) throw error;
+      const isPortInUse = String(error).includes('Address already in use') && options.port === undefined;
+      if (!isPortInUse || attempt === 3) throw error;
     }
   }
 }
 
 async function startOnce(options: ApacheServerOptions, port: number): Promise<ApacheServer> {
-  const folder = mkdtempSync(join(tmpdir(), 'zoowalk-apache-'));
-  const dataDir = options.dataDir ?? join(folder, 'data');
-  const configFile = options.configFile ?? join(folder, 'zoo.cfg');
-  const logFile = join(folder, 'server.log');
-  writeFiles(options, { dataDir, configFile, port });
+  const directory = mkdtempSync(join(tmpdir(), 'zoowalk-apache-'));
+  const dataDir = options.dataDir ?? join(directory, 'data');
+  const configFile = options.configFile ?? join(directory, 'zoo.cfg');
+  const logFile = join(directory, 'server.log');
+  writeConfigFiles(options, { dataDir, configFile, port });
 
   const log = openSync(logFile, 'a');
-  const child = spawnTied(javaBinary, javaArguments(options, configFile), { stdio: ['ignore', log, log], cwd: folder });
+  const child = spawnManaged(javaBinary, javaArguments(options, configFile), {
+    stdio: ['ignore', log, log],
+    cwd: directory,
+  });
   closeSync(log);
 
-  let ended = false;
+  let hasExited = false;
   const exited = new Promise<void>((resolve) => {
     const end = () => {
-      ended = true;
+      hasExited = true;
       resolve();
     };
     child.once('exit', end);
@@ -102,12 +105,12 @@ async function startOnce(options: ApacheServerOptions, port: number): Promise<Ap
     if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') await exited;
   };
   const dispose = async () => {
-    if (!ended) await kill();
-    rmSync(folder, { recursive: true, force: true });
+    if (!hasExited) await kill();
+    rmSync(directory, { recursive: true, force: true });
   };
 
   try {
-    await waitUntilReady(port, options.ready ?? 'serving', () => ended);
+    await waitUntilReady(port, options.ready ?? 'serving', () => hasExited);
   } catch (error) {
     const text = logText();
     await dispose();
@@ -126,12 +129,15 @@ async function startOnce(options: ApacheServerOptions, port: number): Promise<Ap
   };
 }
 
-function writeFiles(options: ApacheServerOptions, at: { dataDir: string; configFile: string; port: number }): void {
-  mkdirSync(at.dataDir, { recursive: true });
-  if (options.myId !== undefined) writeFileSync(join(at.dataDir, 'myid'), `${options.myId}\n`);
-  if (existsSync(at.configFile)) return;
-  const config = { ...apacheDefaults, ...options.config, dataDir: at.dataDir, clientPort: String(at.port) };
-  writeFileSync(at.configFile, propertiesText(config));
+function writeConfigFiles(
+  options: ApacheServerOptions,
+  target: { dataDir: string; configFile: string; port: number },
+): void {
+  mkdirSync(target.dataDir, { recursive: true });
+  if (options.myId !== undefined) writeFileSync(join(target.dataDir, 'myid'), `${options.myId}\n`);
+  if (existsSync(target.configFile)) return;
+  const config = { ...apacheDefaults, ...options.config, dataDir: target.dataDir, clientPort: String(target.port) };
+  writeFileSync(target.configFile, formatProperties(config));
 }
 
 const LOGGER_JAR = '/usr/share/java/slf4j-simple.jar';
@@ -156,20 +162,20 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
 }
 
 /** A server that is asked before its database is there (3.8.0) fails inside and leaves the connection open, unanswered. */
-const UNANSWERED_MS = 250;
+const PROBE_TIMEOUT_MS = 250;
 
 const POLL_INTERVAL_MS = 40;
 
-async function waitUntilReady(port: number, ready: 'serving' | 'running', ended: () => boolean): Promise<void> {
-  const endsAt = performance.now() + GUARD_MS;
-  while (performance.now() < endsAt) {
-    if (ended()) throw new Error('its process ended');
-    const word = ready === 'serving' ? 'srvr' : 'ruok';
-    const answer = await fourLetterWord(port, word, '127.0.0.1', UNANSWERED_MS).catch(() => '');
-    if (ready === 'serving' ? answer.includes('Mode: ') : answer === 'imok') {
-      if (!ended()) return;
+async function waitUntilReady(port: number, ready: 'serving' | 'running', hasExited: () => boolean): Promise<void> {
+  const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
+  while (performance.now() < deadlineMs) {
+    if (hasExited()) throw new Error('its process ended');
+    const command = ready === 'serving' ? 'srvr' : 'ruok';
+    const reply = await sendFourLetterWord(port, command, '127.0.0.1', PROBE_TIMEOUT_MS).catch(() => '');
+    if (ready === 'serving' ? reply.includes('Mode: ') : reply === 'imok') {
+      if (!hasExited()) return;
     }
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
-  throw new Error(`no answer in ${GUARD_MS} ms`);
+  throw new Error(`no answer in ${HANG_TIMEOUT_MS} ms`);
 }

@@ -4,9 +4,9 @@
  */
 
 import { assertInstalled, cClientBinary, peers } from '#testing/peers/peers.node.js';
-import { GUARD_MS, type RunResult, runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, type RunResult, runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 
-export const cClientIsInstalled = (): boolean => peers.cClient.isInstalled();
+export const isCClientInstalled = (): boolean => peers.cClient.isInstalled();
 
 /**
  * Runs one command, such as `get /a`. All that it prints is in `stderr`; it ends with 0 whatever the server answered:
@@ -20,7 +20,7 @@ export function runCClient(port: number, command: string, host = '127.0.0.1'): P
 
 export interface CClient extends AsyncDisposable {
   /** Types a line. */
-  type(line: string): void;
+  sendLine(line: string): void;
   /**
    * Waits until something that it printed since the last such wait matches.
    * @returns what it printed up to the end of the match
@@ -32,13 +32,13 @@ export interface CClient extends AsyncDisposable {
 /** Starts it, and waits until it has a session. */
 export async function openCClient(port: number, host = '127.0.0.1'): Promise<CClient> {
   assertInstalled(peers.cClient);
-  const child = spawnTied(cClientBinary, ['-h', `${host}:${port}`], { stdio: ['pipe', 'pipe', 'pipe'] });
+  const child = spawnManaged(cClientBinary, ['-h', `${host}:${port}`], { stdio: ['pipe', 'pipe', 'pipe'] });
   let unread = '';
-  let ended = false;
+  let hasExited = false;
   let wake = () => {};
   const exited = new Promise<void>((resolve) => {
     child.once('close', () => {
-      ended = true;
+      hasExited = true;
       wake();
       resolve();
     });
@@ -51,20 +51,23 @@ export async function openCClient(port: number, host = '127.0.0.1'): Promise<CCl
   }
 
   const client: CClient = {
-    type: (line) => void child.stdin?.write(`${line}\n`),
+    sendLine: (line) => void child.stdin?.write(`${line}\n`),
     waitFor: (pattern) =>
       new Promise((resolve, reject) => {
-        const guard = setTimeout(() => reject(new Error(`no ${pattern} in ${GUARD_MS} ms:\n${unread}`)), GUARD_MS);
+        const timer = setTimeout(
+          () => reject(new Error(`no ${pattern} in ${HANG_TIMEOUT_MS} ms:\n${unread}`)),
+          HANG_TIMEOUT_MS,
+        );
         wake = () => {
           const match = pattern.exec(unread);
           if (match) {
             const end = match.index + match[0].length;
             resolve(unread.slice(0, end));
             unread = unread.slice(end);
-          } else if (ended) {
+          } else if (hasExited) {
             reject(new Error(`the C client ended without ${pattern}:\n${unread}`));
           } else return;
-          clearTimeout(guard);
+          clearTimeout(timer);
           wake = () => {};
         };
         wake();

@@ -1,7 +1,7 @@
 /** Curator, the fluent Java client, run against any server: the body of a Java program, to talk with while it runs. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { jvmOptions } from '#testing/peers/java.node.js';
 import {
   assertInstalled,
@@ -10,7 +10,7 @@ import {
   javaBinary,
   peers,
 } from '#testing/peers/peers.node.js';
-import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
 /**
  * Starts a program that finds `client`, a started CuratorFramework, and `in`, a reader of what is typed; it answers with
@@ -18,24 +18,24 @@ import { type Conversation, converse } from '#testing/processes/interactive-proc
  * @param servers a port of this machine, or a connect string
  * @throws {Error} when Curator is not installed
  */
-export function converseWithCurator(servers: number | string, body: string): Conversation {
+export function spawnCurator(servers: number | string, body: string): InteractiveProcess {
   assertInstalled(peers.curator);
-  const folder = makeThrowawayFolder();
-  const file = join(folder, 'Program.java');
-  writeFileSync(file, source(typeof servers === 'number' ? `127.0.0.1:${servers}` : servers, body));
+  const directory = createTempDirectory();
+  const file = join(directory, 'Program.java');
+  writeFileSync(file, javaSource(typeof servers === 'number' ? `127.0.0.1:${servers}` : servers, body));
   // The jar's manifest names the others, all but a logger.
   const jars = [curatorRecipesJar, curatorDiscoveryJar, '/usr/share/java/slf4j-nop.jar'];
-  const conversation = converse(javaBinary, [...jvmOptions(jars), file]);
+  const child = spawnInteractive(javaBinary, [...jvmOptions(jars), file]);
   return {
-    ...conversation,
+    ...child,
     [Symbol.asyncDispose]: async () => {
-      await conversation[Symbol.asyncDispose]();
-      removeThrowawayFolder(folder);
+      await child[Symbol.asyncDispose]();
+      removeTempDirectory(directory);
     },
   };
 }
 
-const source = (servers: string, body: string): string => `
+const javaSource = (servers: string, body: string): string => `
 import java.io.*;
 import java.util.concurrent.*;
 import org.apache.curator.framework.*;

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { assertInstalled, etcdBinary, etcdctlBinary, peers } from '#testing/peers/peers.node.js';
-import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
-import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
 export interface EtcdMember {
   readonly name: string;
@@ -21,10 +21,10 @@ export interface EtcdMember {
 
 export class EtcdUnderTest implements AsyncDisposable {
   readonly members: readonly EtcdMember[];
-  private readonly folder: string;
+  private readonly directory: string;
 
-  private constructor(folder: string, members: readonly EtcdMember[]) {
-    this.folder = folder;
+  private constructor(directory: string, members: readonly EtcdMember[]) {
+    this.directory = directory;
     this.members = members;
   }
 
@@ -34,7 +34,7 @@ export class EtcdUnderTest implements AsyncDisposable {
    */
   static async start(count = 1): Promise<EtcdUnderTest> {
     assertInstalled(peers.etcd);
-    const folder = mkdtempSync(join(tmpdir(), 'zoowalk-etcd-'));
+    const directory = mkdtempSync(join(tmpdir(), 'zoowalk-etcd-'));
     const planned: { name: string; clientPort: number; peerUrl: string }[] = [];
     for (let id = 1; id <= count; id++) {
       planned.push({ name: `zoo${id}`, clientPort: await freePort(), peerUrl: `http://127.0.0.1:${await freePort()}` });
@@ -44,7 +44,7 @@ export class EtcdUnderTest implements AsyncDisposable {
       const clientUrl = `http://127.0.0.1:${clientPort}`;
       const options = {
         name,
-        'data-dir': join(folder, name),
+        'data-dir': join(directory, name),
         'listen-client-urls': clientUrl,
         'advertise-client-urls': clientUrl,
         'listen-peer-urls': peerUrl,
@@ -52,13 +52,13 @@ export class EtcdUnderTest implements AsyncDisposable {
         'initial-cluster': cluster,
       };
       const args = Object.entries(options).map(([key, value]) => `--${key}=${value}`);
-      return { name, clientPort, ...startProcess(args, join(folder, `${name}.log`)) };
+      return { name, clientPort, ...startProcess(args, join(directory, `${name}.log`)) };
     });
-    const etcd = new EtcdUnderTest(folder, members);
+    const etcd = new EtcdUnderTest(directory, members);
     try {
-      const serve = async (): Promise<boolean> =>
+      const allAreHealthy = async (): Promise<boolean> =>
         (await Promise.all(members.map(({ clientPort }) => isHealthy(clientPort)))).every((healthy) => healthy);
-      await eventually('etcd serves', serve, () => etcd.logText());
+      await eventually('etcd serves', allAreHealthy, () => etcd.logText());
     } catch (error) {
       await etcd.stop();
       throw error;
@@ -68,8 +68,8 @@ export class EtcdUnderTest implements AsyncDisposable {
 
   /** The one that leads now. */
   async leader(): Promise<EtcdMember> {
-    const [asked] = this.members as [EtcdMember, ...EtcdMember[]];
-    const { leader } = await statusOf(asked.clientPort);
+    const [firstMember] = this.members as [EtcdMember, ...EtcdMember[]];
+    const { leader } = await statusOf(firstMember.clientPort);
     for (const member of this.members) {
       const { header } = await statusOf(member.clientPort);
       if (header.member_id === leader) return member;
@@ -85,8 +85,8 @@ export class EtcdUnderTest implements AsyncDisposable {
   }
 
   /** Runs one that does not end by itself. */
-  converse(...command: readonly string[]): Conversation {
-    return converse(etcdctlBinary, [this.endpoints, ...command]);
+  spawnCtl(...command: readonly string[]): InteractiveProcess {
+    return spawnInteractive(etcdctlBinary, [this.endpoints, ...command]);
   }
 
   private get endpoints(): string {
@@ -95,7 +95,7 @@ export class EtcdUnderTest implements AsyncDisposable {
 
   /** What they have logged so far. */
   logText(): string {
-    const paths = this.members.map(({ name }) => join(this.folder, `${name}.log`));
+    const paths = this.members.map(({ name }) => join(this.directory, `${name}.log`));
     return paths.map((path) => (existsSync(path) ? readFileSync(path, 'utf8') : '')).join('\n');
   }
 
@@ -105,13 +105,13 @@ export class EtcdUnderTest implements AsyncDisposable {
 
   async stop(): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill()));
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
   }
 }
 
 function startProcess(args: readonly string[], logFile: string): Pick<EtcdMember, 'pid' | 'kill'> {
   const log = openSync(logFile, 'a');
-  const child = spawnTied(etcdBinary, args, { stdio: ['ignore', log, log] });
+  const child = spawnManaged(etcdBinary, args, { stdio: ['ignore', log, log] });
   closeSync(log);
   const exited = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { javaBinary, zookeeperClassPath, zookeeperJar } from '#testing/peers/peers.node.js';
 import { type RunOptions, type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 
-const QUICK_START = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'] as const;
+const FAST_STARTUP_OPTIONS = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'] as const;
 const TRAINING_RUN = fileURLToPath(new URL('./TrainingRun.java', import.meta.url));
 const CACHE = fileURLToPath(new URL('../../../node_modules/.cache/zoowalk', import.meta.url));
 
@@ -18,7 +18,7 @@ export function jvmOptions(extraJars: readonly string[] = []): string[] {
   const archive = archiveFile();
   // If a jar has changed since, the JVM ignores the archive. Its warning must not end up in the program's output.
   const sharing = existsSync(archive) ? [`-XX:SharedArchiveFile=${archive}`, '-Xlog:disable'] : [];
-  return [...QUICK_START, ...sharing, '-cp', [zookeeperClassPath, ...extraJars].join(':')];
+  return [...FAST_STARTUP_OPTIONS, ...sharing, '-cp', [zookeeperClassPath, ...extraJars].join(':')];
 }
 
 /** Runs a main class of Apache ZooKeeper. @param args JVM options, the class, and its arguments */
@@ -28,7 +28,10 @@ export function runJava(args: readonly string[], options: RunOptions = {}): Prom
 
 /** @throws {Error} (as a rejection) if keytool fails */
 export async function keytool(...args: readonly string[]): Promise<void> {
-  const result = await runProgram('/usr/bin/keytool', [...QUICK_START.map((option) => `-J${option}`), ...args]);
+  const result = await runProgram('/usr/bin/keytool', [
+    ...FAST_STARTUP_OPTIONS.map((option) => `-J${option}`),
+    ...args,
+  ]);
   if (result.exitCode !== 0) throw new Error(`keytool ${args[0]}: ${result.stdout}${result.stderr}`);
 }
 
@@ -40,18 +43,20 @@ export async function createClassArchive(): Promise<void> {
   const archive = archiveFile();
   if (existsSync(archive)) return;
   mkdirSync(CACHE, { recursive: true });
-  const folder = mkdtempSync(join(CACHE, 'training-'));
+  const directory = mkdtempSync(join(CACHE, 'training-'));
   const java = async (...args: readonly string[]): Promise<void> => {
-    const result = await runProgram(javaBinary, [...QUICK_START, '-cp', zookeeperClassPath, ...args], { cwd: folder });
+    const result = await runProgram(javaBinary, [...FAST_STARTUP_OPTIONS, '-cp', zookeeperClassPath, ...args], {
+      cwd: directory,
+    });
     if (result.exitCode !== 0) throw new Error(`java ${args.join(' ')}:\n${result.stdout}${result.stderr}`);
   };
   try {
     await java('-XX:DumpLoadedClassList=classes.txt', TRAINING_RUN, zookeeperJar);
     await java('-Xshare:dump', '-XX:SharedClassListFile=classes.txt', '-XX:SharedArchiveFile=classes.jsa');
     // The rename is atomic, so a concurrent test run never sees a partial archive.
-    renameSync(join(folder, 'classes.jsa'), archive);
+    renameSync(join(directory, 'classes.jsa'), archive);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

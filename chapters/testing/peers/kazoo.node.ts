@@ -2,9 +2,9 @@
 
 import { assertInstalled, peers, systemPython } from '#testing/peers/peers.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
-import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
-export const kazooIsInstalled = (): boolean => peers.kazoo.isInstalled();
+export const isKazooInstalled = (): boolean => peers.kazoo.isInstalled();
 
 /**
  * Runs a program that finds `client`, a started KazooClient, and `port`; what it prints is the result. The client is
@@ -23,15 +23,15 @@ export async function runKazoo(port: number, program: string, host = '127.0.0.1'
  * The same program, to talk with while it runs: it finds what is typed on `sys.stdin`, and answers with `say`.
  * @param servers a port of this machine, or a connect string
  */
-export function converseWithKazoo(servers: number | string, program: string): Conversation {
+export function spawnKazoo(servers: number | string, program: string): InteractiveProcess {
   assertInstalled(peers.kazoo);
-  const start = typeof servers === 'number' ? prelude('127.0.0.1', servers) : startOf(servers);
-  return converse(systemPython, ['-c', start + program + epilogue]);
+  const start = typeof servers === 'number' ? prelude('127.0.0.1', servers) : clientSetup(servers);
+  return spawnInteractive(systemPython, ['-c', start + program + epilogue]);
 }
 
-const prelude = (host: string, port: number): string => `port = ${port}\n${startOf(`${host}:${port}`)}`;
+const prelude = (host: string, port: number): string => `port = ${port}\n${clientSetup(`${host}:${port}`)}`;
 
-const startOf = (servers: string): string => `
+const clientSetup = (servers: string): string => `
 import logging, sys
 from kazoo.client import KazooClient
 logging.basicConfig(level=logging.ERROR)

@@ -103,8 +103,8 @@ export async function openNodeClient(
         (children) => (children as string[]).sort(),
       ),
     set: (path, data, version = -1) => call((done) => client.setData(path, Buffer.from(data), version, done), asStat),
-    remove: (path, version = -1) => call((done) => client.remove(path, version, done), nothing),
-    removeRecursive: (path) => call((done) => client.removeRecursive(path, done), nothing),
+    remove: (path, version = -1) => call((done) => client.remove(path, version, done), noop),
+    removeRecursive: (path) => call((done) => client.removeRecursive(path, done), noop),
     mkdirp: (path) => call((done) => client.mkdirp(path, done), String),
     getAcl: (path) =>
       call(
@@ -118,12 +118,12 @@ export async function openNodeClient(
     transaction: (addSteps) => {
       const transaction = client.transaction();
       addSteps(transaction);
-      return call((done) => transaction.commit(done), nothing);
+      return call((done) => transaction.commit(done), noop);
     },
     [Symbol.asyncDispose]: async () => {
-      const gone = inState('disconnected');
+      const disconnected = inState('disconnected');
       client.close();
-      await gone;
+      await disconnected;
     },
   };
 }
@@ -136,7 +136,7 @@ function call<T>(start: (done: Done) => void, result: (...results: unknown[]) =>
   });
 }
 
-const nothing = (): void => {};
+const noop = (): void => {};
 const asStat = (stat: unknown): NodeClientStat => statOf(stat as RawStat);
 
 /** Longs are bytes. */

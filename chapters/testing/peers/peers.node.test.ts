@@ -1,7 +1,7 @@
 /** The programs of others do what our wrappers say, against Apache's own server. */
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
 import { createNode } from '#testing/clients/requests.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
@@ -19,7 +19,9 @@ test('a peer that is missing is named, with its package and the way to get it', 
 });
 
 test('a program that does not end is ended by its guard, and what it printed is told', async () => {
-  await expect(runProgram('/bin/sh', ['-c', 'echo said; exec sleep 1000'], { guardMs: 2000 })).rejects.toThrow('said');
+  await expect(runProgram('/bin/sh', ['-c', 'echo said; exec sleep 1000'], { timeoutMs: 2000 })).rejects.toThrow(
+    'said',
+  );
 });
 
 test('what a program prints, reads and ends with comes back', async () => {
@@ -34,13 +36,13 @@ describeWithPeers([peers.apacheServer], "Apache's server", () => {
   test('starts, answers, and leaves nothing behind', async () => {
     const server = await startApacheServer({ config: { tickTime: '1234' } });
     const { port, dataDir } = server;
-    const conf = await fourLetterWord(port, 'conf');
+    const conf = await sendFourLetterWord(port, 'conf');
     expect(conf).toContain('tickTime=1234\n');
     expect(conf).toContain(`dataDir=${dataDir}/version-2\n`);
-    expect(await fourLetterWord(port, 'srvr')).toContain(`Zookeeper version: ${apacheVersion()}`);
+    expect(await sendFourLetterWord(port, 'srvr')).toContain(`Zookeeper version: ${apacheVersion()}`);
     await server[Symbol.asyncDispose]();
     expect(existsSync(dataDir)).toBe(false);
-    await expect(fourLetterWord(port, 'ruok')).rejects.toThrow('ECONNREFUSED');
+    await expect(sendFourLetterWord(port, 'ruok')).rejects.toThrow('ECONNREFUSED');
   });
 
   test('that can not start says why', async () => {
@@ -87,10 +89,10 @@ describeWithPeers([peers.apacheServer, peers.zkCli, peers.cClient, peers.kazoo],
 
   test('the C client is typed to, line by line', async () => {
     await using client = await openCClient(server.port);
-    client.type('create /typed');
+    client.sendLine('create /typed');
     await client.waitFor(/rc = 0/);
-    client.type('wexists /typed');
-    client.type('set /typed x');
+    client.sendLine('wexists /typed');
+    client.sendLine('set /typed x');
     expect(await client.waitFor(/CHANGED_EVENT[^\n]*\n/)).toContain('for path /typed');
   });
 

@@ -106,7 +106,7 @@ export const peers = {
   },
 } as const satisfies Record<string, Peer>;
 
-export const howToInstallPeers = 'get them with: npm run setup:peers (Debian, as root)';
+export const PEER_INSTALL_HINT = 'get them with: npm run setup:peers (Debian, as root)';
 
 /** Whether a missing peer is a failure, as on the machine that decides about a change. */
 export const peersAreRequired = (): boolean => process.env.ZOOWALK_REQUIRE_PEERS === '1';
@@ -123,13 +123,13 @@ export function missingPeersMessage(): string | null {
   const missing = peersAreSkipped() ? [] : missingPeers();
   if (missing.length === 0) return null;
   const names = missing.map((peer) => `${peer.title} (package ${peer.debianPackage})`).join(', ');
-  return `Not on this machine, so tests beside them were skipped: ${names}; ${howToInstallPeers}`;
+  return `Not on this machine, so tests beside them were skipped: ${names}; ${PEER_INSTALL_HINT}`;
 }
 
 /** @throws {Error} when it is missing; the message says what and how to get it */
 export function assertInstalled(peer: Peer): void {
   if (!peer.isInstalled()) {
-    throw new Error(`${peer.title} is not installed (package ${peer.debianPackage}); ${howToInstallPeers}`);
+    throw new Error(`${peer.title} is not installed (package ${peer.debianPackage}); ${PEER_INSTALL_HINT}`);
   }
 }
 

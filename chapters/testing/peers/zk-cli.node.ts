@@ -3,7 +3,7 @@
 import { jvmOptions } from '#testing/peers/java.node.js';
 import { assertInstalled, peers, zkCliScript } from '#testing/peers/peers.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
-import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
 export interface ZkCliOptions {
   readonly host?: string;
@@ -14,7 +14,7 @@ export interface ZkCliOptions {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-export const zkCliIsInstalled = (): boolean => peers.zkCli.isInstalled();
+export const isZkCliInstalled = (): boolean => peers.zkCli.isInstalled();
 
 /**
  * Types the commands, one a line, then `quit`, and waits for the end. The exit code is that of the last command that
@@ -34,9 +34,9 @@ export function runZkCliCommand(options: ZkCliOptions, ...command: string[]): Pr
  * The shell, to talk with while it runs.
  * @param servers a connect string
  */
-export function converseWithZkCli(servers: string): Conversation {
+export function spawnZkCli(servers: string): InteractiveProcess {
   assertInstalled(peers.zkCli);
-  return converse(zkCliScript, ['-server', servers, '-waitforconnection'], zkCliEnvironment());
+  return spawnInteractive(zkCliScript, ['-server', servers, '-waitforconnection'], zkCliEnvironment());
 }
 
 async function run(options: ZkCliOptions, command: readonly string[], stdin: string): Promise<RunResult> {

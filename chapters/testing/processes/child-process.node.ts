@@ -6,12 +6,12 @@ import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs';
 
 /** Long enough for a slow machine, short enough that somebody still waits. */
-export const GUARD_MS = 60_000;
+export const HANG_TIMEOUT_MS = 60_000;
 
 const setpriv = '/usr/bin/setpriv';
 
 /** Starts a program that does not outlive this process, not even when this one is killed (where Linux's setpriv is there). */
-export function spawnTied(command: string, args: readonly string[], options: SpawnOptions): ChildProcess {
+export function spawnManaged(command: string, args: readonly string[], options: SpawnOptions): ChildProcess {
   const child = existsSync(setpriv)
     ? spawn(setpriv, ['--pdeathsig', 'KILL', command, ...args], options)
     : spawn(command, [...args], options);
@@ -32,7 +32,7 @@ export interface RunOptions {
   /** Added to this process's environment. */
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  readonly guardMs?: number;
+  readonly timeoutMs?: number;
 }
 
 export interface RunResult {
@@ -48,9 +48,9 @@ export interface RunResult {
  *                 had printed is in the message
  */
 export function runProgram(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-  const { guardMs = GUARD_MS } = options;
+  const { timeoutMs = HANG_TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
-    const child = spawnTied(command, args, {
+    const child = spawnManaged(command, args, {
       stdio: ['pipe', 'pipe', 'pipe'],
       env: { ...process.env, ...options.env },
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
@@ -63,18 +63,18 @@ export function runProgram(command: string, args: readonly string[], options: Ru
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       stderr += text;
     });
-    let guarded = false;
-    const guard = setTimeout(() => {
-      guarded = true;
+    let timedOut = false;
+    const timer = setTimeout(() => {
+      timedOut = true;
       child.kill('SIGKILL');
-    }, guardMs);
+    }, timeoutMs);
     child.once('error', (error) => {
-      clearTimeout(guard);
+      clearTimeout(timer);
       reject(error);
     });
     child.once('close', (exitCode) => {
-      clearTimeout(guard);
-      if (guarded) reject(new Error(`${command} was still running after ${guardMs} ms:\n${stdout}\n${stderr}`));
+      clearTimeout(timer);
+      if (timedOut) reject(new Error(`${command} was still running after ${timeoutMs} ms:\n${stdout}\n${stderr}`));
       else resolve({ exitCode, stdout, stderr });
     });
     // A program that ends without reading its input is not our failure.

@@ -10,9 +10,9 @@ import type { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.n
  * writes it down for itself, at a time of its own.
  * @returns the tree, when all of them show the same
  */
-export async function treeOfAll(zoo: EnsembleUnderTest): Promise<TreeImage> {
+export async function readConvergedTree(ensemble: EnsembleUnderTest): Promise<TreeImage> {
   const trees: TreeImage[] = [];
-  for (const { clientPort } of zoo.members.values()) {
+  for (const { clientPort } of ensemble.members.values()) {
     using session = await openSession(clientPort);
     await session.ok('sync', { path: '/' });
     trees.push(await readTree(session, '/', (path) => path === CONFIG_PATH));

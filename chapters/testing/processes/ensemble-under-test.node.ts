@@ -8,10 +8,10 @@ import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import type { PeerRole, QuorumServer } from '#14-leader-election/quorum-server.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { type ApacheServer, type ApacheServerOptions, startApacheServer } from '#testing/peers/apache-server.node.js';
-import { GUARD_MS } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 import {
   startZoowalkProcess,
   type ZoowalkProcess,
@@ -36,13 +36,13 @@ export interface EnsembleMember extends MemberPorts {
 const HOST = '127.0.0.1';
 
 /** Short, so that a leader without followers gives up soon. */
-const TIMES = { tickTime: '500', initLimit: '6', syncLimit: '4' };
+const DEFAULT_TIMING = { tickTime: '500', initLimit: '6', syncLimit: '4' };
 
 /** Limits for tests that do not wait for a timeout: with these, a busy machine does not cause an extra election. */
 export const GENEROUS_LIMITS = { initLimit: '30', syncLimit: '30', maxSessionTimeout: '40000' } as const;
 
 /** Whose server a member is. */
-export type Maker = 'ours' | 'apache';
+export type Implementation = 'ours' | 'apache';
 
 /** Members of an ensemble, of whom nobody runs yet. */
 export class EnsembleUnderTest implements AsyncDisposable {
@@ -50,36 +50,36 @@ export class EnsembleUnderTest implements AsyncDisposable {
   readonly verifier: QuorumMaj;
   /** Where a member finds another one, perhaps in several places: for tests that stand between them. */
   portsFor: (id: number, other: EnsembleMember) => readonly MemberPorts[] = (_, other) => [other];
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly settings: Record<string, string>;
-  private readonly newcomers: readonly number[];
+  private readonly joiningIds: readonly number[];
   private readonly running = new Map<number, ApacheServer | ZoowalkProcess>();
 
   private constructor(
-    folder: string,
+    directory: string,
     members: readonly EnsembleMember[],
     settings: Record<string, string>,
-    newcomers: readonly number[],
+    joiningIds: readonly number[],
   ) {
-    this.folder = folder;
+    this.directory = directory;
     this.settings = settings;
-    this.newcomers = newcomers;
+    this.joiningIds = joiningIds;
     this.members = new Map(members.map((member) => [member.id, member]));
-    this.verifier = new QuorumMaj(members.map(quorumServer));
+    this.verifier = new QuorumMaj(members.map(toQuorumServer));
   }
 
   /**
    * @param settings other ones than the usual, as in zoo.cfg. With `reconfigEnabled=true` each member keeps its zoo.cfg; with
    *   `observerMasterPort`, on which all members listen, each has an address of its own
-   * @param newcomers those of them that the others don't know yet
+   * @param joiningIds those of them that the others don't know yet
    */
   static async plan(
     voters: readonly number[],
     observers: readonly number[] = [],
     settings: Readonly<Record<string, string>> = {},
-    newcomers: readonly number[] = [],
+    joiningIds: readonly number[] = [],
   ): Promise<EnsembleUnderTest> {
-    const folder = makeThrowawayFolder();
+    const directory = createTempDirectory();
     const members: EnsembleMember[] = [];
     for (const id of [...voters, ...observers]) {
       members.push({
@@ -89,10 +89,10 @@ export class EnsembleUnderTest implements AsyncDisposable {
         quorumPort: await freePort(),
         electionPort: await freePort(),
         clientPort: await freePort(),
-        dataDir: join(folder, String(id)),
+        dataDir: join(directory, String(id)),
       });
     }
-    return new EnsembleUnderTest(folder, members, { ...TIMES, ...settings }, newcomers);
+    return new EnsembleUnderTest(directory, members, { ...DEFAULT_TIMING, ...settings }, joiningIds);
   }
 
   member(id: number): EnsembleMember {
@@ -103,12 +103,14 @@ export class EnsembleUnderTest implements AsyncDisposable {
 
   /** What stands in the zoo.cfg of a member beside its client port and data folder. */
   configOf(id: number): Record<string, string> {
-    const known = [...this.members.values()].filter(
-      (member) => member.id === id || !this.newcomers.includes(member.id),
+    const knownMembers = [...this.members.values()].filter(
+      (member) => member.id === id || !this.joiningIds.includes(member.id),
     );
-    const servers = known.map((member) => {
-      const places = member.id === id ? [member] : this.portsFor(id, member);
-      const addresses = places.map((at) => `${member.host}:${at.quorumPort}:${at.electionPort}:${member.role}`);
+    const servers = knownMembers.map((member) => {
+      const portSets = member.id === id ? [member] : this.portsFor(id, member);
+      const addresses = portSets.map(
+        (ports) => `${member.host}:${ports.quorumPort}:${ports.electionPort}:${member.role}`,
+      );
       return [`server.${member.id}`, addresses.join('|')];
     });
     const isObserver = this.member(id).role === 'observer';
@@ -116,13 +118,13 @@ export class EnsembleUnderTest implements AsyncDisposable {
   }
 
   /** The line by which a change of the ensemble names a member. */
-  lineOf(id: number, role: PeerRole = 'participant'): string {
+  serverSpecOf(id: number, role: PeerRole = 'participant'): string {
     const { quorumPort, electionPort, clientPort } = this.member(id);
     return `server.${id}=${HOST}:${quorumPort}:${electionPort}:${role};${HOST}:${clientPort}`;
   }
 
-  private keptConfig(id: number): { readonly configFile?: string } {
-    return this.settings.reconfigEnabled === 'true' ? { configFile: join(this.folder, `${id}.cfg`) } : {};
+  private configFileOption(id: number): { readonly configFile?: string } {
+    return this.settings.reconfigEnabled === 'true' ? { configFile: join(this.directory, `${id}.cfg`) } : {};
   }
 
   /** Starts Apache's server as a member, over the data that it had before. It need not serve yet. */
@@ -143,7 +145,7 @@ export class EnsembleUnderTest implements AsyncDisposable {
       port: clientPort,
       dataDir,
       config: this.configOf(id),
-      ...this.keptConfig(id),
+      ...this.configFileOption(id),
     });
     this.running.set(id, server);
     return server;
@@ -151,25 +153,25 @@ export class EnsembleUnderTest implements AsyncDisposable {
 
   /**
    * Starts our server as a member, over the data that it had before, whosever server wrote them.
-   * @param files those of learners that are in it
+   * @param launchOptions those of learners that are in it
    */
-  async startOurs(
+  async startZoowalk(
     id: number,
-    files: Pick<ZoowalkProcessOptions, 'conditions' | 'program'> = {},
+    launchOptions: Pick<ZoowalkProcessOptions, 'conditions' | 'program'> = {},
   ): Promise<ZoowalkProcess> {
     const { clientPort, dataDir } = this.member(id);
     const config = this.configOf(id);
     const server = await startZoowalkProcess({
       ...{ myId: id, port: clientPort, dataDir, config },
-      ...files,
-      ...this.keptConfig(id),
+      ...launchOptions,
+      ...this.configFileOption(id),
     });
     this.running.set(id, server);
     return server;
   }
 
-  start(id: number, maker: Maker): Promise<ApacheServer | ZoowalkProcess> {
-    return maker === 'ours' ? this.startOurs(id) : this.startApache(id);
+  start(id: number, implementation: Implementation): Promise<ApacheServer | ZoowalkProcess> {
+    return implementation === 'ours' ? this.startZoowalk(id) : this.startApache(id);
   }
 
   /** Where clients find all members. */
@@ -203,13 +205,13 @@ export class EnsembleUnderTest implements AsyncDisposable {
   async pause(id: number): Promise<void> {
     const pid = this.pidOf(id);
     process.kill(pid, 'SIGSTOP');
-    await eventually(`member ${id} stands still`, () => standsStill(pid));
+    await eventually(`member ${id} stands still`, () => isProcessStopped(pid));
   }
 
   /** What the processes that run now have logged. */
   logText(...ids: readonly number[]): string {
-    const asked = ids.length === 0 ? [...this.running.keys()] : ids;
-    return asked.map((id) => this.running.get(id)?.logText() ?? '').join('\n');
+    const selectedIds = ids.length === 0 ? [...this.running.keys()] : ids;
+    return selectedIds.map((id) => this.running.get(id)?.logText() ?? '').join('\n');
   }
 
   /**
@@ -217,14 +219,14 @@ export class EnsembleUnderTest implements AsyncDisposable {
    * @returns the leader
    * @throws {Error} (as a rejection) with their logs: they don't, for as long as a guard waits
    */
-  async allServe(): Promise<number> {
+  async waitUntilServing(): Promise<number> {
     const ids = [...this.running.keys()];
     let modes: (string | null)[] = [];
-    const serve = async (): Promise<boolean> => {
+    const allAreServing = async (): Promise<boolean> => {
       modes = await Promise.all(ids.map((id) => this.modeOf(id)));
       return modes.includes('leader') && !modes.includes(null);
     };
-    await eventually(`members ${ids} serve`, serve, () => `${modes}\n${this.logText()}`);
+    await eventually(`members ${ids} serve`, allAreServing, () => `${modes}\n${this.logText()}`);
     return ids[modes.indexOf('leader')] as number;
   }
 
@@ -233,35 +235,36 @@ export class EnsembleUnderTest implements AsyncDisposable {
    * @param timeoutMs the default suits polling. A test that asks only once needs longer, since a busy server answers late
    */
   async modeOf(id: number, timeoutMs = 1000): Promise<string | null> {
-    const answer = await fourLetterWord(this.member(id).clientPort, 'srvr', HOST, timeoutMs).catch(() => '');
-    return /^Mode: (\w+)$/m.exec(answer)?.[1] ?? null;
+    const reply = await sendFourLetterWord(this.member(id).clientPort, 'srvr', HOST, timeoutMs).catch(() => '');
+    return /^Mode: (\w+)$/m.exec(reply)?.[1] ?? null;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const id of [...this.running.keys()]) await this.kill(id);
-    removeThrowawayFolder(this.folder);
+    removeTempDirectory(this.directory);
   }
 }
 
 /**
  * Waits until something is so.
- * @param describe what is there instead, for the message
+ * @param describeState what is there instead, for the message
  * @throws {Error} (as a rejection) it is not, for as long as a guard waits
  */
 export async function eventually(
-  what: string,
-  isSo: () => boolean | Promise<boolean>,
-  describe: () => unknown = () => '',
+  description: string,
+  condition: () => boolean | Promise<boolean>,
+  describeState: () => unknown = () => '',
 ): Promise<void> {
-  const endsAt = performance.now() + GUARD_MS;
-  while (!(await isSo())) {
-    if (performance.now() > endsAt) throw new Error(`waited ${GUARD_MS} ms until ${what}: ${describe()}`);
+  const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
+  while (!(await condition())) {
+    if (performance.now() > deadlineMs)
+      throw new Error(`waited ${HANG_TIMEOUT_MS} ms until ${description}: ${describeState()}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
 
 /** Whether each thread of a process has stopped: one that works may go on for a moment after the signal. */
-function standsStill(pid: number): boolean {
+function isProcessStopped(pid: number): boolean {
   if (process.platform !== 'linux') return true;
   const threads = `/proc/${pid}/task`;
   return readdirSync(threads).every((id) => {
@@ -271,7 +274,7 @@ function standsStill(pid: number): boolean {
   });
 }
 
-function quorumServer({ id, role, host, quorumPort, electionPort }: EnsembleMember): QuorumServer {
+function toQuorumServer({ id, role, host, quorumPort, electionPort }: EnsembleMember): QuorumServer {
   const address = { quorum: { host, port: quorumPort }, election: { host, port: electionPort } };
   return { id: serverId(BigInt(id)), role, addresses: [address], clientAddress: null };
 }

@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 
 const PRELOAD = `
 const dns = require('node:dns');
@@ -22,24 +22,24 @@ dns.lookup = (host, options, done) => {
 `;
 
 export class FakeDns implements Disposable {
-  private readonly folder = makeThrowawayFolder();
+  private readonly directory = createTempDirectory();
   /** The flag for Node that installs it. */
-  readonly flag = `--require=${join(this.folder, 'preload.cjs')}`;
+  readonly flag = `--require=${join(this.directory, 'preload.cjs')}`;
 
   constructor(names: Readonly<Record<string, string>>) {
-    writeFileSync(join(this.folder, 'preload.cjs'), PRELOAD);
-    execFileSync('mkfifo', [join(this.folder, 'fifo')]);
+    writeFileSync(join(this.directory, 'preload.cjs'), PRELOAD);
+    execFileSync('mkfifo', [join(this.directory, 'fifo')]);
     this.set(names);
   }
 
   /** @param names for each name under `.test`, an IPv4 address, `hang` or `crash`. Other names under `.test` do not exist */
   set(names: Readonly<Record<string, string>>): void {
-    const path = join(this.folder, 'names.json');
+    const path = join(this.directory, 'names.json');
     writeFileSync(`${path}.new`, JSON.stringify(names));
     renameSync(`${path}.new`, path);
   }
 
   [Symbol.dispose](): void {
-    removeThrowawayFolder(this.folder);
+    removeTempDirectory(this.directory);
   }
 }

@@ -1,11 +1,11 @@
 /**
  * A program that a test talks with while it runs: it types lines, and waits until the program has said something.
  */
-import { GUARD_MS, spawnTied } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, spawnManaged } from '#testing/processes/child-process.node.js';
 
-export interface Conversation extends AsyncDisposable {
+export interface InteractiveProcess extends AsyncDisposable {
   /** Types a line. */
-  type(line: string): void;
+  sendLine(line: string): void;
   /**
    * Waits until something that it printed since the last such wait matches.
    * @returns what it printed up to the end of the match
@@ -18,21 +18,21 @@ export interface Conversation extends AsyncDisposable {
  * Starts it. What it prints to its standard output and to its standard error is one text.
  * @param env added to this process's environment
  */
-export function converse(
+export function spawnInteractive(
   command: string,
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
-): Conversation {
-  const child = spawnTied(command, args, { stdio: ['pipe', 'pipe', 'pipe'], env: { ...process.env, ...env } });
+): InteractiveProcess {
+  const child = spawnManaged(command, args, { stdio: ['pipe', 'pipe', 'pipe'], env: { ...process.env, ...env } });
   let unread = '';
-  let hasEnded = false;
+  let hasExited = false;
   let wake = (): void => {};
-  const ended = new Promise<void>((resolve) => {
+  const exited = new Promise<void>((resolve) => {
     child.once('error', (error) => {
       unread += error.message;
     });
     child.once('close', () => {
-      hasEnded = true;
+      hasExited = true;
       wake();
       resolve();
     });
@@ -47,27 +47,30 @@ export function converse(
   child.stdin?.on('error', () => {});
 
   return {
-    type: (line) => void child.stdin?.write(`${line}\n`),
+    sendLine: (line) => void child.stdin?.write(`${line}\n`),
     waitFor: (pattern) =>
       new Promise((resolve, reject) => {
-        const guard = setTimeout(() => reject(new Error(`no ${pattern} in ${GUARD_MS} ms:\n${unread}`)), GUARD_MS);
+        const timer = setTimeout(
+          () => reject(new Error(`no ${pattern} in ${HANG_TIMEOUT_MS} ms:\n${unread}`)),
+          HANG_TIMEOUT_MS,
+        );
         wake = () => {
           const match = pattern.exec(unread);
           if (match) {
             const end = match.index + match[0].length;
             resolve(unread.slice(0, end));
             unread = unread.slice(end);
-          } else if (hasEnded) {
+          } else if (hasExited) {
             reject(new Error(`${command} ended without ${pattern}:\n${unread}`));
           } else return;
-          clearTimeout(guard);
+          clearTimeout(timer);
           wake = () => {};
         };
         wake();
       }),
     [Symbol.asyncDispose]: async () => {
       child.kill('SIGKILL');
-      await ended;
+      await exited;
     },
   };
 }

@@ -5,10 +5,10 @@ import { readFileSync } from 'node:fs';
 const TICKS_PER_SECOND = 100;
 
 /** CPU seconds that processes have used so far, all their threads, in user and kernel mode. */
-export const cpuSecondsOf = (pids: readonly number[]): number | null => sumOf(pids, cpuSecondsOfOne);
+export const cpuSecondsOf = (pids: readonly number[]): number | null => sumOf(pids, readCpuSeconds);
 
 /** Memory of processes that is in RAM (resident set size). */
-export const rssBytesOf = (pids: readonly number[]): number | null => sumOf(pids, rssBytesOfOne);
+export const rssBytesOf = (pids: readonly number[]): number | null => sumOf(pids, readRssBytes);
 
 function sumOf(pids: readonly number[], read: (pid: number) => number | null): number | null {
   return pids.reduce<number | null>((sum, pid) => {
@@ -17,7 +17,7 @@ function sumOf(pids: readonly number[], read: (pid: number) => number | null): n
   }, 0);
 }
 
-function cpuSecondsOfOne(pid: number): number | null {
+function readCpuSeconds(pid: number): number | null {
   const stat = readProc(`/proc/${pid}/stat`);
   if (stat === null) return null;
   // The second field is the program's name in brackets and may hold spaces: count from behind it.
@@ -26,7 +26,7 @@ function cpuSecondsOfOne(pid: number): number | null {
   return (userTicks + systemTicks) / TICKS_PER_SECOND;
 }
 
-function rssBytesOfOne(pid: number): number | null {
+function readRssBytes(pid: number): number | null {
   const status = readProc(`/proc/${pid}/status`);
   const kilobytes = status && /^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1];
   return kilobytes ? Number(kilobytes) * 1024 : null;

@@ -4,20 +4,20 @@
  */
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-export interface Gate extends AsyncDisposable {
+export interface SwitchableProxy extends AsyncDisposable {
   readonly port: number;
   /** Connections from now on lead to this port of 127.0.0.1. */
-  open(port: number): void;
+  forwardTo(port: number): void;
   /** Ends the connections, and from now on every new one as soon as it comes. */
-  shut(): void;
+  disconnect(): void;
 }
 
 /**
  * @param port where clients come; a free one by default
  * @returns a gate that is open
  */
-export async function openGate(toPort: number, port = 0): Promise<Gate> {
-  let target: number | null = toPort;
+export async function startSwitchableProxy(targetPort: number, port = 0): Promise<SwitchableProxy> {
+  let target: number | null = targetPort;
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (client) => {
     if (target === null) {
@@ -38,20 +38,20 @@ export async function openGate(toPort: number, port = 0): Promise<Gate> {
       });
     }
   });
-  const shut = (): void => {
+  const disconnect = (): void => {
     target = null;
     for (const socket of sockets) socket.destroy();
   };
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   return {
     port: (server.address() as AddressInfo).port,
-    open: (port) => {
+    forwardTo: (port) => {
       target = port;
     },
-    shut,
+    disconnect,
     [Symbol.asyncDispose]: async () => {
       const closed = new Promise((resolve) => server.close(resolve));
-      shut();
+      disconnect();
       await closed;
     },
   };

@@ -7,10 +7,10 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { propertiesText } from '#07-standalone-startup/config/properties-writer.js';
+import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { makeThrowawayFolder, removeThrowawayFolder } from '#runtime/node/temp-directory.node.js';
-import { GUARD_MS, spawnTied } from '#testing/processes/child-process.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { HANG_TIMEOUT_MS, spawnManaged } from '#testing/processes/child-process.node.js';
 
 export interface ZoowalkProcessOptions {
   /** The port for clients; a free one by default. */
@@ -30,7 +30,7 @@ export interface ZoowalkProcessOptions {
 }
 
 /** How a process ended: one of the two is null. */
-export interface Ending {
+export interface ExitStatus {
   readonly exitCode: number | null;
   readonly signal: NodeJS.Signals | null;
 }
@@ -41,16 +41,16 @@ export interface ZoowalkProcess extends AsyncDisposable {
   readonly dataDir: string;
   readonly pid: number;
   /** Settles when the process has ended. */
-  readonly exited: Promise<Ending>;
+  readonly exited: Promise<ExitStatus>;
   /** Sends a signal (SIGKILL by default) and waits for the end. */
-  kill(signal?: NodeJS.Signals): Promise<Ending>;
+  kill(signal?: NodeJS.Signals): Promise<ExitStatus>;
   /** What it has printed so far, its log included. */
   logText(): string;
   /**
    * Waits until that has a pattern in it, so many times.
    * @throws {Error} (as a rejection) the process ended before, or a guard was quicker; with what it printed
    */
-  logged(pattern: RegExp, times?: number): Promise<void>;
+  waitForLog(pattern: RegExp, times?: number): Promise<void>;
 }
 
 const STARTED = /^Serving ZooKeeper clients on |, looks for a leader\.$/m;
@@ -69,8 +69,8 @@ export function programArguments(): string[] {
  * @throws {Error} (as a rejection) it ended first: the message has what it printed
  */
 export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): Promise<ZoowalkProcess> {
-  const folder = makeThrowawayFolder();
-  const dataDir = options.dataDir ?? join(folder, 'data');
+  const directory = createTempDirectory();
+  const dataDir = options.dataDir ?? join(directory, 'data');
   const port = options.port ?? (await freePort());
   if (options.myId !== undefined) {
     mkdirSync(dataDir, { recursive: true });
@@ -85,66 +85,69 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
   };
   const { configFile } = options;
   if (configFile !== undefined && !existsSync(configFile)) {
-    writeFileSync(configFile, propertiesText(config));
+    writeFileSync(configFile, formatProperties(config));
   }
   const properties =
     configFile === undefined ? Object.entries(config).map(([key, value]) => `-D${key}=${value}`) : [configFile];
   const conditions = (options.conditions ?? []).map((condition) => `--conditions=${condition}`);
   const program = options.program ?? programArguments();
-  const child = spawnTied(process.execPath, [...conditions, ...program, 'server', ...properties], {
+  const child = spawnManaged(process.execPath, [...conditions, ...program, 'server', ...properties], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    cwd: folder,
+    cwd: directory,
   });
 
-  let printed = '';
+  let output = '';
   let isRunning = true;
-  const exited = new Promise<Ending>((resolve) => {
+  const exited = new Promise<ExitStatus>((resolve) => {
     child.once('close', (exitCode, signal) => {
       isRunning = false;
       resolve({ exitCode, signal });
     });
   });
-  const kill = (signal: NodeJS.Signals = 'SIGKILL'): Promise<Ending> => {
+  const kill = (signal: NodeJS.Signals = 'SIGKILL'): Promise<ExitStatus> => {
     child.kill(signal);
     return exited;
   };
   const dispose = async (): Promise<void> => {
     if (isRunning) await kill();
-    removeThrowawayFolder(folder);
+    removeTempDirectory(directory);
   };
 
-  const onPrinted = new Set<() => void>();
-  const logged = (pattern: RegExp, times = 1): Promise<void> =>
+  const outputListeners = new Set<() => void>();
+  const waitForLog = (pattern: RegExp, times = 1): Promise<void> =>
     new Promise((resolve, reject) => {
       const global = new RegExp(pattern, `${pattern.flags}g`);
       const settle = (failure: string | null): void => {
-        clearTimeout(guard);
-        onPrinted.delete(look);
+        clearTimeout(timer);
+        outputListeners.delete(check);
         if (failure === null) resolve();
-        else reject(new Error(`${failure} before it had printed ${pattern}:\n${printed}`));
+        else reject(new Error(`${failure} before it had printed ${pattern}:\n${output}`));
       };
-      const look = (): void => {
-        if ((printed.match(global)?.length ?? 0) >= times) settle(null);
+      const check = (): void => {
+        if ((output.match(global)?.length ?? 0) >= times) settle(null);
       };
-      const guard = setTimeout(() => settle(`${GUARD_MS} ms were over`), GUARD_MS);
-      onPrinted.add(look);
+      const timer = setTimeout(() => settle(`${HANG_TIMEOUT_MS} ms were over`), HANG_TIMEOUT_MS);
+      outputListeners.add(check);
       void exited.then(() => settle('it ended'));
-      look();
+      check();
     });
 
   try {
     await new Promise<void>((resolve, reject) => {
-      const guard = setTimeout(() => reject(new Error(`it did not serve clients in ${GUARD_MS} ms`)), GUARD_MS);
+      const timer = setTimeout(
+        () => reject(new Error(`it did not serve clients in ${HANG_TIMEOUT_MS} ms`)),
+        HANG_TIMEOUT_MS,
+      );
       const settle = (error: Error | null): void => {
-        clearTimeout(guard);
+        clearTimeout(timer);
         if (error) reject(error);
         else resolve();
       };
       for (const stream of [child.stdout, child.stderr]) {
         stream?.setEncoding('utf8').on('data', (text: string) => {
-          printed += text;
-          for (const look of [...onPrinted]) look();
-          if (STARTED.test(printed)) settle(null);
+          output += text;
+          for (const check of [...outputListeners]) check();
+          if (STARTED.test(output)) settle(null);
         });
       }
       child.once('error', settle);
@@ -152,7 +155,7 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
     });
   } catch (error) {
     await dispose();
-    throw new Error(`the server did not start: ${(error as Error).message}\n${printed}`);
+    throw new Error(`the server did not start: ${(error as Error).message}\n${output}`);
   }
   return {
     host: '127.0.0.1',
@@ -161,8 +164,8 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
     pid: child.pid as number,
     exited,
     kill,
-    logText: () => printed,
-    logged,
+    logText: () => output,
+    waitForLog,
     [Symbol.asyncDispose]: dispose,
   };
 }

@@ -11,7 +11,7 @@ import { openSession, type RawSession } from '#testing/clients/raw-session.node.
 import { createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#testing/clients/requests.js';
 
 /** Who gives this to `addauth` may do everything with the nodes of this load. */
-export const OWNER = 'owner:secret';
+export const OWNER_CREDENTIALS = 'owner:secret';
 const ownerAcl: ACL = { perms: 31, id: { scheme: 'digest', id: 'owner:Vj++wdU3sMAbt+g9TyKj1BT+usI=' } };
 
 const SESSION_TIMEOUT_MS = 40_000;
@@ -24,19 +24,19 @@ const LARGE_BYTES = 3000;
  * @returns a session that is still open, with ephemeral nodes below `root`; its connection is the caller's
  * @throws {Error} (as a rejection) when a request is answered otherwise than it must be
  */
-export async function writeEveryTxn(port: number, root: string, nodeCount: number): Promise<RawSession> {
-  const live = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
-  await live.ok('create', createRequest(root, { data: 'root' }));
-  await writeQuota(live, root);
-  await writeKinds(live, root);
-  await writeEphemerals(port, root, live);
-  await writeMany(port, `${root}/many`, nodeCount);
-  return live;
+export async function writeAllTxnTypes(port: number, root: string, nodeCount: number): Promise<RawSession> {
+  const liveSession = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
+  await liveSession.ok('create', createRequest(root, { data: 'root' }));
+  await writeQuota(liveSession, root);
+  await writeNodeTypes(liveSession, root);
+  await writeEphemerals(port, root, liveSession);
+  await writeBulk(port, `${root}/many`, nodeCount);
+  return liveSession;
 }
 
 /** The session proves that it is the owner. */
-export async function becomeOwner(session: RawSession): Promise<RawSession> {
-  const { err } = await session.call('auth', { type: 0, scheme: 'digest', auth: Buffer.from(OWNER) });
+export async function authenticateAsOwner(session: RawSession): Promise<RawSession> {
+  const { err } = await session.call('auth', { type: 0, scheme: 'digest', auth: Buffer.from(OWNER_CREDENTIALS) });
   if (err !== 0) throw new Error(`auth failed with ${err}`);
   return session;
 }
@@ -49,7 +49,7 @@ async function writeQuota(session: RawSession, root: string): Promise<void> {
   await session.ok('create', createRequest(`${quota}/zookeeper_stats`, { data: 'count=0,bytes=0' }));
 }
 
-async function writeKinds(session: RawSession, root: string): Promise<void> {
+async function writeNodeTypes(session: RawSession, root: string): Promise<void> {
   await session.ok('create', createRequest(`${root}/null`, { data: null }));
   await session.ok('create', createRequest(`${root}/empty`, { data: '' }));
   await session.ok('create', createRequest(`${root}/Żółw-水`, { data: Buffer.from([0, 255, 10, 13]) }));
@@ -113,11 +113,11 @@ async function writeMultis(session: RawSession, root: string): Promise<void> {
 }
 
 /** Of one session that ends, with what it owns, and of the one that stays. */
-async function writeEphemerals(port: number, root: string, live: RawSession): Promise<void> {
-  using leaving = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
+async function writeEphemerals(port: number, root: string, liveSession: RawSession): Promise<void> {
+  using closingSession = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
   for (const [session, name] of [
-    [leaving, 'leaving'],
-    [live, 'staying'],
+    [closingSession, 'leaving'],
+    [liveSession, 'staying'],
   ] as const) {
     await session.ok('create', createRequest(`${root}/${name}`, { flags: CreateMode.ephemeral }));
     await session.ok(
@@ -125,23 +125,23 @@ async function writeEphemerals(port: number, root: string, live: RawSession): Pr
       createRequest(`${root}/${name}-`, { flags: CreateMode.ephemeralSequential, data: name }),
     );
   }
-  await leaving.close();
+  await closingSession.close();
   // One that never owned anything.
   using idle = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
   await idle.close();
 }
 
 /** Two sessions at once, each with all its requests under way: while snapshots are taken, other writes go on. */
-async function writeMany(port: number, root: string, nodeCount: number): Promise<void> {
+async function writeBulk(port: number, root: string, nodeCount: number): Promise<void> {
   using one = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
   using two = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
   await one.ok('create', createRequest(root));
-  await Promise.all([one, two].map((session, i) => writeHalf(session, `${root}/${i}`, Math.ceil(nodeCount / 2))));
+  await Promise.all([one, two].map((session, i) => writePipelined(session, `${root}/${i}`, Math.ceil(nodeCount / 2))));
   await one.close();
   await two.close();
 }
 
-async function writeHalf(session: RawSession, root: string, nodeCount: number): Promise<void> {
+async function writePipelined(session: RawSession, root: string, nodeCount: number): Promise<void> {
   const sent: { name: 'create' | 'setData' | 'setACL' | 'delete'; path: string }[] = [];
   const send = (name: 'create' | 'setData' | 'setACL' | 'delete', path: string, request: unknown): void => {
     session.send(name, request as never);

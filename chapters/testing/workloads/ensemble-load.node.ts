@@ -10,7 +10,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 
 /** Servers are lost here, and nobody needs to be warned of it. */
-const QUIET = new RealLog({ write: () => {} });
+const SILENT_LOG = new RealLog({ write: () => {} });
 /** Writes that are under way at a time, unless somebody wants fewer. */
 const WRITERS = 8;
 
@@ -20,15 +20,15 @@ export class EnsembleLoad {
   private readonly root: string;
   private readonly client: ZooKeeper;
   private readonly writers: Promise<unknown>;
-  private waiting: { readonly until: number; readonly resolve: () => void }[] = [];
+  private waiters: { readonly targetCount: number; readonly resolve: () => void }[] = [];
   private resumed: Promise<unknown> = Promise.resolve();
-  private isOver = false;
+  private isStopped = false;
   private count = 0;
 
   private constructor(root: string, client: ZooKeeper, writers: number) {
     this.root = root;
     this.client = client;
-    this.writers = Promise.all(Array.from({ length: writers }, () => this.write()));
+    this.writers = Promise.all(Array.from({ length: writers }, () => this.writeLoop()));
     // A failure is told to who waits for writes, or for the end.
     this.writers.catch(() => {});
   }
@@ -38,7 +38,7 @@ export class EnsembleLoad {
    * @param root a node that is not there yet. Another one lasts as long as the client's session
    */
   static async start(connectString: string, root: string, writers = WRITERS): Promise<EnsembleLoad> {
-    const client = await connect(connectString, { sessionTimeoutMs: 20_000, log: QUIET });
+    const client = await connect(connectString, { sessionTimeoutMs: 20_000, log: SILENT_LOG });
     await client.create(root);
     await client.create(`${root}-session`, '', { mode: CreateMode.ephemeral });
     return new EnsembleLoad(root, client, writers);
@@ -48,9 +48,9 @@ export class EnsembleLoad {
    * Waits until so many more writes were acknowledged.
    * @throws {Error} (as a rejection) one has failed, other than by the loss of its answer
    */
-  async writes(count: number): Promise<void> {
-    const until = this.acknowledged.length + count;
-    await Promise.race([this.writers, new Promise<void>((resolve) => this.waiting.push({ until, resolve }))]);
+  async waitForWrites(count: number): Promise<void> {
+    const targetCount = this.acknowledged.length + count;
+    await Promise.race([this.writers, new Promise<void>((resolve) => this.waiters.push({ targetCount, resolve }))]);
   }
 
   /**
@@ -67,15 +67,15 @@ export class EnsembleLoad {
    * @throws {Error} (as a rejection) a write has failed, or the session did not outlive what happened
    */
   async stop(): Promise<readonly string[]> {
-    this.isOver = true;
+    this.isStopped = true;
     await this.writers;
     if ((await this.client.exists(`${this.root}-session`)) === null) throw new Error('the session has ended');
     await this.client.close();
     return this.acknowledged;
   }
 
-  private async write(): Promise<void> {
-    while (!this.isOver) {
+  private async writeLoop(): Promise<void> {
+    while (!this.isStopped) {
       await this.resumed;
       const path = `${this.root}/${this.count++}`;
       try {
@@ -84,9 +84,9 @@ export class EnsembleLoad {
       } catch (error) {
         if (!(error instanceof KeeperException) || error.code !== ErrorCode.ConnectionLoss) throw error;
       }
-      const enough = this.waiting.filter(({ until }) => until <= this.acknowledged.length);
-      this.waiting = this.waiting.filter((one) => !enough.includes(one));
-      for (const { resolve } of enough) resolve();
+      const satisfied = this.waiters.filter(({ targetCount }) => targetCount <= this.acknowledged.length);
+      this.waiters = this.waiters.filter((waiter) => !satisfied.includes(waiter));
+      for (const { resolve } of satisfied) resolve();
     }
   }
 }

@@ -4,26 +4,26 @@ import type { SimulatedServer } from '#simulator/cluster/server/simulated-server
 /**
  * Begins anew for each event that the simulation has between the beginning of an action and its end.
  * @param start everything up to the action, which `act` begins
- * @param look is given what the action has come to
+ * @param verify is given what the action has come to
  * @returns how many runs there were
  */
-export async function disturbAtEachStep<Run extends { readonly zoo: SimulatedServer }, Result>(
+export async function injectFaultAtEachStep<Run extends { readonly zoo: SimulatedServer }, Result>(
   start: () => Promise<Run>,
   act: (run: Run) => Promise<Result>,
-  disturb: (run: Run) => void | Promise<void>,
-  look: (run: Run, result: Result) => Promise<void>,
+  injectFault: (run: Run) => void | Promise<void>,
+  verify: (run: Run, result: Result) => Promise<void>,
 ): Promise<number> {
   for (let step = 0; ; step++) {
     const run = await start();
     const { simulation } = run.zoo;
-    const first = simulation.eventCount;
-    let isOver = false;
+    const firstEvent = simulation.eventCount;
+    let isDone = false;
     const result = act(run).finally(() => {
-      isOver = true;
+      isDone = true;
     });
-    await simulation.runUntil(() => isOver || simulation.eventCount === first + step);
-    if (isOver) return step;
-    await disturb(run);
-    await look(run, await run.zoo.settle(result));
+    await simulation.runUntil(() => isDone || simulation.eventCount === firstEvent + step);
+    if (isDone) return step;
+    await injectFault(run);
+    await verify(run, await run.zoo.settle(result));
   }
 }

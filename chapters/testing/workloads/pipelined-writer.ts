@@ -32,9 +32,9 @@ interface Write {
 }
 
 /** How many are sent before the first has to be acknowledged. */
-const WINDOW = 16;
+const MAX_OUTSTANDING = 16;
 /** What is written repeats itself after so many writes, with other nodes. */
-const BLOCK = 8;
+const CYCLE_LENGTH = 8;
 
 export class PipelinedWriter {
   private readonly root: string;
@@ -45,7 +45,7 @@ export class PipelinedWriter {
   private acknowledged = 0;
   private count = 0;
   /** Nodes that were created, or will have been when what is sent now is done, and that nobody deletes. */
-  private lasting: string[] = [];
+  private survivingPaths: string[] = [];
 
   /**
    * @param root a node that is there, and below which nobody else writes
@@ -67,9 +67,9 @@ export class PipelinedWriter {
     this.acknowledged = 0;
     try {
       for (;;) {
-        while (this.writes.length - this.acknowledged < WINDOW) this.sendNext(session);
+        while (this.writes.length - this.acknowledged < MAX_OUTSTANDING) this.sendNext(session);
         const { header } = await session.reply();
-        this.note(header);
+        this.onReply(header);
         onAcknowledged();
       }
     } catch (error) {
@@ -84,17 +84,17 @@ export class PipelinedWriter {
    * @returns how many were done without having been acknowledged
    * @throws {Error} when what is there can't be the outcome of its writes; the message names a node
    */
-  settle(tree: ReadonlyMap<string, WrittenNode>): number {
-    const found = new Map([...tree].filter(([path]) => path.startsWith(`${this.root}/`)));
+  reconcile(tree: ReadonlyMap<string, WrittenNode>): number {
+    const actual = new Map([...tree].filter(([path]) => path.startsWith(`${this.root}/`)));
     for (const write of this.writes.slice(0, this.acknowledged)) this.apply(write);
-    const firstDifference = differenceOf(this.nodes, found);
+    const firstDifference = findDifference(this.nodes, actual);
     let difference = firstDifference;
     let extra = 0;
     for (const write of this.writes.slice(this.acknowledged)) {
       if (difference === null) break;
       this.apply(write);
       extra++;
-      difference = differenceOf(this.nodes, found);
+      difference = findDifference(this.nodes, actual);
     }
     if (difference !== null) {
       throw new Error(
@@ -102,8 +102,8 @@ export class PipelinedWriter {
       );
     }
     this.writes = [];
-    this.lasting = this.lasting.filter((path) => this.nodes.has(path));
-    this.count = BLOCK * Math.ceil(this.count / BLOCK);
+    this.survivingPaths = this.survivingPaths.filter((path) => this.nodes.has(path));
+    this.count = CYCLE_LENGTH * Math.ceil(this.count / CYCLE_LENGTH);
     return extra;
   }
 
@@ -122,29 +122,29 @@ export class PipelinedWriter {
     const n = this.count++;
     const data = `${n} of ${this.root} `.padEnd(this.dataBytes, '.');
     const path = `${this.root}/${n}`;
-    const old = this.lasting[(n * 7919) % this.lasting.length] ?? '';
-    switch (n % BLOCK) {
+    const olderPath = this.survivingPaths[(n * 7919) % this.survivingPaths.length] ?? '';
+    switch (n % CYCLE_LENGTH) {
       case 0:
       case 4:
-        this.lasting.push(path);
+        this.survivingPaths.push(path);
         return [{ op: 'create', path, data }];
       case 1:
       case 5:
-        return [{ op: 'setData', path: this.lasting.at(-1) ?? '', data }];
+        return [{ op: 'setData', path: this.survivingPaths.at(-1) ?? '', data }];
       case 3:
         return [
           { op: 'create', path, data },
-          { op: 'setData', path: old, data },
+          { op: 'setData', path: olderPath, data },
           { op: 'create', path: `${path}-twin`, data },
         ];
       case 7:
         return [{ op: 'delete', path: `${this.root}/${n - 4}`, data: '' }];
       default:
-        return [{ op: 'setData', path: old, data }];
+        return [{ op: 'setData', path: olderPath, data }];
     }
   }
 
-  private note({ err, zxid }: ReplyHeader): void {
+  private onReply({ err, zxid }: ReplyHeader): void {
     const write = this.writes[this.acknowledged] as Write;
     if (err !== 0) throw new Error(`${JSON.stringify(write.steps)} was answered with ${err}`);
     write.zxid = zxid;
@@ -167,18 +167,18 @@ function toMultiStep({ op, path, data }: Step) {
 }
 
 /** @returns null when there is none */
-function differenceOf(
+function findDifference(
   expected: ReadonlyMap<string, WrittenNode>,
-  found: ReadonlyMap<string, WrittenNode>,
+  actual: ReadonlyMap<string, WrittenNode>,
 ): string | null {
   for (const [path, node] of expected) {
-    const there = found.get(path);
-    if (!there) return `${path} is not there`;
-    if (there.version !== node.version) return `${path} has version ${there.version}, not ${node.version}`;
-    if (there.data !== node.data) return `${path} has other data: ${there.data.slice(0, 40)}`;
-    if (node.mzxid !== null && there.mzxid !== node.mzxid)
-      return `${path} was changed at ${there.mzxid}, not ${node.mzxid}`;
+    const actualNode = actual.get(path);
+    if (!actualNode) return `${path} is not there`;
+    if (actualNode.version !== node.version) return `${path} has version ${actualNode.version}, not ${node.version}`;
+    if (actualNode.data !== node.data) return `${path} has other data: ${actualNode.data.slice(0, 40)}`;
+    if (node.mzxid !== null && actualNode.mzxid !== node.mzxid)
+      return `${path} was changed at ${actualNode.mzxid}, not ${node.mzxid}`;
   }
-  for (const path of found.keys()) if (!expected.has(path)) return `${path} is there`;
+  for (const path of actual.keys()) if (!expected.has(path)) return `${path} is there`;
   return null;
 }

@@ -33,7 +33,7 @@ export interface Watcher {
 export const WatchMode = { standard: 1, persistent: 2, recursive: 4 } as const;
 
 const ANY_MODE = WatchMode.standard | WatchMode.persistent | WatchMode.recursive;
-const NOBODY: ReadonlySet<Watcher> = new Set();
+const NO_WATCHERS: ReadonlySet<Watcher> = new Set();
 
 /**
  * One set of watches.
@@ -42,9 +42,9 @@ const NOBODY: ReadonlySet<Watcher> = new Set();
  */
 export class WatchManager {
   /** What each watcher holds at a path: bits of `WatchMode`, never 0. No path where nobody holds anything. */
-  private readonly modesAt = new PathMap<Map<Watcher, number>>();
+  private readonly watchTable = new PathMap<Map<Watcher, number>>();
   /** The same the other way round, to find all that a connection leaves behind. A set may be empty. */
-  private readonly pathsOf = new Map<Watcher, Set<string>>();
+  private readonly pathsByWatcher = new Map<Watcher, Set<string>>();
   /** How many recursive watches there are: while it is 0, an event need not look at the paths above. */
   private recursiveCount = 0;
 
@@ -105,7 +105,7 @@ export class WatchManager {
    * Something happened at a path: tells everyone who hears of it, in the order of `watchersOf`, and takes away the one-shot
    * watches at this path. A watcher may set a watch again while it is told: that is for the next event. Called for each
    * change of the tree: when nobody can be meant, it costs next to nothing.
-   * @param alreadyTold these know of it. They are not told twice, but their one-shot watches go all the same
+   * @param suppress these know of it. They are not told twice, but their one-shot watches go all the same
    * @returns those who hear of it, told now or before
    * @apache server.watch.WatchManager#triggerWatch
    * @lab 02.4
@@ -115,36 +115,36 @@ export class WatchManager {
     type: EventType,
     zxid: Zxid,
     acl: readonly ACL[] | null,
-    alreadyTold: ReadonlySet<Watcher> = NOBODY,
+    suppress: ReadonlySet<Watcher> = NO_WATCHERS,
   ): ReadonlySet<Watcher> {
     throw new Error('lab 02.4 is not written yet: WatchManager.trigger');
   }
 
   get isEmpty(): boolean {
-    return this.modesAt.size === 0;
+    return this.watchTable.size === 0;
   }
 
   /** Watches, one for each watcher at each path. */
   get watchCount(): number {
     let count = 0;
-    for (const paths of this.pathsOf.values()) count += paths.size;
+    for (const paths of this.pathsByWatcher.values()) count += paths.size;
     return count;
   }
 
   get pathCount(): number {
-    return this.modesAt.size;
+    return this.watchTable.size;
   }
 
   /** Those who watch anything. */
   get watcherCount(): number {
     let count = 0;
-    for (const paths of this.pathsOf.values()) if (paths.size > 0) count++;
+    for (const paths of this.pathsByWatcher.values()) if (paths.size > 0) count++;
     return count;
   }
 
   /** The paths that are watched, each with those who watch it: for people. */
   entries(): Iterable<[path: string, watchers: ReadonlyMap<Watcher, number>]> {
-    return this.modesAt;
+    return this.watchTable;
   }
 }
 

@@ -10,12 +10,12 @@
 import { Buffer } from 'node:buffer';
 import {
   type AuthProvider,
-  type Caller,
+  type AuthResult,
   type DigestAlgorithm,
   digestProvider,
   ipIdentity,
   ipProvider,
-  type Proved,
+  type PeerInfo,
   SUPER_SCHEME,
   worldProvider,
   x509Provider,
@@ -68,7 +68,7 @@ export class AccessControl {
   }
 
   /** Whether the client may ask for anything at all; it may always prove who it is. */
-  isLetIn(identities: Identities): boolean {
+  meetsAuthRequirement(identities: Identities): boolean {
     const { requiredSchemes } = this;
     return requiredSchemes === null || identities.some(({ scheme }) => requiredSchemes.includes(scheme ?? ''));
   }
@@ -80,27 +80,27 @@ export class AccessControl {
    *
    * A list that is null or empty protects nothing. Who has an identity of the scheme `super` may do everything, and so may
    * everybody on a server that skips the checks.
-   * @param needed one or several bits of `Perms`; one of them is enough
+   * @param requiredPerms one or several bits of `Perms`; one of them is enough
    * @lab 03.1
    */
-  permits(acl: readonly ACL[] | null, needed: number, identities: Identities): boolean {
+  permits(acl: readonly ACL[] | null, requiredPerms: number, identities: Identities): boolean {
     throw new Error('lab 03.1 is not written yet: AccessControl.permits');
   }
 
   /** @throws {KeeperException} NoAuth */
-  check(acl: readonly ACL[] | null, needed: number, identities: Identities): void {
-    if (!this.permits(acl, needed, identities)) throw KeeperException.of(ErrorCode.NoAuth);
+  check(acl: readonly ACL[] | null, requiredPerms: number, identities: Identities): void {
+    if (!this.permits(acl, requiredPerms, identities)) throw KeeperException.of(ErrorCode.NoAuth);
   }
 
   /**
    * What an entry means in a list that a client sends. `auth` stands for who the client is: an entry for each of its identities
-   * that it had to prove (`isProof`), with the permissions of this one. Its id means nothing. Any other entry means itself, if
+   * that it had to prove (`isAuthenticated`), with the permissions of this one. Its id means nothing. Any other entry means itself, if
    * somebody could ever be named so: this server knows the scheme, and the scheme the id (`isValid`).
    * @throws {KeeperException} InvalidACL: it means nobody. MarshallingError: this server knows the scheme, but the id is null
    * @lab 03.2
    */
-  meaningOf(entry: ACL, identities: Identities): ACL[] {
-    throw new Error('lab 03.2 is not written yet: AccessControl.meaningOf');
+  expandEntry(entry: ACL, identities: Identities): ACL[] {
+    throw new Error('lab 03.2 is not written yet: AccessControl.expandEntry');
   }
 
   /**
@@ -108,9 +108,9 @@ export class AccessControl {
    * twice. Two entries are the same if permissions, scheme and id are.
    *
    * Nothing comes from the parent, so a list in which there is nobody is a mistake. And a few bytes can mean many: `auth` stands
-   * for all identities of a client. So all that the entries mean is counted, also what comes twice, and `limit` is asked before
+   * for all identities of a client. So all that the entries mean is counted, also what comes twice, and `enforceSizeLimit` is asked before
    * it is kept.
-   * @throws {KeeperException} InvalidACL: there is nobody in it, or an entry means nobody, or it is too long; see `meaningOf`
+   * @throws {KeeperException} InvalidACL: there is nobody in it, or an entry means nobody, or it is too long; see `expandEntry`
    * @lab 03.3
    */
   normalize(acl: readonly ACL[] | null, identities: Identities): ACL[] {
@@ -124,13 +124,13 @@ export class AccessControl {
   checkLength(lists: Iterable<readonly ACL[]>): void {
     let bytes = 0;
     for (const acl of lists) {
-      for (const entry of acl) bytes += storedBytes(entry);
-      this.limit(bytes);
+      for (const entry of acl) bytes += serializedBytes(entry);
+      this.enforceSizeLimit(bytes);
     }
   }
 
   /** @throws {KeeperException} InvalidACL: so many bytes are too many for the log */
-  private limit(bytes: number): void {
+  private enforceSizeLimit(bytes: number): void {
     if (bytes > this.maxBytes) throw KeeperException.of(ErrorCode.InvalidACL);
   }
 
@@ -140,21 +140,21 @@ export class AccessControl {
    * @param acl as the node has it, never null
    * @lab 03.4
    */
-  shownTo(acl: readonly ACL[], identities: Identities): readonly ACL[] {
-    throw new Error('lab 03.4 is not written yet: AccessControl.shownTo');
+  redactFor(acl: readonly ACL[], identities: Identities): readonly ACL[] {
+    throw new Error('lab 03.4 is not written yet: AccessControl.redactFor');
   }
 
   /** Who somebody is before he says anything: his address, and the name in his certificate if he has shown one. */
-  identitiesOf(caller: Caller): Identities {
-    const proved = this.authenticate('x509', null, caller);
-    return [ipIdentity(caller.remote.host), ...(proved instanceof Promise ? [] : (proved ?? []))];
+  identitiesOf(peer: PeerInfo): Identities {
+    const authenticated = this.authenticate('x509', null, peer);
+    return [ipIdentity(peer.remote.host), ...(authenticated instanceof Promise ? [] : (authenticated ?? []))];
   }
 
   /**
    * @returns what the client has proved; null when it proved nothing, or the scheme is unknown
    */
-  authenticate(scheme: string, auth: Buffer | null, caller: Caller): Proved | Promise<Proved> {
-    return this.providers.get(scheme)?.authenticate(auth, caller) ?? null;
+  authenticate(scheme: string, auth: Buffer | null, peer: PeerInfo): AuthResult | Promise<AuthResult> {
+    return this.providers.get(scheme)?.authenticate(auth, peer) ?? null;
   }
 
   /** The name behind an identity; empty when its scheme has none. */
@@ -172,7 +172,7 @@ const providersOf = (settings: AccessSettings): AuthProvider[] => [
 ];
 
 /** By which schemes a client of such a server can be somebody. */
-export const schemesToProve = (settings: AccessSettings): string[] =>
+export const authenticationSchemes = (settings: AccessSettings): string[] =>
   providersOf(settings)
     .map(({ scheme }) => scheme)
     .filter((scheme) => scheme !== worldProvider.scheme);
@@ -184,5 +184,5 @@ const isOpen = ({ perms, id }: ACL): boolean => perms === Perms.all && isAnyone(
 
 const isAnyone = ({ scheme, id }: Id): boolean => scheme === 'world' && id === 'anyone';
 
-const storedBytes = ({ id }: ACL): number =>
+const serializedBytes = ({ id }: ACL): number =>
   12 + Buffer.byteLength(id.scheme ?? '', 'utf8') + Buffer.byteLength(id.id ?? '', 'utf8');

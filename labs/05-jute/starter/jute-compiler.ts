@@ -15,8 +15,8 @@ import {
   type RecordDeclaration,
   type Type,
 } from '#05-jute/schema.js';
-import type { KnownRecords } from '#05-jute/symbol-table.js';
-import { shown, type TokenReader } from '#05-jute/token-reader.js';
+import type { SymbolTable } from '#05-jute/symbol-table.js';
+import { describeToken, type TokenReader } from '#05-jute/token-reader.js';
 
 // ------------------------------------------------------------------------------------ from the grammar to a tree
 
@@ -31,11 +31,11 @@ const PRIMITIVE_TYPES: ReadonlySet<string> = new Set<PrimitiveType>([
   'buffer',
 ]);
 
-const MODULE_FORM = 'A module looks like this: module name { class … }';
-const CLASS_FORM = 'A class looks like this: class Name { type name; … }';
-const FIELD_FORM = 'A field looks like this: type name;';
-const VECTOR_FORM = 'A vector looks like this: vector<type>';
-const MAP_FORM = 'A map looks like this: map<key type, value type>';
+const MODULE_SYNTAX = 'A module looks like this: module name { class … }';
+const CLASS_SYNTAX = 'A class looks like this: class Name { type name; … }';
+const FIELD_SYNTAX = 'A field looks like this: type name;';
+const VECTOR_SYNTAX = 'A vector looks like this: vector<type>';
+const MAP_SYNTAX = 'A map looks like this: map<key type, value type>';
 
 /**
  * Reads modules by recursive descent: one method for each line of the grammar. A method begins at the first token of
@@ -45,23 +45,23 @@ const MAP_FORM = 'A map looks like this: map<key type, value type>';
  */
 export class RecordParser {
   private readonly tokens: TokenReader;
-  private readonly known: KnownRecords;
+  private readonly symbols: SymbolTable;
 
-  /** @param known the records of the files that are included; those that are read here are added */
-  constructor(tokens: TokenReader, known: KnownRecords) {
+  /** @param symbols the records of the files that are included; those that are read here are added */
+  constructor(tokens: TokenReader, symbols: SymbolTable) {
     this.tokens = tokens;
-    this.known = known;
+    this.symbols = symbols;
   }
 
   module(): Module {
-    const comment = this.tokens.take('module', '').commentBefore;
-    const name = this.tokens.takeDottedName(MODULE_FORM);
-    this.tokens.take('{', MODULE_FORM);
+    const comment = this.tokens.expect('module', '').commentBefore;
+    const name = this.tokens.expectDottedName(MODULE_SYNTAX);
+    this.tokens.expect('{', MODULE_SYNTAX);
     const records: RecordDeclaration[] = [];
     do {
       records.push(this.record(name));
     } while (this.tokens.peek().kind === 'class');
-    this.tokens.take('}', 'Close the module, or begin the next class with the word class.');
+    this.tokens.expect('}', 'Close the module, or begin the next class with the word class.');
     return { name, comment, records };
   }
 
@@ -83,7 +83,7 @@ export class RecordParser {
    * The name of a record that is known here. With dots it is complete: `org.apache.zookeeper.data.Id`. Without, it is
    * one of this module, never of another. The type holds the very declaration that is known, not a copy.
    * @param module the name of the module that is being read
-   * @throws {JuteError} `known.unknown`, at the first token of the name
+   * @throws {JuteError} `symbols.unknownTypeError`, at the first token of the name
    * @lab 05.2
    */
   recordType(module: string): Type {
@@ -106,7 +106,7 @@ export class RecordParser {
    * complete: fields of the class itself can't use it. Its comment stands before the word `class`.
    * @param module the name of the module that is being read
    * @returns the declaration, with the place of its name
-   * @throws {JuteError} the name is taken already (`known.refuseTaken`, at the name); it has no field (at the brace); two
+   * @throws {JuteError} the name is taken already (`symbols.checkNotDeclared`, at the name); it has no field (at the brace); two
    *   fields have the same name (at the second name); something is missing
    * @lab 05.3
    */

@@ -11,8 +11,8 @@ import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/
 import { MultiHeader } from '#05-jute/records/proto.js';
 
 const LENGTH_BYTES = 4;
-const KEPT_CAPACITY_BYTES = 4096;
-const NOTHING: Buffer = Buffer.alloc(0);
+const MAX_RETAINED_BYTES = 4096;
+const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 
 /** A length that no well-behaved peer sends. The connection can't be read any further. */
 export class FrameLengthError extends Error {
@@ -29,23 +29,23 @@ export class FrameLengthError extends Error {
  *
  *     parser.push(chunk);
  *     while (parser.next()) handle(parser.memory, parser.start, parser.end);
- *     parser.holdRest();
+ *     parser.saveRemainder();
  *
  * Invariants: a frame that lies whole in one chunk is not copied; what is held between two chunks is less than one
  * frame, unless the caller stopped early, and then at most a chunk more.
  */
 export class FrameParser {
-  /** Where the frame is that `next` found: `start` to `end` of `memory`, without its length. */
-  memory: Buffer = NOTHING;
+  /** Where the frame is that `next` found: `start` to `end` of `buffer`, without its length. */
+  buffer: Buffer = EMPTY_BUFFER;
   start = 0;
   end = 0;
 
   private readonly maxFrameBytes: number;
-  /** The next byte that was not looked at, and the end of the bytes, in `memory`. */
-  private at = 0;
+  /** The next byte that was not looked at, and the end of the bytes, in `buffer`. */
+  private position = 0;
   private limit = 0;
-  private held: Buffer = NOTHING;
-  private heldBytes = 0;
+  private pending: Buffer = EMPTY_BUFFER;
+  private pendingBytes = 0;
 
   /** @param maxFrameBytes `jute.maxbuffer`: a longer frame is refused before it is read */
   constructor(maxFrameBytes: number) {
@@ -53,23 +53,23 @@ export class FrameParser {
   }
 
   /**
-   * Hands over bytes that arrived, maybe none. They stay as they are until `holdRest`; then their memory is used for
+   * Hands over bytes that arrived, maybe none. They stay as they are until `saveRemainder`; then their memory is used for
    * something else. With what was held before, they are one row of bytes.
    */
   push(chunk: Buffer): void {
-    this.at = 0;
-    if (this.heldBytes === 0) {
-      this.memory = chunk;
+    this.position = 0;
+    if (this.pendingBytes === 0) {
+      this.buffer = chunk;
       this.limit = chunk.length;
       return;
     }
     this.append(chunk, 0);
-    this.memory = this.held;
-    this.limit = this.heldBytes;
+    this.buffer = this.pending;
+    this.limit = this.pendingBytes;
   }
 
   /**
-   * Finds the next whole frame, and moves past it: `start` to `end` of `memory` is its content.
+   * Finds the next whole frame, and moves past it: `start` to `end` of `buffer` is its content.
    *
    * @returns false when there is none, and nothing has moved
    * @throws {FrameLengthError} when what should be a length is negative or above `maxFrameBytes`, as soon as it is there
@@ -80,8 +80,8 @@ export class FrameParser {
   }
 
   /** Bytes that were held for the next `push`: half a frame, or whole ones after an early stop. */
-  get heldBytesCount(): number {
-    return this.heldBytes;
+  get bufferedBytes(): number {
+    return this.pendingBytes;
   }
 
   /**
@@ -90,8 +90,8 @@ export class FrameParser {
    *
    * @lab 06.2
    */
-  holdRest(): void {
-    throw new Error('lab 06.2 is not written yet: FrameParser.holdRest');
+  saveRemainder(): void {
+    throw new Error('lab 06.2 is not written yet: FrameParser.saveRemainder');
   }
 
   /**
@@ -123,10 +123,13 @@ export function writeSteps<S extends { readonly type: number }>(
 /**
  * Reads what `writeSteps` wrote, up to and with the last header. What stands behind it is not touched.
  *
- * @param readStep reads the record of a step of that type; `before` are the steps before it
+ * @param readStep reads the record of a step of that type; `previousSteps` are the steps before it
  * @throws {ArchiveError} the bytes end before the last header; what `readStep` throws
  * @lab 06.4
  */
-export function readSteps<S>(archive: BinaryInputArchive, readStep: (type: number, before: readonly S[]) => S): S[] {
+export function readSteps<S>(
+  archive: BinaryInputArchive,
+  readStep: (type: number, previousSteps: readonly S[]) => S,
+): S[] {
   throw new Error('lab 06.4 is not written yet: readSteps');
 }

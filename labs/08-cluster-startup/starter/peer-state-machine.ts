@@ -15,13 +15,13 @@ import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 
-export interface PeerStateParts {
+export interface PeerStateDependencies {
   readonly world: Pick<World, 'clock' | 'random' | 'log'>;
   readonly id: ServerId;
   /** By the configuration in force. */
   readonly role: () => PeerRole;
   /** Makes another one; the one before was shut down. */
-  readonly makeElection: () => Election;
+  readonly createElection: () => Election;
   readonly roles: Roles;
   readonly tickTimeMs: number;
   /** An observer waits a random part of this before it looks again, so that not all of them come at once. */
@@ -29,31 +29,31 @@ export interface PeerStateParts {
 }
 
 /** The pause after the first role that ended too soon; it doubles each time. */
-const FIRST_PAUSE_MS = 100;
+const INITIAL_BACKOFF_MS = 100;
 
 export class PeerStateMachine {
-  private readonly parts: PeerStateParts;
+  private readonly deps: PeerStateDependencies;
   private election: Election | null = null;
   private role: Role | null = null;
-  private pause: { readonly timer: Timer; readonly end: () => void } | null = null;
+  private pendingSleep: { readonly timer: Timer; readonly wake: () => void } | null = null;
   private isStopped = false;
   /** How many roles have ended too soon, one after the other. */
-  private shortRoles = 0;
-  private presentState: PeerState = 'looking';
-  private presentVote: Vote | null = null;
-  private life: Promise<void> | null = null;
+  private shortRoleCount = 0;
+  private currentState: PeerState = 'looking';
+  private currentVote: Vote | null = null;
+  private mainLoop: Promise<void> | null = null;
 
-  constructor(parts: PeerStateParts) {
-    this.parts = parts;
+  constructor(deps: PeerStateDependencies) {
+    this.deps = deps;
   }
 
   get state(): PeerState {
-    return this.presentState;
+    return this.currentState;
   }
 
   /** The vote under which this server acts; null while it looks. */
   get vote(): Vote | null {
-    return this.presentVote;
+    return this.currentVote;
   }
 
   /**
@@ -61,8 +61,8 @@ export class PeerStateMachine {
    * @throws {InvariantViolation | DiskError | NetworkError} (as a rejection) what a server can't go on from
    */
   run(): Promise<void> {
-    this.life ??= this.live();
-    return this.life;
+    this.mainLoop ??= this.runLoop();
+    return this.mainLoop;
   }
 
   /**
@@ -83,8 +83,8 @@ export class PeerStateMachine {
    * @throws what the election throws: without one, a server can't go on
    * @lab 08.2
    */
-  async look(): Promise<void> {
-    throw new Error('lab 08.2 is not written yet: PeerStateMachine.look');
+  async lookForLeader(): Promise<void> {
+    throw new Error('lab 08.2 is not written yet: PeerStateMachine.lookForLeader');
   }
 
   /**
@@ -94,8 +94,8 @@ export class PeerStateMachine {
    * @throws that reason
    * @lab 08.3
    */
-  async act(vote: Vote): Promise<void> {
-    throw new Error('lab 08.3 is not written yet: PeerStateMachine.act');
+  async runRole(vote: Vote): Promise<void> {
+    throw new Error('lab 08.3 is not written yet: PeerStateMachine.runRole');
   }
 
   /**
@@ -103,22 +103,22 @@ export class PeerStateMachine {
    * random time below a limit, which is 100 ms after the first, doubles with each that follows on it, and stays within a
    * tick. An observer adds a random time below its own delay, however long it has observed.
    * @param state the one that has ended
-   * @param lastedMs how long it was
+   * @param roleDurationMs how long it was
    * @returns milliseconds
    * @lab 08.4
    */
-  pauseMs(state: PeerState, lastedMs: number): number {
-    throw new Error('lab 08.4 is not written yet: PeerStateMachine.pauseMs');
+  backoffMs(state: PeerState, roleDurationMs: number): number {
+    throw new Error('lab 08.4 is not written yet: PeerStateMachine.backoffMs');
   }
 
   /**
    * The life of a peer until it is stopped: it looks while it has no leader, acts while it has one, and pauses after each
-   * role (`rest`).
-   * @throws what `look` and `act` throw
+   * role (`sleep`).
+   * @throws what `lookForLeader` and `runRole` throw
    * @lab 08.5
    */
-  private async live(): Promise<void> {
-    throw new Error('lab 08.5 is not written yet: PeerStateMachine.live');
+  private async runLoop(): Promise<void> {
+    throw new Error('lab 08.5 is not written yet: PeerStateMachine.runLoop');
   }
 
   // ---------------------------------------------------------------------------------------- from outside
@@ -140,21 +140,21 @@ export class PeerStateMachine {
 
   /** A whole number from 0 up to, not including, a limit; 0 when that is 0. */
   private randomBelow(limit: number): number {
-    return limit === 0 ? 0 : this.parts.world.random.integer(limit);
+    return limit === 0 ? 0 : this.deps.world.random.integer(limit);
   }
 
   /** Waits, at the longest until the server is stopped. */
-  private async rest(forMs: number): Promise<void> {
-    if (forMs === 0 || this.isStopped) return;
+  private async sleep(durationMs: number): Promise<void> {
+    if (durationMs === 0 || this.isStopped) return;
     await new Promise<void>((resolve) => {
-      const timer = this.parts.world.clock.schedule(forMs, resolve);
-      const end = (): void => {
+      const timer = this.deps.world.clock.schedule(durationMs, resolve);
+      const wake = (): void => {
         timer.cancel();
         resolve();
       };
-      this.pause = { timer, end };
+      this.pendingSleep = { timer, wake };
     });
-    this.pause = null;
+    this.pendingSleep = null;
   }
 }
 

@@ -137,11 +137,11 @@ export interface HandshakeServer<S extends KnownSession> {
 }
 
 /** Why a client has to try another server. */
-export type ElsewhereReason = 'server is behind' | 'server is read-only';
+export type RejectionReason = 'server is behind' | 'server is read-only';
 
 export type HandshakeDecision<S extends KnownSession> =
   /** This server can't say: the client has to try another one. */
-  | { readonly kind: 'ask elsewhere'; readonly because: ElsewhereReason }
+  | { readonly kind: 'ask elsewhere'; readonly because: RejectionReason }
   /** The session that the client wants back is over, or it is not the client's. */
   | { readonly kind: 'expired' }
   | { readonly kind: 'new'; readonly timeoutMs: number }
@@ -153,7 +153,7 @@ export type HandshakeDecision<S extends KnownSession> =
  * @lab 09.4
  */
 export function negotiatedTimeoutMs(
-  askedMs: number,
+  requestedMs: number,
   { minSessionTimeoutMs, maxSessionTimeoutMs }: Pick<HandshakeServer<never>, `${'min' | 'max'}SessionTimeoutMs`>,
 ): number {
   throw new Error('lab 09.4 is not written yet: negotiatedTimeoutMs');

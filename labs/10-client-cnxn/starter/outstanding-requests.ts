@@ -39,7 +39,7 @@ export class OutstandingRequests {
   /** The latest change that a reply has told of. A server that does not know it yet refuses the client. */
   lastZxidSeen: Zxid = NO_ZXID;
   /** While the watches are being set again: of all changes up to here they have heard. Otherwise null. */
-  private restoringSince: Zxid | null = null;
+  private restoreFromZxid: Zxid | null = null;
   private readonly unsent = new Fifo<Packet>();
   /** Without a reply yet. */
   private readonly sent = new Fifo<Packet>();
@@ -57,7 +57,7 @@ export class OutstandingRequests {
     return this.unsent.length > 0;
   }
 
-  get awaitsReply(): boolean {
+  get hasInFlight(): boolean {
     return this.sent.length > 0;
   }
 
@@ -110,7 +110,7 @@ export class OutstandingRequests {
    * Fails the one whose reply was due, if there is one, for a reason of its own.
    * @lab 10.3
    */
-  failNext(code: ErrorCode, why: string): void {
+  failNext(code: ErrorCode, detail: string): void {
     throw new Error('lab 10.3 is not written yet: OutstandingRequests.failNext');
   }
 
@@ -132,4 +132,4 @@ export function nextXid(xid: number): number {
   return xid >= 2 ** 31 - 2 ? 1 : xid + 1;
 }
 
-const ignore = (): void => {};
+const noop = (): void => {};

@@ -90,14 +90,14 @@ export class ExpiryQueue<E> {
   /**
    * Expires everything whose time has come, bucket by bucket, earliest first, however far the clock has jumped.
    *
-   * A bucket expires as a whole: from then on nothing brings its elements back, and `update` says so. `expired` may call
+   * A bucket expires as a whole: from then on nothing brings its elements back, and `update` says so. `onExpired` may call
    * `remove`, though, for any element, since the end of one may be the end of another: what was removed before its turn
    * is not told of. When an element is told of, the queue has forgotten it.
    * @param nowMs monotonic milliseconds
-   * @param expired called once for each element
+   * @param onExpired called once for each element
    * @lab 11.5
    */
-  expireDue(nowMs: number, expired: (element: E) => void): void {
+  expireDue(nowMs: number, onExpired: (element: E) => void): void {
     throw new Error('lab 11.5 is not written yet: ExpiryQueue.expireDue');
   }
 

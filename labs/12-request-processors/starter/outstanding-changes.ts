@@ -17,7 +17,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
-import { type ChangeRecord, nextRecord, recordInTree } from '#12-request-processors/change-record.js';
+import { type ChangeRecord, nextRecord, recordFromTree } from '#12-request-processors/change-record.js';
 
 export { type ChangeRecord, newRecord, nextRecord } from '#12-request-processors/change-record.js';
 
@@ -141,7 +141,7 @@ export class OutstandingChanges {
       const record = records[i] as ChangeRecord;
       if (record.zxid !== zxid) break;
       // Only once for each node: a multi may write one of them thousands of times.
-      const before = digestSum !== null && record.isLast ? beforeTxn(record) : null;
+      const before = digestSum !== null && record.isLast ? recordBeforeTxn(record) : null;
       // With digests or without: else a node that is written without a break would keep its whole past.
       record.previous = null;
       if (digestSum === null || !record.isLast) continue;
@@ -153,12 +153,12 @@ export class OutstandingChanges {
   }
 
   /** Hands the digests of the nodes that a transaction has changed to the tree, which has them as they are in its records. */
-  giveDigests(zxid: Zxid): void {
+  transferDigests(zxid: Zxid): void {
     if (this.digestSum === null) return;
     for (let i = this.head; i < this.records.length; i++) {
       const record = this.records[i] as ChangeRecord;
       if (record.zxid > zxid) return;
-      if (record.exists && record.isLast) this.tree.giveDigest(record.path, record.digest);
+      if (record.exists && record.isLast) this.tree.setPrecalculatedDigest(record.path, record.digest);
     }
   }
 
@@ -172,7 +172,7 @@ export class OutstandingChanges {
  * What the node was before the transaction of a record: the transaction's own records in between are not the last ones.
  * @returns null: it was not there
  */
-function beforeTxn({ previous, zxid }: ChangeRecord): ChangeRecord | null {
+function recordBeforeTxn({ previous, zxid }: ChangeRecord): ChangeRecord | null {
   let before = previous;
   while (before !== null && before.zxid === zxid) {
     before.isLast = false;

@@ -31,29 +31,29 @@ export class CachedTree {
   readonly nodes = new Map<string, CachedNode>();
   private readonly root: string;
   private readonly source: TreeSource;
-  private readonly tell: (change: CacheChange) => void;
+  private readonly emit: (change: CacheChange) => void;
   /** The paths below each node that has some. */
-  private readonly below = new Map<string, Set<string>>();
+  private readonly childPaths = new Map<string, Set<string>>();
   /** What has to be read. */
-  private readonly marked = new Set<string>();
+  private readonly dirty = new Set<string>();
   /** Nodes that may have children that are not here. They are listed when the node is read next. */
-  private readonly unlisted = new Set<string>();
+  private readonly needsListing = new Set<string>();
 
-  /** @param tell is called with each change, after it was made in `nodes` */
-  constructor(root: string, source: TreeSource, tell: (change: CacheChange) => void) {
+  /** @param emit is called with each change, after it was made in `nodes` */
+  constructor(root: string, source: TreeSource, emit: (change: CacheChange) => void) {
     this.root = root;
     this.source = source;
-    this.tell = tell;
+    this.emit = emit;
   }
 
   /** Whether something has to be read. */
-  get isBehind(): boolean {
-    return this.marked.size > 0;
+  get hasDirtyPaths(): boolean {
+    return this.dirty.size > 0;
   }
 
   /** Paths. */
   childrenOf(path: string): ReadonlySet<string> {
-    return this.below.get(path) ?? NONE;
+    return this.childPaths.get(path) ?? NO_CHILDREN;
   }
 
   /**
@@ -82,8 +82,8 @@ export class CachedTree {
    * it here or not.
    * @lab 13.3
    */
-  hear({ type, path }: WatchedEvent): void {
-    throw new Error('lab 13.3 is not written yet: CachedTree.hear');
+  onEvent({ type, path }: WatchedEvent): void {
+    throw new Error('lab 13.3 is not written yet: CachedTree.onEvent');
   }
 
   /**
@@ -92,39 +92,39 @@ export class CachedTree {
    * @returns when all that was marked is read, and all that was found below it
    * @lab 13.4
    */
-  async catchUp(): Promise<void> {
-    throw new Error('lab 13.4 is not written yet: CachedTree.catchUp');
+  async refresh(): Promise<void> {
+    throw new Error('lab 13.4 is not written yet: CachedTree.refresh');
   }
 
   /**
-   * Reads one path, and takes in what is there. If the node is `unlisted`, its children are listed, and those that are not
+   * Reads one path, and takes in what is there. If the node is `needsListing`, its children are listed, and those that are not
    * here are read in the same way. A path for which there is no answer is marked again.
    * @lab 13.4
    */
-  private async look(path: string): Promise<void> {
-    throw new Error('lab 13.4 is not written yet: CachedTree.look');
+  private async refreshPath(path: string): Promise<void> {
+    throw new Error('lab 13.4 is not written yet: CachedTree.refreshPath');
   }
 
-  /** Adds a node that is not here, without a word. It is `unlisted`. */
+  /** Adds a node that is not here, without a word. It is `needsListing`. */
   private insert(path: string, node: CachedNode): void {
     this.nodes.set(path, node);
-    this.unlisted.add(path);
+    this.needsListing.add(path);
     if (path === this.root) return;
-    const siblings = this.below.get(parentOf(path));
+    const siblings = this.childPaths.get(parentOf(path));
     if (siblings) siblings.add(path);
-    else this.below.set(parentOf(path), new Set([path]));
+    else this.childPaths.set(parentOf(path), new Set([path]));
   }
 
   /** Takes out one that has nothing below it any more, without a word. */
-  private drop(path: string): void {
+  private removeLeaf(path: string): void {
     this.nodes.delete(path);
-    this.unlisted.delete(path);
-    const siblings = this.below.get(parentOf(path));
+    this.needsListing.delete(path);
+    const siblings = this.childPaths.get(parentOf(path));
     siblings?.delete(path);
-    if (siblings?.size === 0) this.below.delete(parentOf(path));
+    if (siblings?.size === 0) this.childPaths.delete(parentOf(path));
   }
 }
 
-const NONE: ReadonlySet<string> = new Set();
+const NO_CHILDREN: ReadonlySet<string> = new Set();
 
 const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));

@@ -22,7 +22,7 @@ export interface GroupConfig {
 }
 
 /** A configuration that would break the law of quorums, or under which nothing could ever be decided. */
-export interface GroupMistake {
+export interface GroupConfigError {
   /** The key that is wrong: `group.2`, `weight.3`, `server.5`; of several any. */
   readonly key: string;
   /** What about it: a clause that follows the key. */
@@ -47,8 +47,8 @@ export function hasMajority(ids: ReadonlySet<ServerId>, voters: Voters): boolean
  * count, which is 0.
  * @lab 14.2
  */
-export function weightIn(config: Pick<GroupConfig, 'roles' | 'weights'>, id: ServerId): number {
-  throw new Error('lab 14.2 is not written yet: weightIn');
+export function effectiveWeight(config: Pick<GroupConfig, 'roles' | 'weights'>, id: ServerId): number {
+  throw new Error('lab 14.2 is not written yet: effectiveWeight');
 }
 
 /**
@@ -58,8 +58,8 @@ export function weightIn(config: Pick<GroupConfig, 'roles' | 'weights'>, id: Ser
  * @returns the first mistake that is found; null when there is none
  * @lab 14.3
  */
-export function findGroupMistake(config: GroupConfig): GroupMistake | null {
-  throw new Error('lab 14.3 is not written yet: findGroupMistake');
+export function findGroupConfigError(config: GroupConfig): GroupConfigError | null {
+  throw new Error('lab 14.3 is not written yet: findGroupConfigError');
 }
 
 /**
@@ -68,8 +68,8 @@ export function findGroupMistake(config: GroupConfig): GroupMistake | null {
  * @param group the servers of this one
  * @lab 14.4
  */
-export function isGroupWon(ids: ReadonlySet<ServerId>, group: readonly ServerId[], config: GroupConfig): boolean {
-  throw new Error('lab 14.4 is not written yet: isGroupWon');
+export function hasGroupQuorum(ids: ReadonlySet<ServerId>, group: readonly ServerId[], config: GroupConfig): boolean {
+  throw new Error('lab 14.4 is not written yet: hasGroupQuorum');
 }
 
 /**

@@ -48,7 +48,7 @@ export const NOTIFICATION_VERSION = 2;
  */
 export function totalOrderPredicate(
   challenger: Candidate,
-  champion: Candidate,
+  current: Candidate,
   verifiers: readonly QuorumVerifier[],
 ): boolean {
   throw new Error('lab 15.1 is not written yet: totalOrderPredicate');
@@ -62,17 +62,17 @@ export class ElectionRound {
   /** What voters say in this round, this server included: the last word of each. */
   readonly votes = new Map<ServerId, Vote>();
   /** What each voter said last while it had a leader, in whatever round that was elected. It stays when it looks again. */
-  readonly established = new Map<ServerId, Vote>();
+  readonly outOfElection = new Map<ServerId, Vote>();
   private readonly elector: Elector;
   /** The vote for which a quorum was seen, and when that was first seen; null when there is none. */
-  private waiting: { readonly vote: Vote; readonly sinceMs: number } | null = null;
+  private finalizing: { readonly vote: Vote; readonly sinceMs: number } | null = null;
 
   /** @param electionEpoch the number of the new round */
   constructor(elector: Elector, electionEpoch: bigint) {
     this.elector = elector;
     this.electionEpoch = electionEpoch;
     this.proposal = elector.initialVote;
-    this.propose(elector.initialVote);
+    this.updateProposal(elector.initialVote);
   }
 
   /** What this server says in this round, to all voters. */
@@ -101,7 +101,7 @@ export class ElectionRound {
    * Hears the vote of a server that is looking, too.
    *
    * A vote counts if the sender has a vote, and the one that it is for has one. Then its round decides:
-   * - an earlier round: the vote is worth nothing. The sender will be told (`owesAnswer`).
+   * - an earlier round: the vote is worth nothing. The sender will be told (`shouldReply`).
    * - the same round: if the candidate is better than the present proposal, this server changes its vote.
    * - a later round: this server leaves its own round behind, and all votes in it. In the new one it starts from its
    *   initial vote, as always, and votes for whoever is better, that or what it has just heard.
@@ -111,8 +111,8 @@ export class ElectionRound {
    * @apache quorum.FastLeaderElection#lookForLeader
    * @lab 15.3
    */
-  hearLooking(sender: ServerId, heard: Vote): boolean {
-    throw new Error('lab 15.3 is not written yet: ElectionRound.hearLooking');
+  onLookingNotification(sender: ServerId, received: Vote): boolean {
+    throw new Error('lab 15.3 is not written yet: ElectionRound.onLookingNotification');
   }
 
   /**
@@ -135,19 +135,19 @@ export class ElectionRound {
    * Hears from a server that follows or leads: there is a leader already, or there was one a moment ago.
    *
    * It counts on the same conditions as a vote of one that is looking. If it is about the round in which this server
-   * is, it is kept in `votes`, and counted with the votes there. In any case it is kept in `established`: those who
+   * is, it is kept in `votes`, and counted with the votes there. In any case it is kept in `outOfElection`: those who
    * have a leader may have elected it in a round of which this server knows nothing, and then it is counted with what
    * the others there say.
    *
-   * In both places the leader is believed only if a quorum says the same and the leader is there (`isThere`). Whoever is
-   * elected by what is in `established` was elected in the round of that vote, which may be an earlier one: it becomes
+   * In both places the leader is believed only if a quorum says the same and the leader is there (`checkLeader`). Whoever is
+   * elected by what is in `outOfElection` was elected in the round of that vote, which may be an earlier one: it becomes
    * this server's round.
    * @returns what the sender said, if that is the leader; null when this server has to go on looking
    * @apache quorum.FastLeaderElection#receivedFollowingNotification
    * @lab 15.5
    */
-  hearEstablished(sender: ServerId, heard: Vote): Vote | null {
-    throw new Error('lab 15.5 is not written yet: ElectionRound.hearEstablished');
+  onEstablishedNotification(sender: ServerId, received: Vote): Vote | null {
+    throw new Error('lab 15.5 is not written yet: ElectionRound.onEstablishedNotification');
   }
 
   /**
@@ -158,17 +158,17 @@ export class ElectionRound {
    * @apache quorum.FastLeaderElection#checkLeader
    * @lab 15.5
    */
-  isThere(votes: ReadonlyMap<ServerId, Vote>, vote: Vote): boolean {
-    throw new Error('lab 15.5 is not written yet: ElectionRound.isThere');
+  checkLeader(votes: ReadonlyMap<ServerId, Vote>, vote: Vote): boolean {
+    throw new Error('lab 15.5 is not written yet: ElectionRound.checkLeader');
   }
 
   /** The total order, with the weights of this election. */
-  protected isBetter(challenger: Candidate, champion: Candidate): boolean {
-    return totalOrderPredicate(challenger, champion, this.elector.verifiers);
+  protected isBetter(challenger: Candidate, current: Candidate): boolean {
+    return totalOrderPredicate(challenger, current, this.elector.verifiers);
   }
 
   /** Votes for a candidate. The own vote counts like those of others; a server without a vote only has an opinion. */
-  protected propose(candidate: Candidate): void {
+  protected updateProposal(candidate: Candidate): void {
     this.proposal = candidate;
     if (this.isVoter(this.elector.id)) this.votes.set(this.elector.id, this.vote);
   }
@@ -182,11 +182,11 @@ export class ElectionRound {
  *   other every change unasked; but nobody tells a server that has no vote, so that one is answered there as well.
  *
  * Nothing else is answered. Two servers that answer each other's answers would never stop.
- * @param me what this server is doing, and its round
+ * @param self what this server is doing, and its round
  * @param isVoter whether the sender has a vote
  * @apache quorum.FastLeaderElection.Messenger.WorkerReceiver
  * @lab 15.6
  */
-export function owesAnswer(me: Pick<Vote, 'state' | 'electionEpoch'>, heard: Vote, isVoter: boolean): boolean {
-  throw new Error('lab 15.6 is not written yet: owesAnswer');
+export function shouldReply(self: Pick<Vote, 'state' | 'electionEpoch'>, received: Vote, isVoter: boolean): boolean {
+  throw new Error('lab 15.6 is not written yet: shouldReply');
 }

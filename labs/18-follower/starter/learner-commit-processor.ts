@@ -18,12 +18,12 @@ import { firstSessionIdAfter, nextSessionId } from '#09-session-creation/session
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
 import { createSession } from '#12-request-processors/operations/session.js';
-import { type Request, requestOfServer } from '#12-request-processors/request.js';
+import { createInternalRequest, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { encodeRequest } from '#18-follower/request-packet.js';
+import { encodeRequestPacket } from '#18-follower/request-packet.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { memberReport } from '#29-zab/member/member-report.js';
+import { createMemberReport } from '#29-zab/member/member-report.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
@@ -34,39 +34,42 @@ export interface LeaderLink {
   send(packet: Uint8Array): void;
 }
 
-export class LearnerChain implements RequestChain {
+export class LearnerCommitProcessor implements RequestChain {
   readonly mode: 'follower' | 'observer';
-  readonly passesOnWrites = true;
-  readonly isOneOfSeveral = true;
+  readonly forwardsWrites = true;
+  readonly isReplicated = true;
   private readonly member: EnsembleMember;
   private readonly owner: ChainOwner;
   private readonly leader: LeaderLink;
-  private readonly final: FinalRequestProcessor;
+  private readonly finalProcessor: FinalRequestProcessor;
   /** Those whose clients speak to this server, or did. */
-  private readonly known = new Map<SessionId, Session>();
+  private readonly knownSessions = new Map<SessionId, Session>();
   /** Those that were heard since the leader was told last. */
-  private touched = new Map<SessionId, Session>();
+  private touchedSessions = new Map<SessionId, Session>();
   private lastSessionId: SessionId;
   /** Writes that the leader was asked for, and whose transactions have not come back; the oldest first. */
-  private readonly passedOn = new Fifo<Request>();
+  private readonly forwardedWrites = new Fifo<Request>();
   /** The same for `sync`. */
-  private readonly awaitingSync = new Fifo<Request>();
+  private readonly pendingSyncs = new Fifo<Request>();
   /** Sessions of which the leader was asked whether they are open, the oldest question first. */
-  private readonly resuming = new Fifo<{ readonly id: SessionId; readonly answer: (isOpen: boolean) => void }>();
+  private readonly pendingRevalidations = new Fifo<{
+    readonly id: SessionId;
+    readonly callback: (isOpen: boolean) => void;
+  }>();
 
-  constructor(mode: LearnerChain['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
+  constructor(mode: LearnerCommitProcessor['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
     this.mode = mode;
     this.member = member;
     this.owner = owner;
     this.leader = leader;
-    this.final = new FinalRequestProcessor(owner.state, (transaction) => member.database.apply(transaction));
+    this.finalProcessor = new FinalRequestProcessor(owner.state, (transaction) => member.database.apply(transaction));
     const { clock } = member.world;
     this.lastSessionId = firstSessionIdAfter(member.database, clock.wallMs(), Number(BigInt.asUintN(8, member.id)));
   }
 
   get report(): RoleReport {
     const isObserver = this.mode === 'observer';
-    return memberReport(this.member, {
+    return createMemberReport(this.member, {
       state: isObserver ? 'observing' : 'following',
       metrics: isObserver ? [['observer_master_id', String(this.leader.id)]] : [],
     });
@@ -74,7 +77,7 @@ export class LearnerChain implements RequestChain {
 
   start(): void {}
   stop(): void {}
-  batchDone(): void {}
+  onBatchDone(): void {}
 
   /** The leader counts their time. */
   get sessions(): RequestChain['sessions'] {
@@ -84,38 +87,44 @@ export class LearnerChain implements RequestChain {
   newSession(timeoutMs: number): Session {
     this.lastSessionId = nextSessionId(this.lastSessionId);
     const session = { id: this.lastSessionId, timeoutMs, isClosing: false, owner: this.member.id };
-    this.known.set(session.id, session);
+    this.knownSessions.set(session.id, session);
     return session;
   }
 
-  adopt(session: Session): void {
+  upgradeSession(session: Session): void {
     const { world, id } = this.member;
-    const about = { owner: id, receivedMs: world.clock.monotonicMs(), session, operation: createSession, record: null };
-    const request = requestOfServer(about);
-    this.known.set(session.id, session);
-    this.passedOn.push(request);
-    this.leader.send(encodeRequest(request));
+    const fields = {
+      owner: id,
+      receivedMs: world.clock.monotonicMs(),
+      session,
+      operation: createSession,
+      record: null,
+    };
+    const request = createInternalRequest(fields);
+    this.knownSessions.set(session.id, session);
+    this.forwardedWrites.push(request);
+    this.leader.send(encodeRequestPacket(request));
   }
 
   /** Only the leader can say: any session may be open. */
   findSession(id: SessionId): Session {
-    return this.known.get(id) ?? { id, timeoutMs: 0, isClosing: false, owner: this.member.id };
+    return this.knownSessions.get(id) ?? { id, timeoutMs: 0, isClosing: false, owner: this.member.id };
   }
 
   // ------------------------------------------------------------------------------- requests, and answers
 
   /**
    * A client of this server has asked for something. What has to wait for the leader (`awaitsCommit`: a write, or a `sync`)
-   * is sent to it, and answered when `committed` or `synced` is called. All else is read from the tree of this server: at
+   * is sent to it, and answered when `commit` or `onSyncReply` is called. All else is read from the tree of this server: at
    * once, or, if something of the same client is under way, in its turn.
    *
-   * `requester.order` keeps the turns. It has to know of all that is not answered at once. When `final` has answered what
+   * `requester.order` keeps the turns. It has to know of all that is not answered at once. When `finalProcessor` has answered what
    * the leader had to say something to, it goes on with the reads behind it.
    * @throws {Error} nobody waits for an answer: a learner asks nothing of itself
    * @lab 18.1
    */
   submit(request: Request): void {
-    throw new Error('lab 18.1 is not written yet: LearnerChain.submit');
+    throw new Error('lab 18.1 is not written yet: LearnerCommitProcessor.submit');
   }
 
   /**
@@ -124,8 +133,8 @@ export class LearnerChain implements RequestChain {
    * it has asked for that itself.
    * @lab 18.2
    */
-  committed(txn: LoggedTxn): void {
-    throw new Error('lab 18.2 is not written yet: LearnerChain.committed');
+  commit(txn: LoggedTxn): void {
+    throw new Error('lab 18.2 is not written yet: LearnerCommitProcessor.commit');
   }
 
   /**
@@ -133,8 +142,8 @@ export class LearnerChain implements RequestChain {
    * The leader takes what this server passes on in its order, and commits in the order in which it took it.
    * @lab 18.2
    */
-  private takeAskedFor({ header }: Transaction): Request | null {
-    throw new Error('lab 18.2 is not written yet: LearnerChain.takeAskedFor');
+  private matchForwardedWrite({ header }: Transaction): Request | null {
+    throw new Error('lab 18.2 is not written yet: LearnerCommitProcessor.matchForwardedWrite');
   }
 
   /**
@@ -142,8 +151,8 @@ export class LearnerChain implements RequestChain {
    * questions.
    * @lab 18.2
    */
-  synced(): void {
-    throw new Error('lab 18.2 is not written yet: LearnerChain.synced');
+  onSyncReply(): void {
+    throw new Error('lab 18.2 is not written yet: LearnerCommitProcessor.onSyncReply');
   }
 
   // ------------------------------------------------------------------------------------------ sessions
@@ -154,8 +163,8 @@ export class LearnerChain implements RequestChain {
    * server knows it from then on.
    * @lab 18.3
    */
-  resume(session: Session, timeoutMs: number, answer: (isOpen: boolean) => void): void {
-    throw new Error('lab 18.3 is not written yet: LearnerChain.resume');
+  resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
+    throw new Error('lab 18.3 is not written yet: LearnerCommitProcessor.resume');
   }
 
   /**
@@ -163,8 +172,8 @@ export class LearnerChain implements RequestChain {
    * questions; what is no answer to the oldest of them is left aside.
    * @lab 18.3
    */
-  revalidated(data: Buffer): void {
-    throw new Error('lab 18.3 is not written yet: LearnerChain.revalidated');
+  onRevalidateReply(data: Buffer): void {
+    throw new Error('lab 18.3 is not written yet: LearnerCommitProcessor.onRevalidateReply');
   }
 
   /**
@@ -172,7 +181,7 @@ export class LearnerChain implements RequestChain {
    * @lab 18.4
    */
   touch(session: Session): void {
-    throw new Error('lab 18.4 is not written yet: LearnerChain.touch');
+    throw new Error('lab 18.4 is not written yet: LearnerCommitProcessor.touch');
   }
 
   /**
@@ -180,7 +189,7 @@ export class LearnerChain implements RequestChain {
    * to know that at each ping, since it counts the time of all sessions.
    * @lab 18.4
    */
-  takeTouched(): Buffer {
-    throw new Error('lab 18.4 is not written yet: LearnerChain.takeTouched');
+  drainTouchedSessions(): Buffer {
+    throw new Error('lab 18.4 is not written yet: LearnerCommitProcessor.drainTouchedSessions');
   }
 }

@@ -13,14 +13,14 @@ import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
 import { readTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
-import { judgeTail, lacksSector, type Tail } from '#20-data-files/torn-tail.js';
-import { logDamage, TxnLogError, unreadableTransaction } from '#20-data-files/txn-log-error.js';
+import { classifyTail, hasUnwrittenSector, type LogTail } from '#20-data-files/torn-tail.js';
+import { corruptLogError, TxnLogError, toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import {
   END_OF_ENTRY,
   ENTRY_OVERHEAD_BYTES,
   ENTRY_PREFIX_BYTES,
   FILE_HEADER_BYTES,
-  type NoEntry,
+  type NoEntryReason,
   TXN_LOG_MAGIC,
   txnLogHeader,
 } from '#20-data-files/txn-log-format.js';
@@ -49,7 +49,7 @@ export interface TxnLogEnd {
    * False when nothing but zeros follows `endBytes`. When true, truncate the file to `endBytes` before appending to it
    * or to a later log: otherwise a leftover may one day stand right behind a new entry and be read as one.
    */
-  readonly needsCut: boolean;
+  readonly needsTruncation: boolean;
 }
 
 export interface TxnLogOptions {
@@ -74,7 +74,7 @@ export interface TxnLogOptions {
  *
  *     const log = readTxnLog(file, { isLastLog: true });
  *     for (const { transaction } of log) apply(transaction);
- *     if (log.end.needsCut) file.truncate(log.end.endBytes);
+ *     if (log.end.needsTruncation) file.truncate(log.end.endBytes);
  *
  * @throws {TxnLogError} not-a-log
  */
@@ -95,7 +95,7 @@ export function readTxnLog(source: ByteSource, options: TxnLogOptions = {}): Txn
  * @returns where the entry ends, if it is whole, to the last of its 64 bits of checksum
  * @lab 20.1
  */
-export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyBytes: number): number | NoEntry {
+export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyBytes: number): number | NoEntryReason {
   throw new Error('lab 20.1 is not written yet: findEntryEnd');
 }
 
@@ -104,23 +104,23 @@ export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyByte
  * there to the end of the file decides:
  *
  * - `clean`, only zeros: it is padding, whatever was found.
- * - `torn`, something, and no whole entry: a write that was cut short. Padding and partial entries are called what they were
+ * - `firstMismatch`, something, and no whole entry: a write that was cut short. Padding and partial entries are called what they were
  *   found as. What looks written and is wrong is a `torn-entry`, and damage for everybody who must not cut.
  * - `entries-follow`: a `torn-batch` for who may cut, if a sector before the next entry was never written. Otherwise what lies
  *   here was whole once, and somebody relies on it.
  * - `undecided`: damage, since nobody can tell.
- * @param mayCut whether it is the last log, and the server may cut off what a power cut has left
+ * @param mayTruncate whether it is the last log, and the server may cut off what a power cut has left
  * @param lacksSector whether a sector between here and the next whole entry was never written; it reads the file
  * @returns null for damage
  * @lab 20.2
  */
-export function endingAt(
-  found: Exclude<NoEntry, 'end-of-file'>,
-  tail: Tail,
-  mayCut: boolean,
-  lacksSector: (nextEntryBytes: number) => boolean,
+export function classifyLogEnd(
+  stopReason: Exclude<NoEntryReason, 'end-of-file'>,
+  tail: LogTail,
+  mayTruncate: boolean,
+  isSectorUnwritten: (nextEntryBytes: number) => boolean,
 ): TxnLogEnd['reason'] | null {
-  throw new Error('lab 20.2 is not written yet: endingAt');
+  throw new Error('lab 20.2 is not written yet: classifyLogEnd');
 }
 
 // ------------------------------------------------------------------------------------------- from front to back
@@ -132,13 +132,13 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   private readonly body: BinaryInputArchive;
   private readonly maxEntryBytes: number;
   private readonly checkPadding: boolean;
-  private readonly mayCut: boolean;
+  private readonly mayTruncate: boolean;
   private readonly isLastLog: boolean;
   /** Where the next entry begins. */
   private offset = FILE_HEADER_BYTES;
   /** Of the last entry that was given out. */
   private lastZxid = NO_ZXID;
-  private ended: TxnLogEnd | null = null;
+  private logEnd: TxnLogEnd | null = null;
 
   constructor(source: ByteSource, options: TxnLogOptions) {
     this.source = source;
@@ -147,7 +147,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     this.body = new BinaryInputArchive(this.window.memory, 0, 0, this.maxEntryBytes);
     this.checkPadding = options.checkPadding ?? true;
     this.isLastLog = options.isLastLog ?? false;
-    this.mayCut = this.isLastLog && options.onTornTail === 'cut';
+    this.mayTruncate = this.isLastLog && options.onTornTail === 'cut';
     this.readHeader();
   }
 
@@ -156,8 +156,8 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
    * @throws {Error} the log was not read to its end
    */
   get end(): TxnLogEnd {
-    if (!this.ended) throw new Error(`${this.source.path} was not read to its end`);
-    return this.ended;
+    if (!this.logEnd) throw new Error(`${this.source.path} was not read to its end`);
+    return this.logEnd;
   }
 
   *[Symbol.iterator](): Generator<TxnLogEntry, void, undefined> {
@@ -168,7 +168,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
    * The next entry, or null at the end of the log, also when somebody asks again. Nothing behind a bad place is ever given out:
    * who asks again after an error gets it again.
    *
-   * `findEntryEnd` finds the entry at `offset`, `readTransactionAt` reads it, and `endAt` says how the log has `ended`.
+   * `findEntryEnd` finds the entry at `offset`, `readTransactionAt` reads it, and `resolveEnd` says how the log has `logEnd`.
    * @throws {TxnLogError} the log is damaged
    * @lab 20.3
    */
@@ -177,16 +177,16 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * The end of the log, at `offset`, where no whole entry is. `judgeTail` looks at the rest of the file, and knows by
-   * `lastZxid` what is older than the last entry; then `endingAt` decides. `lacksSector` reads sectors between two places.
+   * The end of the log, at `offset`, where no whole entry is. `classifyTail` looks at the rest of the file, and knows by
+   * `lastZxid` what is older than the last entry; then `classifyLogEnd` decides. `lacksSector` reads sectors between two places.
    *
    * The rest need not be cut only where it is known to be empty. At the end of the file there is none. Without `checkPadding`
    * nobody looks at what follows a length of 0.
-   * @throws {TxnLogError} it is damage: `logDamage` makes the error
+   * @throws {TxnLogError} it is damage: `corruptLogError` makes the error
    * @lab 20.4
    */
-  private endAt(found: NoEntry): TxnLogEnd {
-    throw new Error('lab 20.4 is not written yet: TxnLogReader.endAt');
+  private resolveEnd(stopReason: NoEntryReason): TxnLogEnd {
+    throw new Error('lab 20.4 is not written yet: TxnLogReader.resolveEnd');
   }
 
   /** @throws {TxnLogError} a newer version has written it */
@@ -196,7 +196,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     try {
       return readTransaction(this.body);
     } catch (error) {
-      throw unreadableTransaction(error, this.source.path, startBytes);
+      throw toUnreadableTxnError(error, this.source.path, startBytes);
     }
   }
 
@@ -205,11 +205,11 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     const available = Math.min(this.window.ensure(0, FILE_HEADER_BYTES), FILE_HEADER_BYTES);
     const header = this.window.memory.subarray(0, available);
     if (available === FILE_HEADER_BYTES && header.readInt32BE(0) === TXN_LOG_MAGIC) return;
-    if (this.isLastLog && (available === 0 || (this.mayCut && this.wasNeverWritten(header)))) {
-      this.ended = { reason: 'no-header', endBytes: 0, needsCut: true };
+    if (this.isLastLog && (available === 0 || (this.mayTruncate && this.isHeaderUnwritten(header)))) {
+      this.logEnd = { reason: 'no-header', endBytes: 0, needsTruncation: true };
       return;
     }
-    const what =
+    const problem =
       available < FILE_HEADER_BYTES
         ? `has only ${available} bytes`
         : `begins with 0x${hex(BigInt(header.readUInt32BE(0)))} and not with 0x${hex(BigInt(TXN_LOG_MAGIC))} (ZKLG)`;
@@ -217,7 +217,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
       'not-a-log',
       path,
       0,
-      `${path} is no transaction log: it ${what}. If no server wrote to it, move it out of the folder. If it is the ` +
+      `${path} is no transaction log: it ${problem}. If no server wrote to it, move it out of the folder. If it is the ` +
         'newest log and the machine lost power while the file was being made, nothing is lost by removing it.',
     );
   }
@@ -228,7 +228,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
    * @param header the first 16 bytes of the file, or as many as there are
    * @lab 20.5
    */
-  private wasNeverWritten(header: Buffer): boolean {
-    throw new Error('lab 20.5 is not written yet: TxnLogReader.wasNeverWritten');
+  private isHeaderUnwritten(header: Buffer): boolean {
+    throw new Error('lab 20.5 is not written yet: TxnLogReader.isHeaderUnwritten');
   }
 }

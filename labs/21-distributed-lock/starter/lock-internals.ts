@@ -19,9 +19,9 @@ import type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type CreatedNode, protectedCreate } from '#13-curator/protected-create.js';
-import { deleteSurely, isCode, persist } from '#13-curator/retry-loop.js';
+import { guaranteedDelete, hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 
-export interface Line {
+export interface LockSpec {
   /** Is created when it is not there. */
   readonly directory: string;
   /** How the nodes are called, behind the id and before the number: `lock-`. */
@@ -29,24 +29,24 @@ export interface Line {
   /** What stands in the node, for people who look. */
   readonly data: Data;
   /** Whether any other's end may give it the turn, too. Only for lines in which few wait. Default: only that of the blocker. */
-  readonly isMovedByAll?: boolean;
+  readonly watchesAllChildren?: boolean;
   /**
    * Who has to go first.
    * @param names of all nodes in the directory, in no order
-   * @returns the one to wait for; null when it is the turn of `own`
+   * @returns the one to wait for; null when it is the turn of `ownName`
    */
-  blocker(names: readonly string[], own: string): string | null;
+  blocker(names: readonly string[], ownName: string): string | null;
 }
 
 /**
  * @param name of a node: `_c_<UUID>-lock-0000000007`
- * @param kind what stands before the number: `lock-`
+ * @param lockName what stands before the number: `lock-`
  * @returns null when the node is of another kind
  */
-export function numberOf(name: string, kind: string): number | null {
+export function sequenceNumberOf(name: string, lockName: string): number | null {
   // A server gives it ten digits, and a minus before them when it has grown beyond 31 bits.
-  const digits = name.startsWith(kind, name.length - kind.length - 10) ? 10 : 11;
-  if (digits === 11 && !name.startsWith(`${kind}-`, name.length - kind.length - 11)) return null;
+  const digits = name.startsWith(lockName, name.length - lockName.length - 10) ? 10 : 11;
+  if (digits === 11 && !name.startsWith(`${lockName}-`, name.length - lockName.length - 11)) return null;
   const number = Number(name.slice(-digits));
   return Number.isInteger(number) ? number >>> 0 : null;
 }
@@ -54,43 +54,47 @@ export function numberOf(name: string, kind: string): number | null {
 /**
  * Who stands in line, the first one first. Each name begins with an id, which says nothing about the order.
  * @param names all that is in a directory, in no order
- * @param kinds of those that count; others are left out
+ * @param lockNames of those that count; others are left out
  * @lab 21.1
  */
-export function inOrder(names: readonly string[], kinds: readonly string[]): string[] {
-  throw new Error('lab 21.1 is not written yet: inOrder');
+export function sortBySequence(names: readonly string[], lockNames: readonly string[]): string[] {
+  throw new Error('lab 21.1 is not written yet: sortBySequence');
 }
 
 /**
  * Whom to wait for, and no one else: who comes last among those that came before `number`.
  * @param number of the one that waits; null when it has none
- * @param kinds of those that it has to let go first; it may be of another kind itself
+ * @param lockNames of those that it has to let go first; it may be of another kind itself
  * @returns null when there is none
  * @lab 21.1
  */
-export function lastBefore(number: number | null, names: readonly string[], kinds: readonly string[]): string | null {
-  throw new Error('lab 21.1 is not written yet: lastBefore');
+export function findPredecessor(
+  number: number | null,
+  names: readonly string[],
+  lockNames: readonly string[],
+): string | null {
+  throw new Error('lab 21.1 is not written yet: findPredecessor');
 }
 
 /** One's own place: it waits there for its turn, has it, and leaves. */
-export class PlaceInLine {
+export class LockNode {
   readonly path: string;
   private readonly client: ZooKeeper;
-  private readonly line: Line;
+  private readonly lockSpec: LockSpec;
   private readonly stat: Stat;
   private readonly controller = new AbortController();
-  private readonly stopListening: () => void;
+  private readonly unsubscribe: () => void;
   /** It has the turn, as far as it knows. */
-  private isFirst = false;
+  private isHeld = false;
   /** Is called when whoever waits should look again. */
   private wake = (): void => {};
 
-  constructor(client: ZooKeeper, line: Line, { path, stat }: CreatedNode) {
+  constructor(client: ZooKeeper, lockSpec: LockSpec, { path, stat }: CreatedNode) {
     this.client = client;
-    this.line = line;
+    this.lockSpec = lockSpec;
     this.path = path;
     this.stat = stat;
-    this.stopListening = client.onStatus((status) => this.statusChanged(status));
+    this.unsubscribe = client.onStatus((status) => this.onStatusChange(status));
   }
 
   /**
@@ -101,38 +105,41 @@ export class PlaceInLine {
    * @throws the reason of the signal, as soon as that is aborted; {OperationError} SessionExpired
    * @lab 21.2
    */
-  async reachFront(signal: AbortSignal): Promise<boolean> {
-    throw new Error('lab 21.2 is not written yet: PlaceInLine.reachFront');
+  async waitUntilAcquired(signal: AbortSignal): Promise<boolean> {
+    throw new Error('lab 21.2 is not written yet: LockNode.waitUntilAcquired');
   }
 
   /** Who is there? Also sets the watch on the own node, with no time lost. */
-  private async look(signal: AbortSignal): Promise<string[]> {
+  private async listContenders(signal: AbortSignal): Promise<string[]> {
     const [, { children }] = await Promise.all([
-      this.client.exists(this.path, { watch: this.nodeChanged, signal }),
-      this.client.getChildren(this.line.directory, { watch: this.line.isMovedByAll ? this.lineMoved : false, signal }),
+      this.client.exists(this.path, { watch: this.onOwnNodeEvent, signal }),
+      this.client.getChildren(this.lockSpec.directory, {
+        watch: this.lockSpec.watchesAllChildren ? this.onChildrenChanged : false,
+        signal,
+      }),
     ]);
     return children;
   }
 
-  private readonly lineMoved = (): void => this.wake();
+  private readonly onChildrenChanged = (): void => this.wake();
 
-  private readonly nodeChanged = ({ type }: WatchedEvent): void => {
-    if (type === 'NodeDeleted') this.giveWay(ErrorCode.NoNode, 'somebody has deleted the node');
-    if (type === 'NodeDataChanged') this.watchAgain();
+  private readonly onOwnNodeEvent = ({ type }: WatchedEvent): void => {
+    if (type === 'NodeDeleted') this.invalidate(ErrorCode.NoNode, 'somebody has deleted the node');
+    if (type === 'NodeDataChanged') this.rewatchOwnNode();
   };
 
   /** Who writes into the node, as Curator's Revoker does, uses the watch up. */
-  private watchAgain(): void {
-    const { client, path, nodeChanged: watch } = this;
-    persist(client, () => client.getData(path, { watch })).catch(() =>
-      this.giveWay(ErrorCode.NoNode, 'the node is not to be found any more'),
+  private rewatchOwnNode(): void {
+    const { client, path, onOwnNodeEvent: watch } = this;
+    withRetry(client, () => client.getData(path, { watch })).catch(() =>
+      this.invalidate(ErrorCode.NoNode, 'the node is not to be found any more'),
     );
   }
 
   /** Somebody else may have the turn now, or soon. */
-  private giveWay(code: ErrorCode, why: string): void {
+  private invalidate(code: ErrorCode, reason: string): void {
     // Who still waits has nothing to lose, and looks again.
-    if (this.isFirst) this.controller.abort(new KeeperException(code, this.path, why));
+    if (this.isHeld) this.controller.abort(new KeeperException(code, this.path, reason));
     this.wake();
   }
 
@@ -142,7 +149,7 @@ export class PlaceInLine {
    * @lab 21.3
    */
   get token(): bigint {
-    throw new Error('lab 21.3 is not written yet: PlaceInLine.token');
+    throw new Error('lab 21.3 is not written yet: LockNode.token');
   }
 
   /**
@@ -151,15 +158,15 @@ export class PlaceInLine {
    * @lab 21.3
    */
   get signal(): AbortSignal {
-    throw new Error('lab 21.3 is not written yet: PlaceInLine.signal');
+    throw new Error('lab 21.3 is not written yet: LockNode.signal');
   }
 
   /**
-   * The client has another status, or may have: `giveWay`, if the turn may not last.
+   * The client has another status, or may have: `invalidate`, if the turn may not last.
    * @lab 21.3
    */
-  private statusChanged(status: SessionStatus): void {
-    throw new Error('lab 21.3 is not written yet: PlaceInLine.statusChanged');
+  private onStatusChange(status: SessionStatus): void {
+    throw new Error('lab 21.3 is not written yet: LockNode.onStatusChange');
   }
 
   /**
@@ -167,25 +174,25 @@ export class PlaceInLine {
    * @returns when the node is gone, by itself or with the session
    * @lab 21.4
    */
-  async leave(): Promise<void> {
-    throw new Error('lab 21.4 is not written yet: PlaceInLine.leave');
+  async release(): Promise<void> {
+    throw new Error('lab 21.4 is not written yet: LockNode.release');
   }
 
   /** The same, for whoever has no time to wait for it. */
-  leaveSoon(): void {
+  releaseInBackground(): void {
     const { log } = this.client.world;
-    this.leave().catch((error: unknown) => log.warn(`${this.path} could not be deleted`, error));
+    this.release().catch((error: unknown) => log.warn(`${this.path} could not be deleted`, error));
   }
 }
 
 /**
  * Stands in line until it is its turn. When somebody deletes the node before, it begins anew, at the end.
  * @returns the place, which is to be left
- * @throws what `reachFront` throws; then nothing remains in line
+ * @throws what `waitUntilAcquired` throws; then nothing remains in line
  * @lab 21.4
  */
-export async function takeTurn(client: ZooKeeper, line: Line, signal: AbortSignal): Promise<PlaceInLine> {
-  throw new Error('lab 21.4 is not written yet: takeTurn');
+export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal: AbortSignal): Promise<LockNode> {
+  throw new Error('lab 21.4 is not written yet: acquireLock');
 }
 
 /**
@@ -193,10 +200,14 @@ export async function takeTurn(client: ZooKeeper, line: Line, signal: AbortSigna
  * container: it goes by itself when nobody has been in it for a while.
  * @lab 21.4
  */
-export async function createNode(client: ZooKeeper, line: Line, signal: AbortSignal): Promise<CreatedNode> {
-  throw new Error('lab 21.4 is not written yet: createNode');
+export async function createContenderNode(
+  client: ZooKeeper,
+  lockSpec: LockSpec,
+  signal: AbortSignal,
+): Promise<CreatedNode> {
+  throw new Error('lab 21.4 is not written yet: createContenderNode');
 }
 
-export const pathIn = (directory: string, name: string): string => `${directory === '/' ? '' : directory}/${name}`;
+export const makePath = (directory: string, name: string): string => `${directory === '/' ? '' : directory}/${name}`;
 
-const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+const nodeNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);

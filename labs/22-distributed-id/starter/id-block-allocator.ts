@@ -15,22 +15,22 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isCode, persist } from '#13-curator/retry-loop.js';
-import { unlessAborted, withinLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /** Numbers that are reserved: those behind `last`, up to `end`. */
-interface Block {
+interface IdBlock {
   /** Was given out last; before that, the one in front of the block. */
   last: number;
   readonly end: number;
 }
 
-export class ReservedNumbers {
+export class IdBlockAllocator {
   private readonly client: ZooKeeper;
   private readonly path: string;
   private readonly blockSize: number;
   /** In the order in which they were reserved. */
-  private readonly blocks: Block[] = [];
+  private readonly blocks: IdBlock[] = [];
 
   constructor(client: ZooKeeper, path: string, blockSize: number) {
     this.client = client;
@@ -39,56 +39,56 @@ export class ReservedNumbers {
   }
 
   /**
-   * Reserves `blockSize` numbers more: those that follow the number in the node, or `lowest` and those after it, whichever is
+   * Reserves `blockSize` numbers more: those that follow the number in the node, or `min` and those after it, whichever is
    * higher. The node holds the last of them then. Others may do the same at any moment. What may have been reserved when a
    * connection broke is left alone. The node is created when it is not there.
-   * @returns false when the first one would be above `highest`: nothing is reserved then
+   * @returns false when the first one would be above `max`: nothing is reserved then
    * @throws {OperationError} SessionExpired, NoAuth and the like
    * @throws {InvalidArgumentError} the node holds something else
    * @lab 22.1
    */
-  async reserve(lowest: number, highest = Number.POSITIVE_INFINITY): Promise<boolean> {
-    throw new Error('lab 22.1 is not written yet: ReservedNumbers.reserve');
+  async reserve(min: number, max = Number.POSITIVE_INFINITY): Promise<boolean> {
+    throw new Error('lab 22.1 is not written yet: IdBlockAllocator.reserve');
   }
 
   /**
-   * Gives out a number that is reserved: the lowest one that is higher than all that were given out, and not below `lowest`. A
-   * clock gives `lowest`, so it may be far above the last one, or below it.
-   * @returns null when there is none, or it would be above `highest`: nothing is given out then
+   * Gives out a number that is reserved: the lowest one that is higher than all that were given out, and not below `min`. A
+   * clock gives `min`, so it may be far above the last one, or below it.
+   * @returns null when there is none, or it would be above `max`: nothing is given out then
    * @lab 22.2
    */
-  take(lowest: number, highest = Number.POSITIVE_INFINITY): number | null {
-    throw new Error('lab 22.2 is not written yet: ReservedNumbers.take');
+  allocate(min: number, max = Number.POSITIVE_INFINITY): number | null {
+    throw new Error('lab 22.2 is not written yet: IdBlockAllocator.allocate');
   }
 
   /**
-   * Whether it is time to reserve more, so that nobody has to wait: less than half a block is left from `lowest` on.
+   * Whether it is time to reserve more, so that nobody has to wait: less than half a block is left from `min` on.
    * @lab 22.3
    */
-  isLow(lowest: number): boolean {
-    throw new Error('lab 22.3 is not written yet: ReservedNumbers.isLow');
+  isLow(min: number): boolean {
+    throw new Error('lab 22.3 is not written yet: IdBlockAllocator.isLow');
   }
 }
 
-/** What a `Supply` gives out, and where it gets more. */
-export interface Source<T> {
+/** What a `Prefetcher` gives out, and where it gets more. */
+export interface PrefetchSource<T> {
   /** @returns null when there is nothing left */
-  take(): T | null;
+  tryNext(): T | null;
   /** Whether `refill` should begin, although something is left. */
   isLow(): boolean;
   refill(): Promise<unknown>;
 }
 
 /** Gives out what is there at once, and gets more before it is needed. Who comes too early for that waits. */
-export class Supply<T> {
+export class Prefetcher<T> {
   private readonly client: ZooKeeper;
   private readonly path: string;
-  private readonly source: Source<T>;
+  private readonly source: PrefetchSource<T>;
   /** Is under way; null when none is. */
-  private refilling: Promise<unknown> | null = null;
+  private pendingRefill: Promise<unknown> | null = null;
 
   /** @param path for the errors */
-  constructor(client: ZooKeeper, path: string, source: Source<T>) {
+  constructor(client: ZooKeeper, path: string, source: PrefetchSource<T>) {
     this.client = client;
     this.path = path;
     this.source = source;
@@ -97,13 +97,13 @@ export class Supply<T> {
   /** @throws what `refill` is rejected with; {OperationError} RequestTimeout; {AbortError} */
   async next(limits: CallOptions): Promise<T> {
     checkOptions('the options of next', limits, CALL_OPTIONS);
-    const about = { operation: 'next', path: this.path };
-    return this.takeOne() ?? withinLimits(this.client, about, limits, (signal) => this.waitForOne(signal));
+    const call = { operation: 'next', path: this.path };
+    return this.tryNext() ?? runWithLimits(this.client, call, limits, (signal) => this.waitForNext(signal));
   }
 
   /** @returns when no refill is under way */
-  async settled(): Promise<void> {
-    await this.refilling?.catch(() => {});
+  async waitForRefill(): Promise<void> {
+    await this.pendingRefill?.catch(() => {});
   }
 
   /**
@@ -111,8 +111,8 @@ export class Supply<T> {
    * yet: who has to wait begins another one.
    * @lab 22.4
    */
-  private takeOne(): T | null {
-    throw new Error('lab 22.4 is not written yet: Supply.takeOne');
+  private tryNext(): T | null {
+    throw new Error('lab 22.4 is not written yet: Prefetcher.tryNext');
   }
 
   /**
@@ -121,8 +121,8 @@ export class Supply<T> {
    * @throws the signal's reason, or what the refill is rejected with
    * @lab 22.4
    */
-  private async waitForOne(signal: AbortSignal): Promise<T> {
-    throw new Error('lab 22.4 is not written yet: Supply.waitForOne');
+  private async waitForNext(signal: AbortSignal): Promise<T> {
+    throw new Error('lab 22.4 is not written yet: Prefetcher.waitForNext');
   }
 
   /**
@@ -131,7 +131,7 @@ export class Supply<T> {
    * @lab 22.4
    */
   private refill(): Promise<unknown> {
-    throw new Error('lab 22.4 is not written yet: Supply.refill');
+    throw new Error('lab 22.4 is not written yet: Prefetcher.refill');
   }
 }
 
@@ -139,14 +139,14 @@ export class Supply<T> {
  * What a node holds: 8 bytes, as Curator has it, or none for 0.
  * @throws {InvalidArgumentError} it is something else
  */
-function numberIn(data: Buffer | null, path: string): number {
+function decodeHighWaterMark(data: Buffer | null, path: string): number {
   if (data === null || data.length === 0) return 0;
   const number = data.length === 8 ? Number(data.readBigInt64BE()) : Number.NaN;
   if (Number.isSafeInteger(number) && number >= 0) return number;
   throw new InvalidArgumentError(`${path} holds ${data.length} bytes that are no count of numbers: take another path`);
 }
 
-function bytesOf(number: number, path: string): Buffer {
+function encodeHighWaterMark(number: number, path: string): Buffer {
   if (!Number.isSafeInteger(number)) throw new InvalidArgumentError(`${path} has no numbers left below 2^53`);
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(BigInt(number));

@@ -17,15 +17,15 @@ export class NoInstanceError extends Error {
   override readonly name = 'NoInstanceError';
 }
 
-export interface Member extends Candidate {
+export interface PoolMember extends Candidate {
   instance: ServiceInstance;
   /** So many calls have not ended yet. */
   underWay: number;
   /** A call has failed, and the member is left out until then; 0 when all is well. */
-  restsUntilMs: number;
+  downUntilMs: number;
 }
 
-export interface MembersOptions {
+export interface InstancePoolOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly choose: Strategy;
   /** So long a member is left out after a call to it has failed. */
@@ -34,18 +34,18 @@ export interface MembersOptions {
   readonly isFailure: (error: unknown) => boolean;
 }
 
-export class Members {
-  private readonly options: MembersOptions;
+export class InstancePool {
+  private readonly options: InstancePoolOptions;
   /** By the ids of their instances. */
-  private members = new Map<string, Member>();
+  private members = new Map<string, PoolMember>();
   /** The last list was empty, and these are from the one before. */
   private isListEmpty = false;
 
-  constructor(options: MembersOptions) {
+  constructor(options: InstancePoolOptions) {
     this.options = options;
   }
 
-  get all(): Member[] {
+  get all(): PoolMember[] {
     return [...this.members.values()];
   }
 
@@ -62,7 +62,7 @@ export class Members {
    * @lab 23.1
    */
   update(instances: readonly ServiceInstance[]): void {
-    throw new Error('lab 23.1 is not written yet: Members.update');
+    throw new Error('lab 23.1 is not written yet: InstancePool.update');
   }
 
   /**
@@ -72,8 +72,8 @@ export class Members {
    * @throws {NoInstanceError} there is no member
    * @lab 23.2
    */
-  next(key?: string): Member {
-    throw new Error('lab 23.2 is not written yet: Members.next');
+  next(key?: string): PoolMember {
+    throw new Error('lab 23.2 is not written yet: InstancePool.next');
   }
 
   /**
@@ -90,7 +90,7 @@ export class Members {
    * @throws what `run` is rejected with
    * @lab 23.3
    */
-  async ask<T>(member: Member, run: (instance: ServiceInstance) => Promise<T>): Promise<T> {
-    throw new Error('lab 23.3 is not written yet: Members.ask');
+  async call<T>(member: PoolMember, run: (instance: ServiceInstance) => Promise<T>): Promise<T> {
+    throw new Error('lab 23.3 is not written yet: InstancePool.call');
   }
 }

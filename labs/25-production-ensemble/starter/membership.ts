@@ -25,13 +25,13 @@ import { isLoopback, isWildcard } from '#runtime/network-error.js';
 /** Where a server keeps its configurations. When a call returns, a power cut can't undo it. */
 export interface ConfigurationStore {
   /** @throws {DiskError} */
-  keepProposed(configuration: QuorumVerifier): void;
+  saveProposed(configuration: QuorumVerifier): void;
   /** @throws {DiskError} */
-  keepInForce(configuration: QuorumVerifier): void;
+  saveCommitted(configuration: QuorumVerifier): void;
 }
 
-/** For `decide`: whatever the version is. */
-export const ANY_CONFIGURATION = -1n;
+/** For `validateReconfig`: whatever the version is. */
+export const ANY_CONFIG_VERSION = -1n;
 
 /** Asked for a quorum, it wants one of each configuration that counts. All else that it says is of the one in force. */
 export class Membership implements QuorumVerifier {
@@ -40,21 +40,21 @@ export class Membership implements QuorumVerifier {
   private next: QuorumVerifier | null;
   private readonly store: ConfigurationStore;
   /** Is told that another configuration is in force, and which one was before. */
-  private readonly changed: (before: QuorumVerifier) => void;
+  private readonly onChange: (previous: QuorumVerifier) => void;
 
   constructor(
-    inForce: QuorumVerifier,
+    committed: QuorumVerifier,
     proposed: QuorumVerifier | null,
     store: ConfigurationStore,
-    changed: (before: QuorumVerifier) => void = () => {},
+    onChange: (previous: QuorumVerifier) => void = () => {},
   ) {
-    this.current = inForce;
-    this.next = proposed !== null && proposed.version > inForce.version ? proposed : null;
+    this.current = committed;
+    this.next = proposed !== null && proposed.version > committed.version ? proposed : null;
     this.store = store;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
-  get inForce(): QuorumVerifier {
+  get committed(): QuorumVerifier {
     return this.current;
   }
 
@@ -63,7 +63,7 @@ export class Membership implements QuorumVerifier {
     return this.next;
   }
 
-  get newest(): QuorumVerifier {
+  get latest(): QuorumVerifier {
     return this.next ?? this.current;
   }
 
@@ -92,7 +92,7 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * A configuration is agreed to. It is kept, then it is in force, and then `changed` is told which one was before. What was
+   * A configuration is agreed to. It is kept, then it is in force, and then `onChange` is told which one was before. What was
    * proposed later than this one stays proposed. An older one than that in force comes too late and changes nothing, and
    * neither does the same.
    * @lab 25.3
@@ -105,34 +105,34 @@ export class Membership implements QuorumVerifier {
    * A client wants another configuration, and this server leads. There can be one change at a time: with a third
    * configuration two sets could decide that have no server in common. And the new one must be able to decide as soon as it is
    * proposed, or all writes would wait for servers that may never come.
-   * @param from the version that the client wants to change, or `ANY_CONFIGURATION`
-   * @param inStep the servers that log what is proposed, this one included
-   * @param make is given what is in force, and makes the new one; what it throws is the client's mistake
+   * @param expectedVersion the version that the client wants to change, or `ANY_CONFIG_VERSION`
+   * @param synced the servers that log what is proposed, this one included
+   * @param build is given what is in force, and makes the new one; what it throws is the client's mistake
    * @returns the new one, which is not proposed yet
    * @throws {KeeperException} ReconfigInProgress; BadVersion, if another version is in force; NewConfigNoQuorum. In this order,
-   *   and what `make` throws comes before the last
+   *   and what `build` throws comes before the last
    * @lab 25.4
    */
-  decide(
-    from: bigint,
-    inStep: ReadonlySet<ServerId>,
-    make: (inForce: QuorumVerifier) => QuorumVerifier,
+  validateReconfig(
+    expectedVersion: bigint,
+    synced: ReadonlySet<ServerId>,
+    build: (committed: QuorumVerifier) => QuorumVerifier,
   ): QuorumVerifier {
-    throw new Error('lab 25.4 is not written yet: Membership.decide');
+    throw new Error('lab 25.4 is not written yet: Membership.validateReconfig');
   }
 
   /**
    * Who leads once the proposed configuration is in force; while none is proposed, the present leader.
    *
    * The present one goes on if its vote has a weight in the new configuration, and the others find it there where they find it
-   * now (`isWhereItWas`). Otherwise somebody is named, to save an election: a server whose vote has a weight there, and of
+   * now (`hasSameQuorumAddresses`). Otherwise somebody is named, to save an election: a server whose vote has a weight there, and of
    * these the one that has acknowledged the latest transaction. Of several, the one with the largest id.
    * @param leader the present one
    * @param acknowledged the last transaction that each follower has on disk
    * @lab 25.5
    */
-  nextLeader(leader: ServerId, acknowledged: ReadonlyMap<ServerId, Zxid>): ServerId {
-    throw new Error('lab 25.5 is not written yet: Membership.nextLeader');
+  designatedLeader(leader: ServerId, acknowledged: ReadonlyMap<ServerId, Zxid>): ServerId {
+    throw new Error('lab 25.5 is not written yet: Membership.designatedLeader');
   }
 
   // ------------------------------------------------------------------------- the configuration in force
@@ -182,8 +182,8 @@ export class Membership implements QuorumVerifier {
  * several addresses stand makes no difference.
  * @lab 25.5
  */
-export function isWhereItWas(id: ServerId, before: QuorumVerifier, after: QuorumVerifier): boolean {
-  throw new Error('lab 25.5 is not written yet: isWhereItWas');
+export function hasSameQuorumAddresses(id: ServerId, previous: QuorumVerifier, after: QuorumVerifier): boolean {
+  throw new Error('lab 25.5 is not written yet: hasSameQuorumAddresses');
 }
 
 /**
@@ -196,12 +196,12 @@ export function isWhereItWas(id: ServerId, before: QuorumVerifier, after: Quorum
  * @throws {KeeperException} BadArguments: they have
  * @lab 25.6
  */
-export function serversAfter(
+export function applyMembershipChange(
   servers: Iterable<QuorumServer>,
   leaving: readonly ServerId[],
   joining: readonly QuorumServer[],
 ): QuorumServer[] {
-  throw new Error('lab 25.6 is not written yet: serversAfter');
+  throw new Error('lab 25.6 is not written yet: applyMembershipChange');
 }
 
 /** Where a server can be reached, but for what means another place on each machine. */

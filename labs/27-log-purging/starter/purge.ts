@@ -16,24 +16,24 @@ import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js
 export const MIN_RETAIN_COUNT = 3;
 
 /** The folders of a server, which may be writing at this moment. */
-export interface PurgedFolders {
+export interface PurgeableDirs {
   /** Those that are there now, newest first. */
   readonly snapshots: readonly SnapshotFileName[];
   /** Those that are there now, oldest first. */
   readonly logs: readonly LogFileName[];
   /** Reads the whole file, which may have gigabytes. */
-  isWhole(snapshot: SnapshotFileName): Promise<boolean>;
+  isValid(snapshot: SnapshotFileName): Promise<boolean>;
   /** Removes a file, and settles when not even a power cut can bring it back. Harmless when it is gone already. */
   remove(file: SnapshotFileName | LogFileName): Promise<void>;
 }
 
 /** What a file is, and whether it can go for that. */
-export interface Verdict {
+export interface PurgeDecision {
   readonly file: SnapshotFileName | LogFileName;
-  readonly because: Because;
+  readonly reason: PurgeReason;
 }
 
-export type Because =
+export type PurgeReason =
   /** A snapshot to start from. */
   | 'retained'
   /** A snapshot that is not whole, and newer than one of those: perhaps it is being written. */
@@ -49,8 +49,8 @@ export type Because =
  * @returns newest first; fewer when there are no more
  * @lab 27.1
  */
-export async function newestWhole(folders: PurgedFolders, count: number): Promise<SnapshotFileName[]> {
-  throw new Error('lab 27.1 is not written yet: newestWhole');
+export async function findNewestValidSnapshots(dirs: PurgeableDirs, count: number): Promise<SnapshotFileName[]> {
+  throw new Error('lab 27.1 is not written yet: findNewestValidSnapshots');
 }
 
 /**
@@ -59,11 +59,11 @@ export async function newestWhole(folders: PurgedFolders, count: number): Promis
  * @returns a verdict for each snapshot, oldest first
  * @lab 27.2
  */
-export function judgeSnapshots(
+export function classifySnapshots(
   snapshots: readonly SnapshotFileName[],
   retained: readonly SnapshotFileName[],
-): Verdict[] {
-  throw new Error('lab 27.2 is not written yet: judgeSnapshots');
+): PurgeDecision[] {
+  throw new Error('lab 27.2 is not written yet: classifySnapshots');
 }
 
 /**
@@ -74,25 +74,25 @@ export function judgeSnapshots(
  * @returns a verdict for each log, oldest first
  * @lab 27.3
  */
-export function judgeLogs(logs: readonly LogFileName[], oldestZxid: Zxid): Verdict[] {
-  throw new Error('lab 27.3 is not written yet: judgeLogs');
+export function classifyLogs(logs: readonly LogFileName[], oldestZxid: Zxid): PurgeDecision[] {
+  throw new Error('lab 27.3 is not written yet: classifyLogs');
 }
 
 /**
  * Looks at the folders as they are at this moment. Files may have come or gone since the snapshots were read: the server
  * goes on, and a member of an ensemble may even get all its data anew.
- * @param whole snapshots that were found whole, newest first
+ * @param validSnapshots snapshots that were found whole, newest first
  * @param retainCount so many of them are to stay
  * @returns a verdict for each file, in an order in which the outdated ones may be removed; none at all while there are fewer
  *   whole snapshots than are to stay
  * @lab 27.4
  */
-export function judge(
-  { snapshots, logs }: PurgedFolders,
-  whole: readonly SnapshotFileName[],
+export function planPurge(
+  { snapshots, logs }: PurgeableDirs,
+  validSnapshots: readonly SnapshotFileName[],
   retainCount: number,
-): Verdict[] {
-  throw new Error('lab 27.4 is not written yet: judge');
+): PurgeDecision[] {
+  throw new Error('lab 27.4 is not written yet: planPurge');
 }
 
 /**
@@ -104,10 +104,10 @@ export function judge(
  * @lab 27.5
  */
 export async function purge(
-  folders: PurgedFolders,
+  dirs: PurgeableDirs,
   retainCount: number,
   isStopped: () => boolean = () => false,
-): Promise<Verdict['file'][]> {
+): Promise<PurgeDecision['file'][]> {
   throw new Error('lab 27.5 is not written yet: purge');
 }
 
@@ -120,20 +120,20 @@ export interface AutopurgeSettings {
 
 /** Purges the folders of a server while it runs. */
 export class Autopurge {
-  private readonly surroundings: Pick<World, 'clock' | 'log'>;
-  private readonly folders: PurgedFolders;
+  private readonly dependencies: Pick<World, 'clock' | 'log'>;
+  private readonly dirs: PurgeableDirs;
   private readonly retainCount: number;
   private readonly intervalMs: number;
   private timer: Timer | null = null;
   private isStopped = false;
 
   constructor(
-    surroundings: Pick<World, 'clock' | 'log'>,
-    folders: PurgedFolders,
+    dependencies: Pick<World, 'clock' | 'log'>,
+    dirs: PurgeableDirs,
     { snapRetainCount = MIN_RETAIN_COUNT, purgeIntervalMs = 0 }: AutopurgeSettings,
   ) {
-    this.surroundings = surroundings;
-    this.folders = folders;
+    this.dependencies = dependencies;
+    this.dirs = dirs;
     this.retainCount = snapRetainCount;
     this.intervalMs = purgeIntervalMs;
   }

@@ -7,41 +7,42 @@
  * Whoever has promised is bound. It can't do it yet, since another may have said no; and it can't forget it, since all others may
  * have done it. Until it hears what was decided it waits, however long that takes.
  */
-import type { CommitLetter, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
-import type { Party, Surroundings } from '#28-two-and-three-phase-commit/protocol-node.js';
+import type { CommitMessage, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
+import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
 /** What it does when all have agreed. */
-export interface Work {
-  canDo(transaction: string): boolean;
-  do(transaction: string): void;
+export interface Resource {
+  canCommit(transaction: string): boolean;
+  apply(transaction: string): void;
 }
 
 /** Who has promised asks the others as often as this. */
-export const ASK_EVERY_MS = 500;
+export const DECISION_REQUEST_INTERVAL_MS = 500;
 
-export class Participant implements Party<CommitLetter> {
-  private readonly place: Surroundings<CommitLetter, ParticipantEntry>;
-  private readonly work: Work;
+export class Participant implements ProtocolNode<CommitMessage> {
+  private readonly deps: NodeDependencies<CommitMessage, ParticipantEntry>;
+  private readonly resource: Resource;
   /** What became of each transaction that it has heard of, as it is on the disk. */
   private readonly states = new Map<string, 'promised' | Decision>();
 
-  constructor(place: Surroundings<CommitLetter, ParticipantEntry>, work: Work) {
-    this.place = place;
-    this.work = work;
+  constructor(deps: NodeDependencies<CommitMessage, ParticipantEntry>, resource: Resource) {
+    this.deps = deps;
+    this.resource = resource;
   }
 
-  get doing(): string {
+  get status(): string {
     const last = [...this.states].at(-1);
     if (last === undefined) return 'has heard nothing';
     const [transaction, state] = last;
     return state === 'promised' ? `has promised ${transaction}, and waits` : `${transaction}: ${state}`;
   }
 
-  receive(from: string, letter: CommitLetter): void {
-    const { transaction } = letter;
-    if (letter.kind === 'prepare') void this.prepare(from, transaction, letter.all);
-    else if (letter.kind === 'commit' || letter.kind === 'abort') void this.decided(from, transaction, letter.kind);
-    else if (letter.kind === 'ask') void this.answer(from, transaction);
+  receive(from: string, message: CommitMessage): void {
+    const { transaction } = message;
+    if (message.kind === 'prepare') void this.onPrepare(from, transaction, message.members);
+    else if (message.kind === 'commit' || message.kind === 'abort')
+      void this.onDecision(from, transaction, message.kind);
+    else if (message.kind === 'ask') void this.onDecisionRequest(from, transaction);
   }
 
   /**
@@ -49,8 +50,8 @@ export class Participant implements Party<CommitLetter> {
    * It may be told several times, and by several others, also while it still writes: the work is done once.
    * @lab 28.1
    */
-  async decided(from: string, transaction: string, decision: Decision): Promise<void> {
-    throw new Error('lab 28.1 is not written yet: Participant.decided');
+  async onDecision(from: string, transaction: string, decision: Decision): Promise<void> {
+    throw new Error('lab 28.1 is not written yet: Participant.onDecision');
   }
 
   /** Whether it knows what was decided. */
@@ -60,24 +61,24 @@ export class Participant implements Party<CommitLetter> {
   }
 
   /**
-   * It has promised. As long as it does not know what was decided, it asks everybody else, each time when `ASK_EVERY_MS` have passed:
+   * It has promised. As long as it does not know what was decided, it asks everybody else, each time when `DECISION_REQUEST_INTERVAL_MS` have passed:
    * the coordinator may be gone, and have told one of them before.
-   * @param all everybody who has a part in it: the coordinator, and those who are asked
+   * @param members everybody who has a part in it: the coordinator, and those who are asked
    * @lab 28.2
    */
-  wait(transaction: string, all: readonly string[]): void {
-    throw new Error('lab 28.2 is not written yet: Participant.wait');
+  awaitDecision(transaction: string, members: readonly string[]): void {
+    throw new Error('lab 28.2 is not written yet: Participant.awaitDecision');
   }
 
   /**
    * Somebody asks whether it can do its part. If it can, it keeps a `promise`, and says yes as soon as that can't be lost any
-   * more. From then on it is bound: it waits for the decision (`wait`). If it can't, it keeps an `abort`, and says no. Asked again
+   * more. From then on it is bound: it waits for the decision (`awaitDecision`). If it can't, it keeps an `abort`, and says no. Asked again
    * about what it knows already, it says what it has said: no after an abort, else yes.
-   * @param all everybody who has a part in it: the coordinator, and those who are asked
+   * @param members everybody who has a part in it: the coordinator, and those who are asked
    * @lab 28.3
    */
-  async prepare(from: string, transaction: string, all: readonly string[]): Promise<void> {
-    throw new Error('lab 28.3 is not written yet: Participant.prepare');
+  async onPrepare(from: string, transaction: string, members: readonly string[]): Promise<void> {
+    throw new Error('lab 28.3 is not written yet: Participant.onPrepare');
   }
 
   /**
@@ -86,12 +87,12 @@ export class Participant implements Party<CommitLetter> {
    * nobody will: it keeps an `abort`, and then says so.
    * @lab 28.4
    */
-  async answer(from: string, transaction: string): Promise<void> {
-    throw new Error('lab 28.4 is not written yet: Participant.answer');
+  async onDecisionRequest(from: string, transaction: string): Promise<void> {
+    throw new Error('lab 28.4 is not written yet: Participant.onDecisionRequest');
   }
 
   /**
-   * It begins anew after a crash, with what it has kept (`place.kept`). What was decided counts, whatever stands behind it. What was
+   * It begins anew after a crash, with what it has kept (`deps.recoveredEntries`). What was decided counts, whatever stands behind it. What was
    * committed is done again, in its order: the work was in memory. For a promise without a decision it goes on waiting.
    * @lab 28.5
    */

@@ -3,10 +3,10 @@
  * the epoch is the leader's alone, and what it began with can't be lost.
  *
  *     learner                                        leader
- *     the latest epoch that I have promised      →   `join`     The new epoch is later than all of these.
- *     `promiseEpoch`                             ←   `admit`    This is the new epoch.
- *     my promise, and what I know                →   `promise`  Does anybody know more than I do?
- *     I have your history on my disk             →   `follow`   Then I may add to it. (Chapter 16 has sent it in between.)
+ *     the latest epoch that I have promised      →   `getEpochToPropose`     The new epoch is later than all of these.
+ *     `acceptEpoch`                             ←   `negotiateEpoch`    This is the new epoch.
+ *     my promise, and what I know                →   `waitForEpochAck`  Does anybody know more than I do?
+ *     I have your history on my disk             →   `waitForNewLeaderAck`   Then I may add to it. (Chapter 16 has sent it in between.)
  *
  * Each step of the leader is over when a quorum has taken it. The leader takes them too, and is one of the quorum like any
  * other server. Who comes later goes the same way, and waits for nobody.
@@ -23,7 +23,7 @@ import { type Epochs, epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
-  EPOCH_KNOWN,
+  EPOCH_ALREADY_ACCEPTED,
   encodeInt,
   encodePacket,
   epochZxid,
@@ -33,16 +33,16 @@ import {
 import type { Database } from '#32-storage/database.js';
 
 /** What a server knows: the epoch of the last leader whose history it has made its own, and its last transaction. */
-export interface Knowledge {
+export interface StateSummary {
   readonly epoch: bigint;
   readonly zxid: Zxid;
 }
 
 /** What both sides need of their connection. */
-type Conversation = Pick<QuorumChannel, 'next' | 'send'>;
+type HandshakeChannel = Pick<QuorumChannel, 'readPacket' | 'send'>;
 
 /** Waits until a quorum has done something. */
-export class Gathering {
+export class QuorumBarrier {
   /** Settles when a quorum has. Who comes later finds it settled. */
   readonly complete: Promise<void>;
   /** Whether it is settled. */
@@ -50,26 +50,26 @@ export class Gathering {
   private readonly verifier: QuorumVerifier;
   private readonly ids = new Set<ServerId>();
   /** Settles `complete`. */
-  private settle!: () => void;
+  private resolveComplete!: () => void;
 
   constructor(verifier: QuorumVerifier) {
     this.verifier = verifier;
     this.complete = new Promise((resolve) => {
-      this.settle = resolve;
+      this.resolveComplete = resolve;
     });
   }
 
   /**
    * A server has done it. The same one may say so again; one that has no vote does not make a quorum.
-   * @param decide is called once: when a quorum has done it, and before anybody is told. If it throws, nobody is told
+   * @param onQuorum is called once: when a quorum has done it, and before anybody is told. If it throws, nobody is told
    * @lab 29.1
    */
-  add(id: ServerId, decide: () => void = () => {}): void {
-    throw new Error('lab 29.1 is not written yet: Gathering.add');
+  add(id: ServerId, onQuorum: () => void = () => {}): void {
+    throw new Error('lab 29.1 is not written yet: QuorumBarrier.add');
   }
 }
 
-interface NewLeader extends Pick<EnsembleMember, 'epochs' | 'verifier'> {
+interface NewEpochDependencies extends Pick<EnsembleMember, 'epochs' | 'verifier'> {
   readonly database: Pick<Database, 'lastLoggedZxid'>;
 }
 
@@ -77,21 +77,21 @@ interface NewLeader extends Pick<EnsembleMember, 'epochs' | 'verifier'> {
 export class NewEpoch {
   private readonly epochs: Epochs;
   /** What the leader knows. */
-  private readonly own: Knowledge;
-  private readonly joined: Gathering;
-  private readonly promised: Gathering;
-  private readonly followed: Gathering;
+  private readonly leaderStateSummary: StateSummary;
+  private readonly learnerInfos: QuorumBarrier;
+  private readonly epochAcks: QuorumBarrier;
+  private readonly newLeaderAcks: QuorumBarrier;
   /** Of all that were promised, by the leader and by those who have come. */
-  private latestAccepted: bigint;
+  private maxAcceptedEpoch: bigint;
 
-  constructor({ epochs, database, verifier }: NewLeader) {
+  constructor({ epochs, database, verifier }: NewEpochDependencies) {
     this.epochs = epochs;
     // At once: others may come before this server joins them.
-    this.latestAccepted = epochs.accepted;
-    this.own = { epoch: epochs.current, zxid: database.lastLoggedZxid };
-    this.joined = new Gathering(verifier);
-    this.promised = new Gathering(verifier);
-    this.followed = new Gathering(verifier);
+    this.maxAcceptedEpoch = epochs.accepted;
+    this.leaderStateSummary = { epoch: epochs.current, zxid: database.lastLoggedZxid };
+    this.learnerInfos = new QuorumBarrier(verifier);
+    this.epochAcks = new QuorumBarrier(verifier);
+    this.newLeaderAcks = new QuorumBarrier(verifier);
   }
 
   /**
@@ -103,8 +103,8 @@ export class NewEpoch {
    * @throws {DiskError} (as a rejection)
    * @lab 29.2
    */
-  async join(id: ServerId, accepted: bigint): Promise<bigint> {
-    throw new Error('lab 29.2 is not written yet: NewEpoch.join');
+  async getEpochToPropose(id: ServerId, acceptedEpoch: bigint): Promise<bigint> {
+    throw new Error('lab 29.2 is not written yet: NewEpoch.getEpochToPropose');
   }
 
   /**
@@ -117,43 +117,43 @@ export class NewEpoch {
    * @throws {ChannelError | DiskError} (as a rejection) the server knows more than the leader
    * @lab 29.3
    */
-  async promise(id: ServerId, known: Knowledge | null): Promise<void> {
-    throw new Error('lab 29.3 is not written yet: NewEpoch.promise');
+  async waitForEpochAck(id: ServerId, stateSummary: StateSummary | null): Promise<void> {
+    throw new Error('lab 29.3 is not written yet: NewEpoch.waitForEpochAck');
   }
 
   /**
    * Goes the first two steps with a learner: when the new epoch is decided, tells it (LEADERINFO, with `epochZxid` of the
-   * epoch, and `PROTOCOL_VERSION` as its data); hears its promise (ACKEPOCH, read by `knowledgeOf`); and waits with it until
+   * epoch, and `PROTOCOL_VERSION` as its data); hears its promise (ACKEPOCH, read by `decodeStateSummary`); and waits with it until
    * a quorum has promised.
-   * @param accepted as in `join`
+   * @param accepted as in `getEpochToPropose`
    * @returns the new epoch, and the last transaction that the learner has
    * @throws {ChannelError | DiskError} (as a rejection) it has answered with something else, or knows more than the leader
    * @lab 29.4
    */
-  async admit(
-    channel: Conversation,
+  async negotiateEpoch(
+    channel: HandshakeChannel,
     id: ServerId,
-    accepted: bigint,
+    acceptedEpoch: bigint,
   ): Promise<{ readonly epoch: bigint; readonly lastZxid: Zxid }> {
-    throw new Error('lab 29.4 is not written yet: NewEpoch.admit');
+    throw new Error('lab 29.4 is not written yet: NewEpoch.negotiateEpoch');
   }
 
   /**
    * A server has the leader's history on its disk.
    * @returns settles when a quorum has: then it can't be lost, and the leader may add to it
    */
-  follow(id: ServerId): Promise<void> {
-    this.followed.add(id);
-    return this.followed.complete;
+  waitForNewLeaderAck(id: ServerId): Promise<void> {
+    this.newLeaderAcks.add(id);
+    return this.newLeaderAcks.complete;
   }
 }
 
-const textOf = ({ epoch, zxid }: Knowledge): string => `epoch ${epoch} and 0x${hex(zxid)}`;
+const formatStateSummary = ({ epoch, zxid }: StateSummary): string => `epoch ${epoch} and 0x${hex(zxid)}`;
 
 /** What a learner says with its promise; null when it has promised this epoch before. */
-function knowledgeOf({ zxid, data }: QuorumPacket): Knowledge | null {
-  const epoch = data !== null && data.length >= 4 ? data.readInt32BE() : EPOCH_KNOWN;
-  return epoch === EPOCH_KNOWN || zxid === -1n ? null : { epoch: BigInt(epoch), zxid };
+function decodeStateSummary({ zxid, data }: QuorumPacket): StateSummary | null {
+  const epoch = data !== null && data.length >= 4 ? data.readInt32BE() : EPOCH_ALREADY_ACCEPTED;
+  return epoch === EPOCH_ALREADY_ACCEPTED || zxid === -1n ? null : { epoch: BigInt(epoch), zxid };
 }
 
 /**
@@ -162,12 +162,12 @@ function knowledgeOf({ zxid, data }: QuorumPacket): Knowledge | null {
  *
  * An epoch that is earlier than what this server has promised already is refused. A promise has to outlive a crash, so it
  * is on the disk before it is given. With it goes what this server knows: `lastZxid` as the packet's zxid, and its current
- * epoch as the data. For an epoch that it has promised before the data are `EPOCH_KNOWN`.
+ * epoch as the data. For an epoch that it has promised before the data are `EPOCH_ALREADY_ACCEPTED`.
  * @param lastZxid the last transaction that this server has, or wants to keep
  * @returns the new epoch
  * @throws {ChannelError | DiskError} (as a rejection) the other side has said something else, or leads in an earlier epoch
  * @lab 29.5
  */
-export async function promiseEpoch(channel: Conversation, epochs: Epochs, lastZxid: Zxid): Promise<bigint> {
-  throw new Error('lab 29.5 is not written yet: promiseEpoch');
+export async function acceptEpoch(channel: HandshakeChannel, epochs: Epochs, lastZxid: Zxid): Promise<bigint> {
+  throw new Error('lab 29.5 is not written yet: acceptEpoch');
 }

@@ -12,9 +12,9 @@ export interface BugCase {
   /** What users complain of. They know nothing of the inside. */
   readonly ticket: string;
   /** Promises that other checks find broken, too, as those have them. */
-  readonly alsoBroken?: readonly string[];
+  readonly alsoViolated?: readonly string[];
   /** From the run to the place: each a little nearer. */
   readonly hints: readonly string[];
   /** What happened, why it is so, and who has had it. */
-  readonly story: string;
+  readonly explanation: string;
 }

@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Check, checks } from '../checks/checks.node.js';
-import { copyWorkspace, type Lab, makeFolder, ownWorkspace, readText, type Workspace } from '../project.node.js';
+import { copyWorkspace, ensureDir, type Lab, projectWorkspace, readText, type Workspace } from '../project.node.js';
 import { type CheckRun, CheckRunner, type RunnerOptions, type RunOptions } from '../sandbox/check-runner.node.js';
-import type { Desk, OpenCase } from './case-state.node.js';
+import type { BugContext, LoadedCase } from './case-state.node.js';
 
 /**
  * @param copy of the project, in which files come and go
@@ -14,47 +14,53 @@ import type { Desk, OpenCase } from './case-state.node.js';
  */
 export const runCase = (
   copy: Workspace,
-  open: Pick<OpenCase, 'lab' | 'answer'>,
+  loadedCase: Pick<LoadedCase, 'lab' | 'answer'>,
   text: string,
   seeds: readonly number[] | null,
   runnerOptions: RunnerOptions = {},
 ): Promise<CheckRun> =>
-  runChecks(copy, open, text, { only: [open.answer.caughtBy], seeds, isReplay: seeds !== null }, runnerOptions);
+  runChecks(
+    copy,
+    loadedCase,
+    text,
+    { only: [loadedCase.answer.caughtBy], seeds, isReplay: seeds !== null },
+    runnerOptions,
+  );
 
 /** What must hold, and which of that does not. The checks say so; none of them runs for it. */
-export async function promisesOf({
+export async function invariantsOfCase({
   lab,
   answer,
   bug,
-}: OpenCase): Promise<{ readonly all: readonly string[]; readonly broken: readonly string[] }> {
-  const texts = await checkTextsOf(lab);
-  const invariantsOf = (isWanted: (check: Check['text']) => boolean): string[] =>
-    texts.filter(isWanted).map(({ invariant }) => invariant);
+}: LoadedCase): Promise<{ readonly all: readonly string[]; readonly violated: readonly string[] }> {
+  const infos = await loadCheckInfos(lab);
+  const invariantsOf = (predicate: (check: Check['text']) => boolean): string[] =>
+    infos.filter(predicate).map(({ invariant }) => invariant);
   // That each function does what its comment says is no answer to anything.
   const general = invariantsOf(({ layer }) => layer === 'comparison');
   const all = new Set(invariantsOf(({ layer }) => layer !== 'comparison'));
   return {
     all: [...all].filter((text) => !general.includes(text)),
-    broken: [...invariantsOf(({ id }) => id === answer.caughtBy), ...(bug.alsoBroken ?? [])],
+    violated: [...invariantsOf(({ id }) => id === answer.caughtBy), ...(bug.alsoViolated ?? [])],
   };
 }
 
 /** By the folder of the lab, since a file of checks adds them only when it is loaded for the first time. */
-const knownTexts = new Map<string, readonly Check['text'][]>();
+const checkInfoCache = new Map<string, readonly Check['text'][]>();
 
-async function checkTextsOf(lab: Lab): Promise<readonly Check['text'][]> {
-  const known = knownTexts.get(lab.folder);
-  if (known !== undefined) return known;
+async function loadCheckInfos(lab: Lab): Promise<readonly Check['text'][]> {
+  const cached = checkInfoCache.get(lab.folder);
+  if (cached !== undefined) return cached;
   const before = checks.length;
-  await import(pathToFileURL(ownWorkspace.labFile(lab, 'grade.test.ts')).href);
-  const texts = checks.splice(before).map(({ text }) => text);
-  knownTexts.set(lab.folder, texts);
-  return texts;
+  await import(pathToFileURL(projectWorkspace.labFile(lab, 'grade.test.ts')).href);
+  const infos = checks.splice(before).map(({ text }) => text);
+  checkInfoCache.set(lab.folder, infos);
+  return infos;
 }
 
 async function runChecks(
   copy: Workspace,
-  { lab }: Pick<OpenCase, 'lab'>,
+  { lab }: Pick<LoadedCase, 'lab'>,
   text: string,
   options: RunOptions,
   runnerOptions: RunnerOptions,
@@ -68,41 +74,45 @@ async function runChecks(
   }
 }
 
-export interface OwnTest {
+export interface LearnerTestResult {
   /** Whether it fails, with the wrong file and with the right one. */
   readonly failsWithWrong: boolean;
   readonly failsWithRight: boolean;
   /** What it has printed with the right one. */
-  readonly printed: string;
+  readonly output: string;
 }
 
 /** @param path of a program that imports the chapter's file by its name, and fails when something is wrong */
-export async function runOwnTest({ workspace, labs }: Desk, open: OpenCase, path: string): Promise<OwnTest> {
-  const { number, lab, wrong, reference } = open;
+export async function runLearnerTest(
+  { workspace, labs }: BugContext,
+  loadedCase: LoadedCase,
+  path: string,
+): Promise<LearnerTestResult> {
+  const { number, lab, wrong, reference } = loadedCase;
   using copy = copyWorkspace(labs, workspace.root);
-  const folder = copy.path('labs', 'bugs', String(number));
-  makeFolder(folder);
-  const program = `${folder}/${basename(path)}`;
-  const runWith = (text: string): Promise<{ readonly fails: boolean; readonly printed: string }> => {
+  const dir = copy.path('labs', 'bugs', String(number));
+  ensureDir(dir);
+  const program = `${dir}/${basename(path)}`;
+  const runWith = (text: string): Promise<{ readonly fails: boolean; readonly output: string }> => {
     // Whoever imports it from beside the test gets the same one.
-    for (const place of [copy.learnerFile(lab), `${folder}/${lab.manifest.file}`]) writeFileSync(place, text);
+    for (const target of [copy.learnerFile(lab), `${dir}/${lab.manifest.file}`]) writeFileSync(target, text);
     writeFileSync(program, readText(path));
     const args = [`--conditions=${lab.condition}`, '--import', 'tsx', program];
     const child = spawn(process.execPath, args, { cwd: copy.root, stdio: ['ignore', 'pipe', 'pipe'] });
-    let printed = '';
+    let output = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk: Buffer) => {
-        printed = (printed + chunk.toString()).slice(-MOST_PRINTED);
+        output = (output + chunk.toString()).slice(-MAX_OUTPUT_CHARS);
       });
     }
     return new Promise((resolve, reject) => {
       child.once('error', reject);
-      child.once('close', (code) => resolve({ fails: code !== 0, printed }));
+      child.once('close', (code) => resolve({ fails: code !== 0, output }));
     });
   };
   const withWrong = await runWith(wrong);
   const withRight = await runWith(reference);
-  return { failsWithWrong: withWrong.fails, failsWithRight: withRight.fails, printed: withRight.printed };
+  return { failsWithWrong: withWrong.fails, failsWithRight: withRight.fails, output: withRight.output };
 }
 
-const MOST_PRINTED = 4000;
+const MAX_OUTPUT_CHARS = 4000;

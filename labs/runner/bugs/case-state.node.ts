@@ -5,30 +5,22 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Failure } from '../grading/result.js';
-import {
-  type Lab,
-  LabError,
-  labNamed,
-  makeFolder,
-  PROGRESS_FOLDER,
-  readText,
-  type Workspace,
-} from '../project.node.js';
-import type { Paint } from '../report/theme.js';
-import { type WrongAnswer, wrongAnswers } from '../verify/known-answers.node.js';
-import { shownPath } from '../workspace/learner-file.node.js';
+import { ensureDir, findLab, type Lab, LabError, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
+import type { Theme } from '../report/theme.js';
+import { readWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
+import { displayPath } from '../workspace/learner-file.node.js';
 import type { BugCase } from './bug-case.js';
 import { CASES } from './cases.js';
-import { withoutIdleImports, withoutLabTags } from './wrong-lines.js';
+import { withoutLabTags, withoutUnusedImports } from './wrong-lines.js';
 
-export interface Desk {
+export interface BugContext {
   readonly workspace: Workspace;
   readonly labs: readonly Lab[];
-  readonly paint: Paint;
+  readonly theme: Theme;
 }
 
 /** A case with all that belongs to it. */
-export interface OpenCase {
+export interface LoadedCase {
   readonly number: number;
   readonly bug: BugCase;
   readonly lab: Lab;
@@ -39,7 +31,7 @@ export interface OpenCase {
 }
 
 /** What a learner has found out. */
-export interface Findings {
+export interface CaseProgress {
   /** With which it shows; `test` when a test of the learner's own shows it. */
   readonly shownBy: number | 'test' | null;
   /** What that run found. */
@@ -52,7 +44,7 @@ export interface Findings {
   readonly hints: number;
 }
 
-const NOTHING: Findings = {
+const INITIAL_PROGRESS: CaseProgress = {
   shownBy: null,
   seen: null,
   hasPromise: false,
@@ -63,54 +55,61 @@ const NOTHING: Findings = {
 };
 
 /** @throws {LabError} there is no such case */
-export function openCase({ workspace, labs }: Pick<Desk, 'workspace' | 'labs'>, number: number): OpenCase {
+export function loadCase({ workspace, labs }: Pick<BugContext, 'workspace' | 'labs'>, number: number): LoadedCase {
   const bug = CASES[number - 1];
   if (bug === undefined) throw new LabError(`There is no case ${number}. There are 1 to ${CASES.length}: npm run bug`);
-  const lab = labNamed(labs, bug.lab);
-  const answer = wrongAnswers(workspace, lab).find(({ name }) => name === bug.answer);
+  const lab = findLab(labs, bug.lab);
+  const answer = readWrongAnswers(workspace, lab).find(({ name }) => name === bug.answer);
   if (answer === undefined) throw new LabError(`Case ${number}: solutions/${lab.folder}/wrong has no "${bug.answer}"`);
   const reference = withoutLabTags(readText(workspace.referenceFile(lab)));
-  return { number, bug, lab, answer, wrong: withoutIdleImports(withoutLabTags(answer.text)), reference };
+  return { number, bug, lab, answer, wrong: withoutUnusedImports(withoutLabTags(answer.text)), reference };
 }
 
-export const learnersPath = ({ workspace }: Pick<Desk, 'workspace'>, { number, lab }: OpenCase): string =>
+export const caseFilePath = ({ workspace }: Pick<BugContext, 'workspace'>, { number, lab }: LoadedCase): string =>
   workspace.path('labs', 'bugs', String(number), lab.manifest.file);
 
 /** As people write it. */
-export const learnersName = (desk: Pick<Desk, 'workspace'>, open: OpenCase): string =>
-  shownPath(desk.workspace, learnersPath(desk, open));
+export const caseFileDisplayPath = (context: Pick<BugContext, 'workspace'>, loadedCase: LoadedCase): string =>
+  displayPath(context.workspace, caseFilePath(context, loadedCase));
 
 /** Puts the wrong file in its place, unless there is one already. */
-export function putFile(desk: Pick<Desk, 'workspace'>, open: OpenCase): void {
-  const path = learnersPath(desk, open);
+export function ensureCaseFile(context: Pick<BugContext, 'workspace'>, loadedCase: LoadedCase): void {
+  const path = caseFilePath(context, loadedCase);
   if (existsSync(path)) return;
-  makeFolder(dirname(path));
-  writeFileSync(path, open.wrong);
-  writeFileSync(desk.workspace.path('labs', 'bugs', 'tsconfig.json'), EDITOR_CONFIG);
+  ensureDir(dirname(path));
+  writeFileSync(path, loadedCase.wrong);
+  writeFileSync(context.workspace.path('labs', 'bugs', 'tsconfig.json'), EDITOR_CONFIG);
 }
 
 /** So that an editor knows by which rules the files are written. */
 const EDITOR_CONFIG = `${JSON.stringify({ extends: '../tsconfig.json', include: ['**/*.ts'] }, null, 2)}\n`;
 
 /** Begins anew. */
-export function clear(desk: Pick<Desk, 'workspace'>, open: OpenCase): void {
-  rmSync(learnersPath(desk, open), { force: true });
-  rmSync(findingsPath(desk, open.number), { force: true });
+export function resetCase(context: Pick<BugContext, 'workspace'>, loadedCase: LoadedCase): void {
+  rmSync(caseFilePath(context, loadedCase), { force: true });
+  rmSync(caseProgressPath(context, loadedCase.number), { force: true });
 }
 
-export function readFindings(desk: Pick<Desk, 'workspace'>, number: number): Findings {
+export function readCaseProgress(context: Pick<BugContext, 'workspace'>, number: number): CaseProgress {
   try {
-    return { ...NOTHING, ...(JSON.parse(readText(findingsPath(desk, number))) as Partial<Findings>) };
+    return {
+      ...INITIAL_PROGRESS,
+      ...(JSON.parse(readText(caseProgressPath(context, number))) as Partial<CaseProgress>),
+    };
   } catch {
-    return NOTHING;
+    return INITIAL_PROGRESS;
   }
 }
 
-export function note(desk: Pick<Desk, 'workspace'>, number: number, found: Partial<Findings>): void {
-  const path = findingsPath(desk, number);
-  makeFolder(dirname(path));
-  writeFileSync(path, `${JSON.stringify({ ...readFindings(desk, number), ...found }, null, 2)}\n`);
+export function saveCaseProgress(
+  context: Pick<BugContext, 'workspace'>,
+  number: number,
+  update: Partial<CaseProgress>,
+): void {
+  const path = caseProgressPath(context, number);
+  ensureDir(dirname(path));
+  writeFileSync(path, `${JSON.stringify({ ...readCaseProgress(context, number), ...update }, null, 2)}\n`);
 }
 
-const findingsPath = ({ workspace }: Pick<Desk, 'workspace'>, number: number): string =>
-  workspace.path('labs', PROGRESS_FOLDER, 'bugs', `${number}.json`);
+const caseProgressPath = ({ workspace }: Pick<BugContext, 'workspace'>, number: number): string =>
+  workspace.path('labs', PROGRESS_DIR, 'bugs', `${number}.json`);

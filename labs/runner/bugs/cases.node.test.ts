@@ -3,20 +3,20 @@
  * `npm run bugs:verify`, and case 1 is played whole in the test beside this one.
  */
 import { expect, test } from 'vitest';
-import { allLabs, ownWorkspace, readText } from '../project.node.js';
-import { openCase } from './case-state.node.js';
+import { loadLabs, projectWorkspace, readText } from '../project.node.js';
+import { loadCase } from './case-state.node.js';
 import { CASES } from './cases.js';
-import { changedLines, judgeLine } from './wrong-lines.js';
+import { changedLines, gradeLineGuess } from './wrong-lines.js';
 
-const labs = await allLabs();
-const cases = CASES.map((_, index) => openCase({ workspace: ownWorkspace, labs }, index + 1));
+const labs = await loadLabs();
+const cases = CASES.map((_, index) => loadCase({ workspace: projectWorkspace, labs }, index + 1));
 
 test.each(cases)('case $number, $bug.title: the place is found, and no other', ({ wrong, reference }) => {
   const code = wrong.split('\n');
   const places = changedLines(reference, wrong).filter(([first]) => !code[first - 1]?.startsWith('import '));
   expect(places).not.toEqual([]);
-  for (const [first] of places) expect(judgeLine(reference, wrong, first)).toEqual({ kind: 'right' });
-  expect(judgeLine(reference, wrong, 1)).toEqual({ kind: 'elsewhere', name: null });
+  for (const [first] of places) expect(gradeLineGuess(reference, wrong, first)).toEqual({ kind: 'right' });
+  expect(gradeLineGuess(reference, wrong, 1)).toEqual({ kind: 'elsewhere', name: null });
 });
 
 test.each(cases)('case $number, $bug.title: the file does not betray itself', ({ wrong, reference }) => {
@@ -29,8 +29,8 @@ test.each(cases)('case $number, $bug.title: the file does not betray itself', ({
 
 test.each(cases)('case $number, $bug.title: simulated runs show it, and its lab has the promises', (open) => {
   expect(open.answer.caughtBy).toMatch(/^s\d+$/);
-  const checks = readText(ownWorkspace.labFile(open.lab, 'grade.test.ts'));
-  for (const promise of open.bug.alsoBroken ?? []) expect(checks).toContain(promise);
+  const checks = readText(projectWorkspace.labFile(open.lab, 'grade.test.ts'));
+  for (const promise of open.bug.alsoViolated ?? []) expect(checks).toContain(promise);
 });
 
 /** What is imported or declared and never used: an editor shows it in grey. */

@@ -14,7 +14,7 @@ export const CASES: readonly BugCase[] = [
       'The file keeps for each session the time at which it ends. Find what changes that time when a client is heard.',
       'A new time may be earlier than the old one.',
     ],
-    story:
+    explanation:
       'Apache ZooKeeper did it this way up to version 3.4: a time that was not later than the one before was taken for no news. ' +
       'As long as each client keeps its time-out that is true, which is why nobody noticed for years.',
   },
@@ -30,7 +30,7 @@ export const CASES: readonly BugCase[] = [
       'The file decides whether a set of servers is a quorum. How many of four are one?',
       'Two quorums must always have a server in common. Two halves have none.',
     ],
-    story:
+    explanation:
       'One character, and two ensembles. It needs an even number of servers, cut right through the middle, so tests with three servers never ' +
       'see it. It is also why ensembles have three, five or seven: four bear the loss of one server, as three do.',
   },
@@ -41,7 +41,7 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Our screen follows /payout and everything below it. Now and then it shows something that has happened to /payout-archive. ' +
       'That belongs to another team, and nobody here has ever asked for it.',
-    alsoBroken: [
+    alsoViolated: [
       'A change wakes the watches that are about it, and no others.',
       'Both tables say the same, and nothing is left where nobody watches.',
     ],
@@ -50,7 +50,7 @@ export const CASES: readonly BugCase[] = [
       'It has a watch for a node and all that is below it. Where does the file decide what is below a node?',
       'A path is a list of names, not of letters.',
     ],
-    story:
+    explanation:
       'Whoever compares paths as texts has to compare up to a slash. The same mistake lets a web server hand out /private-old to whoever may read ' +
       '/private, and a script that cleans up /tmp/job-1 take /tmp/job-10 along.',
   },
@@ -66,7 +66,7 @@ export const CASES: readonly BugCase[] = [
       'When an answer is lost, the server may have done what it was asked. What does the file do next?',
       'Whoever creates a node again has to look first whether it is there already, and so it has to know it by its name.',
     ],
-    story:
+    explanation:
       'The second node waits for the first, and of the first nobody knows. A session that is well keeps both. So the name has to hold something by which ' +
       'its owner knows it again: Curator calls that protection, and kazoo does the same. Whatever is created with a number is in danger of it.',
   },
@@ -77,13 +77,13 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Since noon w3 may not write into its own node any more. Nobody has changed the permissions: we have looked, they are as they always were. ' +
       'On another node the same happened, right after we had looked.',
-    alsoBroken: ['An entry names somebody who can exist; auth names whoever asks, by what he has proved.'],
+    alsoViolated: ['An entry names somebody who can exist; auth names whoever asks, by what he has proved.'],
     hints: [
       'Take the node that is named at the end. Who has asked for what about it, since it last did what it should? One of them only wanted to see something.',
       'Who may not change a list is shown it without the hashes in it. Of whom is that list?',
       'What is hidden for the answer has to be hidden in a copy.',
     ],
-    story:
+    explanation:
       'A read that writes. The list is one object, and the server, the cache and the answer all point to it. Such bugs are found late, since to look at ' +
       'what is wrong is what makes it wrong.',
   },
@@ -94,13 +94,13 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Old files are purged each night. Last night the machine went down in the middle of that. We have restored a snapshot that was still ' +
       'there, and the server started without complaint, with a gap of two hours.',
-    alsoBroken: ['Whoever starts can rely on the snapshots that stay.'],
+    alsoViolated: ['Whoever starts can rely on the snapshots that stay.'],
     hints: [
       'A snapshot is of use together with the logs that come after it. Which files are there at the end of the run, and which one is missing?',
       'All files that are deleted may be deleted. What is there when only some of them are?',
       'Which of the outdated files may go first, so that each snapshot that is left has all logs after it?',
     ],
-    story:
+    explanation:
       'Nothing wrong is deleted, and after a whole purge nobody can tell a difference. Only the order is wrong, and only an interruption shows ' +
       'it. Whoever deletes things that need each other begins with those that nothing else needs.',
   },
@@ -111,7 +111,7 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Each payout has a number, made by the workers from their clock and from the number of the worker. Today two payouts had the same one. ' +
       'They were made by different workers, one of which had just been started. Its clock had been wrong, they say.',
-    alsoBroken: [
+    alsoViolated: [
       'What is between the old number in the node and the new one is reserved for the one who has moved it, and for nobody else.',
     ],
     hints: [
@@ -119,7 +119,7 @@ export const CASES: readonly BugCase[] = [
       'The node says up to which time everything is used. Compare what was read from it with what was written into it.',
       'A number that is reserved must be above the clock and above the node, whichever is later.',
     ],
-    story:
+    explanation:
       'Clocks go back: after a leap second, after a visit of NTP, on a machine whose battery is empty. Who makes ids from the time alone is right ' +
       'nearly always. So the last time that was used is written down where the next one finds it.',
   },
@@ -130,13 +130,13 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'When there is much to do, connections break, on this side and on that. The logs say: "Unreasonable length of a frame: -606348325 bytes". ' +
       'It is always this number. We have recorded the network: nobody sends it.',
-    alsoBroken: ['What was not read yet is read next, even if its memory has been used for something else.'],
+    alsoViolated: ['What was not read yet is read next, even if its memory has been used for something else.'],
     hints: [
       'Write -606348325 as four bytes. That is no length, and no text either.',
       'The network uses the memory of a chunk again as soon as the chunk was handed over. Here it is filled with 0xdb at once, so that this shows.',
       'What becomes of half a frame at the end of a chunk? Where does it lie while it waits for the rest?',
     ],
-    story:
+    explanation:
       'On a quiet day each frame comes whole, and nothing has to wait. A view of memory looks like the bytes themselves, until somebody else ' +
       'writes there. The simulated network overwrites each chunk on purpose, since a real one does it only now and then.',
   },
@@ -152,7 +152,7 @@ export const CASES: readonly BugCase[] = [
       'After a connection was lost, the client sets its watches again. What does the file do when that was not answered yet, and the connection breaks once more?',
       'What was sent on a connection that is gone has to be sent again.',
     ],
-    story:
+    explanation:
       'Reconnecting is tested by breaking a connection. Hardly anybody breaks it a second time, a few milliseconds later, while the first ' +
       'repair is under way. A flag that says "this is being done" needs somebody who takes it back when it was not.',
   },
@@ -168,7 +168,7 @@ export const CASES: readonly BugCase[] = [
       'Those who follow notice only after a while that their leader is gone. Until then they say in good faith that they follow it.',
       'There are two places in which a leader is believed. Compare what each of them asks for.',
     ],
-    story:
+    explanation:
       'A quorum can be right about what it has decided, and wrong about what is true now. Apache ZooKeeper asks for a word of the leader itself, in ' +
       'checkLeader, and says in a comment there that servers would otherwise elect a dead one again and again.',
   },
@@ -179,13 +179,13 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'The same requests, in the same order, with different answers: a program that waits for each answer is told one thing, and one that sends ' +
       'them all at once is told another. It shows only where nodes are deleted and made anew.',
-    alsoBroken: ['A record does its work until its transaction is in the tree, and no longer.'],
+    alsoViolated: ['A record does its work until its transaction is in the tree, and no longer.'],
     hints: [
       'What was decided and is not in the tree yet stands in records, and the next decision goes by them. In a hurry there are many. When are they let go?',
       'Of one node there may be several records. Only the newest is looked up by the path. How does the file find out that this one is still needed?',
       'Which version has a node that was deleted and created again?',
     ],
-    story:
+    explanation:
       'A version counts the changes of one node, and a new node begins at 0. So the higher version is not the newer one. The zxid would have told, or ' +
       'simply whether it is the same record.',
   },
@@ -196,13 +196,13 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'The power failed twice that night, once just as the servers were coming back. In the morning payouts were missing that had been confirmed ' +
       'to our customers. They are missing on all three servers, and there is no error in any log.',
-    alsoBroken: ['All servers have the same transactions in the same order.'],
+    alsoViolated: ['All servers have the same transactions in the same order.'],
     hints: [
       'The run ends when the power of one server fails. What is on its disk then, and what does the server say of itself?',
       'Two things are written when a server joins a new leader: the history of that leader, and the number of its epoch. Who wins the next election goes by both.',
       'What may be on the disk alone if the power fails between the two?',
     ],
-    story:
+    explanation:
       'This is ZOOKEEPER-4643. A server with the new epoch and without its history wins the election against those that have the history, and makes ' +
       'them forget it. It was found by model checking, not by a user: whoever loses data this way finds nothing in the logs. To see a whole ' +
       'ensemble lose a transaction by it: npm run sim -- --defect ZOOKEEPER-4643',

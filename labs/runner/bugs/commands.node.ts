@@ -4,36 +4,44 @@ import { resolve } from 'node:path';
 import { grade } from '../grading/grade.node.js';
 import { type Failure, firstFailure, type Trace } from '../grading/result.js';
 import { copyWorkspace, LabError, readText } from '../project.node.js';
-import { chosenPlaces } from '../report/diagram-selection.js';
-import { report } from '../report/report.js';
-import { sequenceDiagram } from '../report/sequence-diagram.js';
-import { type Paint, wrap } from '../report/theme.js';
-import { promisesOf, runCase, runOwnTest } from './case-runs.node.js';
+import { selectEntries } from '../report/diagram-selection.js';
+import { formatReport } from '../report/report.js';
+import { formatSequenceDiagram } from '../report/sequence-diagram.js';
+import { type Theme, wrap } from '../report/theme.js';
+import { invariantsOfCase, runCase, runLearnerTest } from './case-runs.node.js';
 import {
-  clear,
-  type Desk,
-  type Findings,
-  learnersName,
-  learnersPath,
-  note,
-  type OpenCase,
-  putFile,
-  readFindings,
+  type BugContext,
+  type CaseProgress,
+  caseFileDisplayPath,
+  caseFilePath,
+  ensureCaseFile,
+  type LoadedCase,
+  readCaseProgress,
+  resetCase,
+  saveCaseProgress,
 } from './case-state.node.js';
 import { CASES } from './cases.js';
-import { labelled, linesOf, prose, stepsOf, storyOf, whatNext, whatWasFound } from './format.node.js';
-import { judgeLine, lineBefore } from './wrong-lines.js';
+import {
+  formatExplanation,
+  formatFailure,
+  formatLabeled,
+  formatNextSteps,
+  formatParagraphs,
+  joinLines,
+  stepsOf,
+} from './format.node.js';
+import { gradeLineGuess, originalLine } from './wrong-lines.js';
 
-export function list(desk: Desk): string {
-  const { bold, dim, good, signs } = desk.paint;
-  const states = CASES.map((_, index) => stateOf(readFindings(desk, index + 1)));
+export function listCases(context: BugContext): string {
+  const { bold, dim, good, symbols } = context.theme;
+  const states = CASES.map((_, index) => stateOf(readCaseProgress(context, index + 1)));
   const rows = CASES.map(({ title }, index) => {
-    const { isOver, text } = states[index] as ReturnType<typeof stateOf>;
-    const sign = isOver ? good(signs.passed) : dim(signs.open);
-    return `  ${sign} ${String(index + 1).padStart(2)}  ${title.padEnd(40)} ${text}`;
+    const { isFinished, text } = states[index] as ReturnType<typeof stateOf>;
+    const symbol = isFinished ? good(symbols.passed) : dim(symbols.open);
+    return `  ${symbol} ${String(index + 1).padStart(2)}  ${title.padEnd(40)} ${text}`;
   });
-  const next = states.findIndex(({ isOver }) => !isOver) + 1;
-  return linesOf(
+  const next = states.findIndex(({ isFinished }) => !isFinished) + 1;
+  return joinLines(
     bold('Find the bug'),
     '',
     ...rows,
@@ -43,152 +51,170 @@ export function list(desk: Desk): string {
   );
 }
 
-function stateOf(found: Findings): { readonly isOver: boolean; readonly text: string } {
-  const steps = stepsOf(found).filter(({ isDone }) => isDone).length;
-  if (found.isMended) return { isOver: true, text: 'mended' };
-  if (steps === 3) return { isOver: true, text: 'found' };
-  if (found.hasGivenUp) return { isOver: true, text: 'told' };
-  return { isOver: false, text: steps === 0 ? '' : `${steps} of 3` };
+function stateOf(progress: CaseProgress): { readonly isFinished: boolean; readonly text: string } {
+  const steps = stepsOf(progress).filter(({ isDone }) => isDone).length;
+  if (progress.isMended) return { isFinished: true, text: 'mended' };
+  if (steps === 3) return { isFinished: true, text: 'found' };
+  if (progress.hasGivenUp) return { isFinished: true, text: 'told' };
+  return { isFinished: false, text: steps === 0 ? '' : `${steps} of 3` };
 }
 
 /** The ticket, and how far the learner is; the first time it puts the file there. */
-export function show(desk: Desk, open: OpenCase): string {
-  putFile(desk, open);
-  const { number, bug, lab } = open;
-  const { bold, name } = desk.paint;
-  const about = `It is the file of chapter ${Number(lab.number)}, ${lab.manifest.title}, wrong in one place. The other files are right.`;
-  return linesOf(
+export function showCase(context: BugContext, loadedCase: LoadedCase): string {
+  ensureCaseFile(context, loadedCase);
+  const { number, bug, lab } = loadedCase;
+  const { bold, name } = context.theme;
+  const description = `It is the file of chapter ${Number(lab.number)}, ${lab.manifest.title}, wrong in one place. The other files are right.`;
+  return joinLines(
     bold(`Case ${number}  ${bug.title}`),
     '',
-    ...prose(desk.paint, bug.ticket),
+    ...formatParagraphs(context.theme, bug.ticket),
     '',
-    `  ${name(learnersName(desk, open))}`,
-    ...prose(desk.paint, about),
+    `  ${name(caseFileDisplayPath(context, loadedCase))}`,
+    ...formatParagraphs(context.theme, description),
     '',
-    ...whatNext(desk, open),
+    ...formatNextSteps(context, loadedCase),
   );
 }
 
 /** @param seed of one run, which is shown whole; null for some runs, up to one that shows it */
-export async function run(desk: Desk, open: OpenCase, seed: number | null): Promise<string> {
-  putFile(desk, open);
-  const { number, answer } = open;
-  const { paint } = desk;
-  const text = readText(learnersPath(desk, open));
-  using copy = copyWorkspace(desk.labs, desk.workspace.root);
-  const { checks, loadFailure } = await runCase(copy, open, text, seed === null ? null : [seed]);
+export async function runSimulation(context: BugContext, loadedCase: LoadedCase, seed: number | null): Promise<string> {
+  ensureCaseFile(context, loadedCase);
+  const { number, answer } = loadedCase;
+  const { theme } = context;
+  const text = readText(caseFilePath(context, loadedCase));
+  using copy = copyWorkspace(context.labs, context.workspace.root);
+  const { checks, loadFailure } = await runCase(copy, loadedCase, text, seed === null ? null : [seed]);
   if (loadFailure !== null) {
-    const at = loadFailure.place === null ? '' : `:${loadFailure.place.line}`;
-    throw new LabError(`${learnersName(desk, open)}${at} can't be loaded: ${loadFailure.summary}`);
+    const lineSuffix = loadFailure.place === null ? '' : `:${loadFailure.place.line}`;
+    throw new LabError(
+      `${caseFileDisplayPath(context, loadedCase)}${lineSuffix} can't be loaded: ${loadFailure.summary}`,
+    );
   }
   const check = checks.find(({ id }) => id === answer.caughtBy);
   const failure = check?.failure ?? null;
-  if (failure === null) return nothingFound(desk, open, seed, check?.trace);
-  const shown = [
-    paint.bold(`The run with seed ${failure.seed}`),
+  if (failure === null) return formatNoFailure(context, loadedCase, seed, check?.trace);
+  const lines = [
+    theme.bold(`The run with seed ${failure.seed}`),
     '',
-    ...picture(failure, seed === null ? [failure.subject, failure.expected, failure.got].join(' ') : null, paint),
+    ...formatDiagram(failure, seed === null ? [failure.subject, failure.expected, failure.got].join(' ') : null, theme),
     '',
-    ...whatWasFound(paint, failure),
-    ...(failure.printed === '' ? [] : ['', ...labelled(paint, 'Printed', failure.printed.trimEnd())]),
+    ...formatFailure(theme, failure),
+    ...(failure.printed === '' ? [] : ['', ...formatLabeled(theme, 'Printed', failure.printed.trimEnd())]),
     '',
     ...(seed === null ? [`All that happened in it:  npm run bug ${number} run ${failure.seed}`, ''] : []),
   ];
-  if (readFindings(desk, number).shownBy !== null) return linesOf(...shown.slice(0, -1));
+  if (readCaseProgress(context, number).shownBy !== null) return joinLines(...lines.slice(0, -1));
   // A file that was changed may fail for a reason of its own.
-  const before = text === open.wrong ? null : await runCase(copy, open, open.wrong, [failure.seed as number]);
-  const isOwn = before?.checks.every(({ failure }) => failure === null) === true;
-  if (isOwn) {
-    return linesOf(
-      ...shown,
-      paint.warn('That comes from what you have changed: as the file was, this run has no fault.'),
+  const baseline =
+    text === loadedCase.wrong ? null : await runCase(copy, loadedCase, loadedCase.wrong, [failure.seed as number]);
+  const isCausedByEdit = baseline?.checks.every(({ failure }) => failure === null) === true;
+  if (isCausedByEdit) {
+    return joinLines(
+      ...lines,
+      theme.warn('That comes from what you have changed: as the file was, this run has no fault.'),
     );
   }
   const { subject, expected, got, summary } = failure;
-  note(desk, number, { shownBy: failure.seed, seen: { subject, expected, got, summary } });
-  return linesOf(...shown, paint.good('This run shows it.'), ...whatNext(desk, open));
+  saveCaseProgress(context, number, { shownBy: failure.seed, seen: { subject, expected, got, summary } });
+  return joinLines(...lines, theme.good('This run shows it.'), ...formatNextSteps(context, loadedCase));
 }
 
-function nothingFound(desk: Desk, { number }: OpenCase, seed: number | null, trace: Trace | undefined): string {
-  const { paint } = desk;
+function formatNoFailure(
+  context: BugContext,
+  { number }: LoadedCase,
+  seed: number | null,
+  trace: Trace | undefined,
+): string {
+  const { theme } = context;
   if (seed === null) {
-    return linesOf(
-      paint.good('None of the runs has a fault any more.'),
+    return joinLines(
+      theme.good('None of the runs has a fault any more.'),
       `Let all checks look at the file:  npm run bug ${number} mend`,
     );
   }
-  return linesOf(
-    ...(trace === undefined ? [] : [...picture(trace, null, paint), '']),
+  return joinLines(
+    ...(trace === undefined ? [] : [...formatDiagram(trace, null, theme), '']),
     `The run with seed ${seed} has no fault. To be shown one that has:  npm run bug ${number} run`,
   );
 }
 
 /** @param choice the number of a promise; null to be told which there are */
-export async function promise(desk: Desk, open: OpenCase, choice: number | null): Promise<string> {
-  const { number } = open;
-  const { paint } = desk;
-  const { all, broken } = await promisesOf(open);
+export async function guessInvariant(
+  context: BugContext,
+  loadedCase: LoadedCase,
+  choice: number | null,
+): Promise<string> {
+  const { number } = loadedCase;
+  const { theme } = context;
+  const { all, violated } = await invariantsOfCase(loadedCase);
   const chosen = choice === null ? undefined : all[choice - 1];
   if (choice !== null && chosen === undefined) throw new LabError(`There are the promises 1 to ${all.length}.`);
   if (chosen === undefined) {
     const rows = all.flatMap((text, index) =>
-      wrap(text, paint.terminal.width - 6).map(
+      wrap(text, theme.terminal.width - 6).map(
         (part, row) => `${row === 0 ? String(index + 1).padStart(3) : '   '}  ${part}`,
       ),
     );
-    return linesOf(
-      paint.bold('Which of these is broken?'),
+    return joinLines(
+      theme.bold('Which of these is broken?'),
       '',
       ...rows,
       '',
       `Your answer:  npm run bug ${number} promise N`,
     );
   }
-  if (broken.includes(chosen)) {
-    note(desk, number, { hasPromise: true });
-    return linesOf(paint.good('Right.'), ...prose(paint, chosen), '', ...whatNext(desk, open));
+  if (violated.includes(chosen)) {
+    saveCaseProgress(context, number, { hasPromise: true });
+    return joinLines(
+      theme.good('Right.'),
+      ...formatParagraphs(theme, chosen),
+      '',
+      ...formatNextSteps(context, loadedCase),
+    );
   }
-  const { seen } = readFindings(desk, number);
+  const { seen } = readCaseProgress(context, number);
   const help =
     seen === null
       ? [`First see what goes wrong:  npm run bug ${number} run`]
-      : ['This is what the run found. Which promise says that it must not be?', '', ...whatWasFound(paint, seen)];
-  return linesOf(paint.bad('No, this one is kept:'), ...prose(paint, chosen), '', ...help);
+      : ['This is what the run found. Which promise says that it must not be?', '', ...formatFailure(theme, seen)];
+  return joinLines(theme.bad('No, this one is kept:'), ...formatParagraphs(theme, chosen), '', ...help);
 }
 
 /** @param at a line of the learner's file as it is now */
-export function line(desk: Desk, open: OpenCase, at: number): string {
-  putFile(desk, open);
-  const { number, reference, wrong } = open;
-  const { bad, dim, good, warn } = desk.paint;
-  const own = readText(learnersPath(desk, open));
-  const rows = own.trimEnd().split('\n');
-  const text = rows[at - 1];
-  if (text === undefined) throw new LabError(`${learnersName(desk, open)} has the lines 1 to ${rows.length}.`);
-  const cited = dim(`  ${at} | ${text}`);
-  const verdict = judgeLine(reference, wrong, lineBefore(wrong, own, at));
-  const where = verdict.kind === 'right' || verdict.name === null ? 'what stands here' : `all of ${verdict.name}`;
+export function guessLine(context: BugContext, loadedCase: LoadedCase, lineNumber: number): string {
+  ensureCaseFile(context, loadedCase);
+  const { number, reference, wrong } = loadedCase;
+  const { bad, dim, good, warn } = context.theme;
+  const learnerSource = readText(caseFilePath(context, loadedCase));
+  const rows = learnerSource.trimEnd().split('\n');
+  const text = rows[lineNumber - 1];
+  if (text === undefined)
+    throw new LabError(`${caseFileDisplayPath(context, loadedCase)} has the lines 1 to ${rows.length}.`);
+  const quotedLine = dim(`  ${lineNumber} | ${text}`);
+  const verdict = gradeLineGuess(reference, wrong, originalLine(wrong, learnerSource, lineNumber));
+  const scope = verdict.kind === 'right' || verdict.name === null ? 'what stands here' : `all of ${verdict.name}`;
   switch (verdict.kind) {
     case 'right':
-      note(desk, number, { hasLine: true });
-      return linesOf(
-        cited,
+      saveCaseProgress(context, number, { hasLine: true });
+      return joinLines(
+        quotedLine,
         '',
         good('Right: it is here, or two lines from here at most.'),
         '',
-        ...whatNext(desk, open),
+        ...formatNextSteps(context, loadedCase),
       );
     case 'same function':
-      return linesOf(
-        cited,
+      return joinLines(
+        quotedLine,
         '',
-        warn(`Nearly: it is in ${verdict.name ?? 'this function'}, further ${verdict.isFurtherDown ? 'down' : 'up'}.`),
+        warn(`Nearly: it is in ${verdict.name ?? 'this function'}, further ${verdict.isBelow ? 'down' : 'up'}.`),
       );
     case 'elsewhere':
-      return linesOf(
-        cited,
+      return joinLines(
+        quotedLine,
         '',
-        bad(`No: ${where} is right.`),
+        bad(`No: ${scope} is right.`),
         '',
         `To see more:  put console.log into the file, and play  npm run bug ${number} run`,
         `A hint:       npm run bug ${number} hint`,
@@ -197,95 +223,108 @@ export function line(desk: Desk, open: OpenCase, at: number): string {
 }
 
 /** Grades the learner's file as the lab would. */
-export async function mend(desk: Desk, open: OpenCase): Promise<string> {
-  putFile(desk, open);
-  const { number, lab, wrong } = open;
-  const text = readText(learnersPath(desk, open));
-  if (text === wrong) throw new LabError(`${learnersName(desk, open)} is as it was. Mend it, save it, and ask again.`);
-  using copy = copyWorkspace(desk.labs, desk.workspace.root);
+export async function checkFix(context: BugContext, loadedCase: LoadedCase): Promise<string> {
+  ensureCaseFile(context, loadedCase);
+  const { number, lab, wrong } = loadedCase;
+  const text = readText(caseFilePath(context, loadedCase));
+  if (text === wrong)
+    throw new LabError(`${caseFileDisplayPath(context, loadedCase)} is as it was. Mend it, save it, and ask again.`);
+  using copy = copyWorkspace(context.labs, context.workspace.root);
   writeFileSync(copy.learnerFile(lab), text);
   const result = await grade(copy, lab, { withBenchmark: false });
   if (result.state === 'passed') {
-    note(desk, number, { isMended: true });
-    return linesOf(desk.paint.good('Mended: all checks of the lab pass.'), '', ...storyOf(desk, open));
+    saveCaseProgress(context, number, { isMended: true });
+    return joinLines(
+      context.theme.good('Mended: all checks of the lab pass.'),
+      '',
+      ...formatExplanation(context, loadedCase),
+    );
   }
-  const context = {
+  const reportContext = {
     title: lab.manifest.title,
     number: String(Number(lab.number)),
-    path: learnersName(desk, open),
+    path: caseFileDisplayPath(context, loadedCase),
     source: text,
     otherLabs: [],
     gapTitles: new Map(lab.manifest.gaps.map(({ id, title }) => [id, title])),
     hints: { shown: 0, total: 0 },
     isDemonstration: true,
   };
-  const what = firstFailure(result) === null ? '' : ' What the checks of the lab say to it:';
-  return `${linesOf(desk.paint.bad(`Not mended yet.${what}`))}${report(result, context, desk.paint)}`;
+  const suffix = firstFailure(result) === null ? '' : ' What the checks of the lab say to it:';
+  return `${joinLines(context.theme.bad(`Not mended yet.${suffix}`))}${formatReport(result, reportContext, context.theme)}`;
 }
 
-export function hint(desk: Desk, open: OpenCase): string {
-  const { number, bug } = open;
-  const shown = Math.min(bug.hints.length, readFindings(desk, number).hints + 1);
-  note(desk, number, { hints: shown });
-  const texts = bug.hints.slice(0, shown).flatMap((text, index) => labelled(desk.paint, `Hint ${index + 1}`, text));
-  const rest = bug.hints.length - shown;
-  return linesOf(
+export function showHint(context: BugContext, loadedCase: LoadedCase): string {
+  const { number, bug } = loadedCase;
+  const shownCount = Math.min(bug.hints.length, readCaseProgress(context, number).hints + 1);
+  saveCaseProgress(context, number, { hints: shownCount });
+  const texts = bug.hints
+    .slice(0, shownCount)
+    .flatMap((text, index) => formatLabeled(context.theme, `Hint ${index + 1}`, text));
+  const remaining = bug.hints.length - shownCount;
+  return joinLines(
     ...texts,
     '',
-    rest > 0
-      ? `${rest} more:  npm run bug ${number} hint`
+    remaining > 0
+      ? `${remaining} more:  npm run bug ${number} hint`
       : `That was the last one. The whole story:  npm run bug ${number} give-up`,
   );
 }
 
 /** @throws {LabError} it would spoil the case */
-export function story(desk: Desk, open: OpenCase): string {
-  const found = readFindings(desk, open.number);
-  if (!stateOf(found).isOver) {
-    throw new LabError(`The story tells where the bug is. To hear it all the same: npm run bug ${open.number} give-up`);
+export function showExplanation(context: BugContext, loadedCase: LoadedCase): string {
+  const progress = readCaseProgress(context, loadedCase.number);
+  if (!stateOf(progress).isFinished) {
+    throw new LabError(
+      `The story tells where the bug is. To hear it all the same: npm run bug ${loadedCase.number} give-up`,
+    );
   }
-  return linesOf(...storyOf(desk, open));
+  return joinLines(...formatExplanation(context, loadedCase));
 }
 
-export function giveUp(desk: Desk, open: OpenCase): string {
-  note(desk, open.number, { hasGivenUp: true });
-  return linesOf(...storyOf(desk, open));
+export function revealSolution(context: BugContext, loadedCase: LoadedCase): string {
+  saveCaseProgress(context, loadedCase.number, { hasGivenUp: true });
+  return joinLines(...formatExplanation(context, loadedCase));
 }
 
-export function reset(desk: Desk, open: OpenCase): string {
-  clear(desk, open);
-  putFile(desk, open);
-  return linesOf(`${learnersName(desk, open)} is as it was at first, and so is the case.`);
+export function reset(context: BugContext, loadedCase: LoadedCase): string {
+  resetCase(context, loadedCase);
+  ensureCaseFile(context, loadedCase);
+  return joinLines(`${caseFileDisplayPath(context, loadedCase)} is as it was at first, and so is the case.`);
 }
 
 /** @param path as it was typed, from the folder where that was */
-export async function ownTest(desk: Desk, open: OpenCase, path: string): Promise<string> {
-  const { number, lab } = open;
-  const { bad, good } = desk.paint;
+export async function checkLearnerTest(context: BugContext, loadedCase: LoadedCase, path: string): Promise<string> {
+  const { number, lab } = loadedCase;
+  const { bad, good } = context.theme;
   const file = resolve(process.env.INIT_CWD ?? process.cwd(), path);
   if (!existsSync(file)) throw new LabError(`There is no ${path}.`);
-  const { failsWithWrong, failsWithRight, printed } = await runOwnTest(desk, open, file);
+  const { failsWithWrong, failsWithRight, output } = await runLearnerTest(context, loadedCase, file);
   if (!failsWithWrong) {
-    return linesOf(
+    return joinLines(
       bad('It passes, though the file is wrong.'),
       `It has to import ${lab.specifier}, and to throw when it finds something wrong.`,
     );
   }
   if (failsWithRight) {
-    const rows = printed.trimEnd().split('\n');
-    return linesOf(bad('It fails with the right file, too:'), '', ...rows.map((text) => `  ${text}`));
+    const rows = output.trimEnd().split('\n');
+    return joinLines(bad('It fails with the right file, too:'), '', ...rows.map((text) => `  ${text}`));
   }
-  note(desk, number, { shownBy: 'test' });
-  return linesOf(
+  saveCaseProgress(context, number, { shownBy: 'test' });
+  return joinLines(
     good('Your test shows it: it fails with this file, and passes with the right one.'),
     '',
-    ...whatNext(desk, open),
+    ...formatNextSteps(context, loadedCase),
   );
 }
 
 /** So much of a run is shown, when it was not asked for by its seed. */
-const LIMITS = { first: 4, last: 10, telling: 14 };
+const DIAGRAM_LIMITS = { first: 4, last: 10, relevant: 14 };
 
-/** @param said about what is wrong; what it names is looked for in the run. Null to show all of it. */
-const picture = ({ diagram }: Pick<Failure, 'diagram'>, said: string | null, paint: Paint): string[] =>
-  sequenceDiagram(diagram, paint, said === null ? undefined : chosenPlaces(diagram, said, LIMITS));
+/** @param failureText about what is wrong; what it names is looked for in the run. Null to show all of it. */
+const formatDiagram = ({ diagram }: Pick<Failure, 'diagram'>, failureText: string | null, theme: Theme): string[] =>
+  formatSequenceDiagram(
+    diagram,
+    theme,
+    failureText === null ? undefined : selectEntries(diagram, failureText, DIAGRAM_LIMITS),
+  );

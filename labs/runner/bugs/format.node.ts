@@ -1,18 +1,18 @@
 /** What several verbs of `npm run bug` print. */
 import { createTwoFilesPatch } from 'diff';
 import type { Failure } from '../grading/result.js';
-import { type Paint, wrap } from '../report/theme.js';
-import { type Desk, type Findings, type OpenCase, readFindings } from './case-state.node.js';
+import { type Theme, wrap } from '../report/theme.js';
+import { type BugContext, type CaseProgress, type LoadedCase, readCaseProgress } from './case-state.node.js';
 
-export const linesOf = (...texts: readonly string[]): string => texts.map((text) => `${text.trimEnd()}\n`).join('');
+export const joinLines = (...texts: readonly string[]): string => texts.map((text) => `${text.trimEnd()}\n`).join('');
 
-export const prose = ({ terminal }: Paint, text: string): string[] =>
+export const formatParagraphs = ({ terminal }: Theme, text: string): string[] =>
   text.split('\n').flatMap((paragraph) => wrap(`  ${paragraph}`, terminal.width));
 
-export function labelled(paint: Paint, label: string, text: string): string[] {
-  const width = paint.terminal.width - LABEL_WIDTH - 2;
+export function formatLabeled(theme: Theme, label: string, text: string): string[] {
+  const width = theme.terminal.width - LABEL_WIDTH - 2;
   return wrap(text, width).map(
-    (part, index) => `  ${paint.bold((index === 0 ? label : '').padEnd(LABEL_WIDTH))}${part}`,
+    (part, index) => `  ${theme.bold((index === 0 ? label : '').padEnd(LABEL_WIDTH))}${part}`,
   );
 }
 
@@ -20,22 +20,22 @@ const LABEL_WIDTH = 12;
 
 interface Step {
   readonly isDone: boolean;
-  readonly what: string;
-  readonly verb: string;
+  readonly description: string;
+  readonly command: string;
 }
 
 /** The three things that make a case found. */
-export const stepsOf = ({ shownBy, hasPromise, hasLine }: Findings): Step[] => [
+export const stepsOf = ({ shownBy, hasPromise, hasLine }: CaseProgress): Step[] => [
   {
     isDone: shownBy !== null,
-    what: `a run that shows it${typeof shownBy === 'number' ? `: seed ${shownBy}` : ''}`,
-    verb: 'run',
+    description: `a run that shows it${typeof shownBy === 'number' ? `: seed ${shownBy}` : ''}`,
+    command: 'run',
   },
-  { isDone: hasPromise, what: 'the promise that is broken', verb: 'promise' },
-  { isDone: hasLine, what: 'the line', verb: 'line N' },
+  { isDone: hasPromise, description: 'the promise that is broken', command: 'promise' },
+  { isDone: hasLine, description: 'the line', command: 'line N' },
 ];
 
-const MISSING = [
+const REMAINING_STEPS_HEADINGS = [
   '',
   'One thing is still missing:',
   'Two things are still missing:',
@@ -43,19 +43,21 @@ const MISSING = [
 ];
 
 /** How far the learner is, and how to go on. */
-export function whatNext({ workspace, paint }: Desk, { number }: OpenCase): string[] {
-  const { bold, dim, good, signs } = paint;
-  const found = readFindings({ workspace }, number);
-  const steps = stepsOf(found);
+export function formatNextSteps({ workspace, theme }: BugContext, { number }: LoadedCase): string[] {
+  const { bold, dim, good, symbols } = theme;
+  const progress = readCaseProgress({ workspace }, number);
+  const steps = stepsOf(progress);
   const missing = steps.filter(({ isDone }) => !isDone).length;
   return [
-    missing === 0 ? good(bold('Found: the run, the promise and the line.')) : (MISSING[missing] as string),
+    missing === 0
+      ? good(bold('Found: the run, the promise and the line.'))
+      : (REMAINING_STEPS_HEADINGS[missing] as string),
     '',
-    ...steps.map(({ isDone, what, verb }) => {
-      const sign = isDone ? good(signs.passed) : dim(signs.open);
-      return `  ${sign} ${what.padEnd(34)}${isDone ? '' : `npm run bug ${number} ${verb}`}`;
+    ...steps.map(({ isDone, description, command }) => {
+      const symbol = isDone ? good(symbols.passed) : dim(symbols.open);
+      return `  ${symbol} ${description.padEnd(34)}${isDone ? '' : `npm run bug ${number} ${command}`}`;
     }),
-    ...(missing > 0 || found.isMended
+    ...(missing > 0 || progress.isMended
       ? []
       : [
           '',
@@ -65,16 +67,16 @@ export function whatNext({ workspace, paint }: Desk, { number }: OpenCase): stri
   ];
 }
 
-export const whatWasFound = (paint: Paint, { subject, expected, got, summary }: Seen): string[] => [
-  ...(subject === null ? [] : labelled(paint, 'Looked at', subject)),
-  ...(expected === null ? [] : labelled(paint, 'Expected', expected)),
-  ...labelled(paint, 'Got', got ?? summary),
+export const formatFailure = (theme: Theme, { subject, expected, got, summary }: ObservedFailure): string[] => [
+  ...(subject === null ? [] : formatLabeled(theme, 'Looked at', subject)),
+  ...(expected === null ? [] : formatLabeled(theme, 'Expected', expected)),
+  ...formatLabeled(theme, 'Got', got ?? summary),
 ];
 
-type Seen = Pick<Failure, 'subject' | 'expected' | 'got' | 'summary'>;
+type ObservedFailure = Pick<Failure, 'subject' | 'expected' | 'got' | 'summary'>;
 
-export function storyOf({ paint }: Desk, { bug, answer, wrong, reference, lab }: OpenCase): string[] {
-  const { good, bad, bold, dim } = paint;
+export function formatExplanation({ theme }: BugContext, { bug, answer, wrong, reference, lab }: LoadedCase): string[] {
+  const { good, bad, bold, dim } = theme;
   const patch = createTwoFilesPatch('wrong', 'right', wrong, reference, '', '', { context: 2 })
     .trimEnd()
     .split('\n')
@@ -82,13 +84,13 @@ export function storyOf({ paint }: Desk, { bug, answer, wrong, reference, lab }:
   return [
     bold(bug.title),
     '',
-    ...prose(paint, answer.misconception),
+    ...formatParagraphs(theme, answer.misconception),
     '',
     ...dim('  - as it was   + as it should be').split('\n'),
     '',
     ...patch.map((text) => (text.startsWith('+') ? good(text) : text.startsWith('-') ? bad(text) : text)),
     '',
-    ...prose(paint, bug.story),
+    ...formatParagraphs(theme, bug.explanation),
     '',
     `To write this file yourself:  npm run lab ${Number(lab.number)}`,
   ];

@@ -3,11 +3,11 @@
  * that is broken, and the line, and mends it.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
-import { allLabs, LabError, ownWorkspace } from '../project.node.js';
-import { terminalPaint } from '../report/terminal.node.js';
+import { LabError, loadLabs, projectWorkspace } from '../project.node.js';
+import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
-import { type Desk, type OpenCase, openCase } from './case-state.node.js';
-import * as verbs from './commands.node.js';
+import { type BugContext, type LoadedCase, loadCase } from './case-state.node.js';
+import * as commands from './commands.node.js';
 
 const HELP = `
   npm run bug                  the cases, and how far you are
@@ -26,43 +26,53 @@ Print what you like with console.log in the file: the runs show it.
 `;
 
 /** @throws {LabError} it is no whole number */
-function numberIn(word: string, what: string): number {
-  if (/^\d{1,9}$/.test(word)) return Number(word);
-  throw new LabError(`"${word}" is no ${what}: that is a whole number.`);
+function parseNumber(argument: string, label: string): number {
+  if (/^\d{1,9}$/.test(argument)) return Number(argument);
+  throw new LabError(`"${argument}" is no ${label}: that is a whole number.`);
 }
 
 /** @throws {LabError} there is no such verb, or its word is missing */
-function answer(desk: Desk, open: OpenCase, verb: string, word: string | undefined): string | Promise<string> {
-  const { number } = open;
-  switch (verb) {
+function dispatch(
+  context: BugContext,
+  loadedCase: LoadedCase,
+  command: string,
+  argument: string | undefined,
+): string | Promise<string> {
+  const { number } = loadedCase;
+  switch (command) {
     case 'show':
-      return verbs.show(desk, open);
+      return commands.showCase(context, loadedCase);
     case 'run':
-      return verbs.run(desk, open, word === undefined ? null : numberIn(word, 'seed'));
+      return commands.runSimulation(context, loadedCase, argument === undefined ? null : parseNumber(argument, 'seed'));
     case 'promise':
-      return verbs.promise(desk, open, word === undefined ? null : numberIn(word, 'promise'));
+      return commands.guessInvariant(
+        context,
+        loadedCase,
+        argument === undefined ? null : parseNumber(argument, 'promise'),
+      );
     case 'line':
-      if (word === undefined) throw new LabError(`Which line? npm run bug ${number} line 120`);
-      return verbs.line(desk, open, numberIn(word, 'line'));
+      if (argument === undefined) throw new LabError(`Which line? npm run bug ${number} line 120`);
+      return commands.guessLine(context, loadedCase, parseNumber(argument, 'line'));
     case 'test':
-      if (word === undefined) throw new LabError(`Which file? npm run bug ${number} test labs/bugs/${number}/test.ts`);
-      return verbs.ownTest(desk, open, word);
+      if (argument === undefined)
+        throw new LabError(`Which file? npm run bug ${number} test labs/bugs/${number}/test.ts`);
+      return commands.checkLearnerTest(context, loadedCase, argument);
     case 'mend':
-      return verbs.mend(desk, open);
+      return commands.checkFix(context, loadedCase);
     case 'hint':
-      return verbs.hint(desk, open);
+      return commands.showHint(context, loadedCase);
     case 'story':
-      return verbs.story(desk, open);
+      return commands.showExplanation(context, loadedCase);
     case 'give-up':
-      return verbs.giveUp(desk, open);
+      return commands.revealSolution(context, loadedCase);
     case 'reset':
-      return verbs.reset(desk, open);
+      return commands.reset(context, loadedCase);
     default:
-      throw new LabError(`There is no verb "${verb}". All verbs: npm run bug help`);
+      throw new LabError(`There is no verb "${command}". All verbs: npm run bug help`);
   }
 }
 
-function caseNumber(text: string): number {
+function parseCaseNumber(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   throw new InvalidArgumentError('A case has a number, and `npm run bug` lists them.');
 }
@@ -70,16 +80,18 @@ function caseNumber(text: string): number {
 const program = new Command('npm run bug')
   .description('Find the bug: a server that is wrong in one place.')
   .usage('[case] [verb] [word]')
-  .argument('[case]', 'its number', caseNumber)
+  .argument('[case]', 'its number', parseCaseNumber)
   .argument('[verb]', 'what to do')
   .argument('[word]', 'a seed, a promise, a line, or a file')
   .option('--ascii', 'no signs beyond ASCII')
   .addHelpText('after', HELP)
   .exitOverride()
-  .action(async (number: number | undefined, verb: string | undefined, word: string | undefined, { ascii }) => {
-    const desk = { workspace: ownWorkspace, labs: await allLabs(), paint: terminalPaint({ ascii }) };
+  .action(async (number: number | undefined, command: string | undefined, argument: string | undefined, { ascii }) => {
+    const context = { workspace: projectWorkspace, labs: await loadLabs(), theme: terminalTheme({ ascii }) };
     const text =
-      number === undefined ? verbs.list(desk) : await answer(desk, openCase(desk, number), verb ?? 'show', word);
+      number === undefined
+        ? commands.listCases(context)
+        : await dispatch(context, loadCase(context, number), command ?? 'show', argument);
     process.stdout.write(`\n${text}`);
   });
 
@@ -88,7 +100,7 @@ try {
   await program.parseAsync(args[0] === 'help' ? ['--help'] : args, { from: 'user' });
 } catch (error) {
   if (error instanceof LabError) {
-    console.error(`\n${wrap(error.message, terminalPaint({}, process.stderr).terminal.width, false).join('\n')}`);
+    console.error(`\n${wrap(error.message, terminalTheme({}, process.stderr).terminal.width, false).join('\n')}`);
   } else if (!(error instanceof CommanderError)) throw error;
   process.exitCode = error instanceof CommanderError && error.exitCode === 0 ? 0 : 2;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changedLines, judgeLine, lineBefore, withoutIdleImports, withoutLabTags } from './wrong-lines.js';
+import { changedLines, gradeLineGuess, originalLine, withoutLabTags, withoutUnusedImports } from './wrong-lines.js';
 
 const REFERENCE = `/** A queue. */
 export class Queue {
@@ -36,44 +36,44 @@ test('names that only the right file uses are not imported, and where they were 
   const used =
     "import { one, type Two } from 'a';\nimport {\n  three,\n  four,\n} from 'b';\nimport { five } from 'c';\n";
   const text = `${used}one(three, {} as Two);\n`;
-  expect(withoutIdleImports(`${text}five(four);\n`)).toBe(`${text}five(four);\n`);
-  const wrong = withoutIdleImports(text);
+  expect(withoutUnusedImports(`${text}five(four);\n`)).toBe(`${text}five(four);\n`);
+  const wrong = withoutUnusedImports(text);
   expect(wrong).toBe("import { one, type Two } from 'a';\nimport {\n  three,\n} from 'b';\none(three, {} as Two);\n");
-  expect(judgeLine(`${text}five(four);\n`, wrong, 1).kind).toBe('elsewhere');
+  expect(gradeLineGuess(`${text}five(four);\n`, wrong, 1).kind).toBe('elsewhere');
 });
 
 test('any line of the wrong statement is right, and two lines around what was changed', () => {
   const wrong = REFERENCE.replace('first > 10', 'first > 100');
   expect(changedLines(REFERENCE, wrong)).toEqual([[10, 10]]);
-  const verdicts = wrong.split('\n').map((_, index) => judgeLine(REFERENCE, wrong, index + 1));
+  const verdicts = wrong.split('\n').map((_, index) => gradeLineGuess(REFERENCE, wrong, index + 1));
   const right = verdicts.flatMap(({ kind }, index) => (kind === 'right' ? [index + 1] : []));
   expect(right).toEqual([7, 8, 9, 10, 11, 12]);
-  expect(verdicts[14]).toEqual({ kind: 'same function', name: 'take', isFurtherDown: false });
+  expect(verdicts[14]).toEqual({ kind: 'same function', name: 'take', isBelow: false });
   expect(verdicts[19]).toEqual({ kind: 'elsewhere', name: 'size' });
 });
 
 test('the comment before a function is a part of it', () => {
   const right = '/**\n * What it does.\n */\nfunction one() {\n  first();\n  second();\n  third();\n}\n';
-  const verdict = judgeLine(right, right.replace('third', 'fourth'), 2);
-  expect(verdict).toEqual({ kind: 'same function', name: 'one', isFurtherDown: true });
+  const verdict = gradeLineGuess(right, right.replace('third', 'fourth'), 2);
+  expect(verdict).toEqual({ kind: 'same function', name: 'one', isBelow: true });
 });
 
 test('where something is missing, the lines around it are right', () => {
   const wrong = REFERENCE.replace('    this.items.shift();\n', '');
-  expect(judgeLine(REFERENCE, wrong, 14)).toEqual({ kind: 'right' });
-  expect(judgeLine(REFERENCE, wrong, 15)).toEqual({ kind: 'right' });
-  expect(judgeLine(REFERENCE, wrong, 6)).toEqual({ kind: 'same function', name: 'take', isFurtherDown: true });
-  expect(judgeLine(REFERENCE, wrong, 2)).toEqual({ kind: 'elsewhere', name: null });
+  expect(gradeLineGuess(REFERENCE, wrong, 14)).toEqual({ kind: 'right' });
+  expect(gradeLineGuess(REFERENCE, wrong, 15)).toEqual({ kind: 'right' });
+  expect(gradeLineGuess(REFERENCE, wrong, 6)).toEqual({ kind: 'same function', name: 'take', isBelow: true });
+  expect(gradeLineGuess(REFERENCE, wrong, 2)).toEqual({ kind: 'elsewhere', name: null });
 });
 
 test('lines are found again when the learner has changed the file', () => {
   const lines = Array.from({ length: 9 }, (_, index) => `line ${index + 1}`);
   const before = lines.join('\n');
-  expect(lineBefore(before, before, 5)).toBe(5);
+  expect(originalLine(before, before, 5)).toBe(5);
   const longer = lines.toSpliced(2, 0, 'console.log(1)', 'console.log(2)').join('\n');
-  expect([2, 3, 4, 5, 9].map((line) => lineBefore(before, longer, line))).toEqual([2, 3, 3, 3, 7]);
+  expect([2, 3, 4, 5, 9].map((line) => originalLine(before, longer, line))).toEqual([2, 3, 3, 3, 7]);
   const shorter = lines.toSpliced(2, 2).join('\n');
-  expect([2, 3, 7].map((line) => lineBefore(before, shorter, line))).toEqual([2, 5, 9]);
+  expect([2, 3, 7].map((line) => originalLine(before, shorter, line))).toEqual([2, 5, 9]);
   const other = lines.with(4, 'other').join('\n');
-  expect([4, 5, 6].map((line) => lineBefore(before, other, line))).toEqual([4, 5, 6]);
+  expect([4, 5, 6].map((line) => originalLine(before, other, line))).toEqual([4, 5, 6]);
 });

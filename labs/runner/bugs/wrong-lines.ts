@@ -3,15 +3,15 @@ import { structuredPatch } from 'diff';
 import ts from 'typescript';
 
 /** Counted from 1, both included. */
-type Lines = readonly [first: number, last: number];
+type LineRange = readonly [first: number, last: number];
 
 /** So many lines away is near enough. */
-const NEAR_LINES = 2;
+const LINE_TOLERANCE = 2;
 
 /** What a guess is worth. The function, by its name, is the one around the line; null when there is none. */
 export type LineVerdict =
   | { readonly kind: 'right' }
-  | { readonly kind: 'same function'; readonly name: string | null; readonly isFurtherDown: boolean }
+  | { readonly kind: 'same function'; readonly name: string | null; readonly isBelow: boolean }
   | { readonly kind: 'elsewhere'; readonly name: string | null };
 
 /** Without the tags of the lab, which would say where to look. */
@@ -19,13 +19,13 @@ export const withoutLabTags = (text: string): string =>
   text.replace(/^ *\/\*\* @lab [^\n]*\*\/\n/gm, '').replace(/(?:^ *\*\n)?^ *\* @lab [^\n]*\n/gm, '');
 
 /** Without the names that are imported and never used: an editor shows them in grey, which would say what is missing. */
-export const withoutIdleImports = (text: string): string =>
+export const withoutUnusedImports = (text: string): string =>
   text.replace(
     /^(import (?:type )?\{\s+)([^}]*?)(,?\s+\} from .*\n)/gm,
-    (whole, start: string, list: string, end: string) => {
+    (match, start: string, list: string, end: string) => {
       const names = list.split(/,\s+/);
       const used = names.filter((name) => text.split(new RegExp(`\\b${name.split(' ').at(-1)}\\b`)).length > 2);
-      if (used.length === names.length) return whole;
+      if (used.length === names.length) return match;
       return used.length === 0 ? '' : `${start}${used.join(list.includes('\n') ? ',\n  ' : ', ')}${end}`;
     },
   );
@@ -34,36 +34,40 @@ export const withoutIdleImports = (text: string): string =>
  * @param wrong the file as it was given to the learner, without the tags of the lab; `reference` likewise
  * @param line of the wrong file
  */
-export function judgeLine(reference: string, wrong: string, line: number): LineVerdict {
+export function gradeLineGuess(reference: string, wrong: string, line: number): LineVerdict {
   const source = ts.createSourceFile('wrong.ts', wrong, ts.ScriptTarget.Latest, true);
-  const places = changedLines(reference, wrong)
+  const buggyLines = changedLines(reference, wrong)
     .flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, index) => first + index))
-    .filter((place) => !isImport(source, place));
-  const isIn = ([first, last]: Lines, margin = 0): boolean => line >= first - margin && line <= last + margin;
-  if (places.some((place) => isIn([place, place], NEAR_LINES) || isIn(statementAt(source, place)))) {
+    .filter((buggyLine) => !isImport(source, buggyLine));
+  const isInRange = ([first, last]: LineRange, margin = 0): boolean => line >= first - margin && line <= last + margin;
+  if (
+    buggyLines.some(
+      (buggyLine) => isInRange([buggyLine, buggyLine], LINE_TOLERANCE) || isInRange(statementAt(source, buggyLine)),
+    )
+  ) {
     return { kind: 'right' };
   }
   const { name } = functionAt(source, line);
-  const near = places.find((place) => isIn(functionAt(source, place).lines));
-  return near === undefined ? { kind: 'elsewhere', name } : { kind: 'same function', name, isFurtherDown: near > line };
+  const near = buggyLines.find((buggyLine) => isInRange(functionAt(source, buggyLine).lines));
+  return near === undefined ? { kind: 'elsewhere', name } : { kind: 'same function', name, isBelow: near > line };
 }
 
 /** Where one text differs from another, in lines of the second; where something is missing, those on both sides. */
-export function changedLines(before: string, after: string): Lines[] {
+export function changedLines(before: string, after: string): LineRange[] {
   return hunksOf(before, after).map(({ newStart, newLines }) =>
     newLines === 0 ? [newStart - 1, newStart] : [newStart, newStart + newLines - 1],
   );
 }
 
 /** @returns the line of `before` that is this line of `after`, or the one that was changed into it */
-export function lineBefore(before: string, after: string, line: number): number {
-  let moved = 0;
+export function originalLine(before: string, after: string, line: number): number {
+  let offset = 0;
   for (const { oldStart, oldLines, newStart, newLines } of hunksOf(before, after)) {
     if (line < newStart) break;
     if (line < newStart + newLines) return Math.min(oldStart + line - newStart, oldStart + Math.max(0, oldLines - 1));
-    moved += newLines - oldLines;
+    offset += newLines - oldLines;
   }
-  return line - moved;
+  return line - offset;
 }
 
 const hunksOf = (before: string, after: string) =>
@@ -78,8 +82,8 @@ const isImport = (source: ts.SourceFile, line: number): boolean =>
   );
 
 /** The innermost statement in which a line is; of one with a body, what stands before that. */
-function statementAt(source: ts.SourceFile, line: number): Lines {
-  let found: Lines = [line, line];
+function statementAt(source: ts.SourceFile, line: number): LineRange {
+  let found: LineRange = [line, line];
   visitAt(source, line, (node, [first, last]) => {
     if (!ts.isStatement(node) || ts.isBlock(node)) return;
     const body = firstBlockIn(node);
@@ -94,7 +98,7 @@ function firstBlockIn(node: ts.Node): ts.Node | undefined {
 }
 
 /** The innermost function or method with a name; without any, the line alone. */
-function functionAt(source: ts.SourceFile, line: number): { readonly name: string | null; readonly lines: Lines } {
+function functionAt(source: ts.SourceFile, line: number): { readonly name: string | null; readonly lines: LineRange } {
   let found: ReturnType<typeof functionAt> = { name: null, lines: [line, line] };
   visitAt(source, line, (node, lines) => {
     if (ts.isConstructorDeclaration(node)) found = { name: 'constructor', lines };
@@ -106,11 +110,11 @@ function functionAt(source: ts.SourceFile, line: number): { readonly name: strin
 }
 
 /** Visits all that a line is part of, from the outside in. The comment before something is a part of it. */
-function visitAt(source: ts.SourceFile, line: number, look: (node: ts.Node, lines: Lines) => void): void {
+function visitAt(source: ts.SourceFile, line: number, visitor: (node: ts.Node, lines: LineRange) => void): void {
   const visit = (node: ts.Node): void => {
-    const lines: Lines = [lineOf(source, node.getStart(source, true)), lineOf(source, node.end)];
+    const lines: LineRange = [lineOf(source, node.getStart(source, true)), lineOf(source, node.end)];
     if (line < lines[0] || line > lines[1]) return;
-    look(node, lines);
+    visitor(node, lines);
     ts.forEachChild(node, visit);
   };
   ts.forEachChild(source, visit);

@@ -16,10 +16,10 @@ class Queue {
 test('what a callback calls is indented, and what comes after it is not', () => {
   const told: string[] = [];
   const attempt = new Attempt((call) => told.push(call));
-  const queue = attempt.make('queue', Queue);
+  const queue = attempt.construct('queue', Queue);
   queue.add('a');
   queue.each(function addOne(name) {
-    attempt.did('it is told of one');
+    attempt.record('it is told of one');
     queue.add(`${name}${name}`);
   });
   queue.add('c');
@@ -36,7 +36,7 @@ test('what a callback calls is indented, and what comes after it is not', () => 
 
 test('a wrong value is that of the last call that has come back', () => {
   const attempt = new Attempt();
-  const queue = attempt.make('queue', Queue);
+  const queue = attempt.construct('queue', Queue);
   const messageOf = (run: () => void): string => {
     try {
       run();
@@ -61,6 +61,6 @@ test('a call that throws is over, too', () => {
     throw new Error('no');
   });
   attempt.throws(fail, Error);
-  attempt.did('what comes next');
+  attempt.record('what comes next');
   expect(attempt.trace().sent).toEqual(['fail()', 'what comes next']);
 });

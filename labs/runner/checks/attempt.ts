@@ -1,8 +1,8 @@
 /** One attempt to break the learner's code: what a check is handed. It notes what is done, and says what was expected. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Trace } from '../grading/result.js';
-import { fewOf, show } from '../report/format-value.js';
-import { type Note, recorded, recordedFunction, showArguments } from './call-recorder.js';
+import { elideMiddle, formatValue } from '../report/format-value.js';
+import { type CallListener, formatArguments, recordCalls, recordFunctionCalls } from './call-recorder.js';
 
 /** The learner's code did not do what it should. */
 export class Mismatch extends Error {
@@ -12,9 +12,9 @@ export class Mismatch extends Error {
   readonly expected: string;
   readonly got: string;
 
-  /** @param last what was done last */
-  constructor(subject: string | null, last: string | undefined, expected: string, got: string) {
-    super(`${subject ?? last ?? 'the result'}: expected ${expected}, got ${got}`);
+  /** @param lastCall what was done last */
+  constructor(subject: string | null, lastCall: string | undefined, expected: string, got: string) {
+    super(`${subject ?? lastCall ?? 'the result'}: expected ${expected}, got ${got}`);
     this.subject = subject;
     this.expected = expected;
     this.got = got;
@@ -22,58 +22,58 @@ export class Mismatch extends Error {
 }
 
 /** So many of the calls are shown at the start, and at the end. */
-const FIRST_CALLS = 6;
-const LAST_CALLS = 10;
+const HEAD_CALLS = 6;
+const TAIL_CALLS = 10;
 const INDENT = '  ';
 
 export class Attempt {
-  private readonly done: string[] = [];
+  private readonly calls: string[] = [];
   /** What was done last within each call that has not come back, the outermost first. */
-  private lastAtDepth: string[] = [];
+  private lastCallAtDepth: string[] = [];
   /** How many calls have not come back: what is done now, a callback of the learner's code does. */
   private depth = 0;
-  private isQuiet = false;
-  private readonly tell: (call: string) => void;
+  private isRecordingPaused = false;
+  private readonly onCall: (call: string) => void;
 
-  /** @param tell is told of everything that is done, at once */
-  constructor(tell: (call: string) => void = () => {}) {
-    this.tell = tell;
+  /** @param onCall is told of everything that is done, at once */
+  constructor(onCall: (call: string) => void = () => {}) {
+    this.onCall = onCall;
   }
 
   // ------------------------------------------------------------------------------------- what is done
 
   /** A new object of the learner's class; everything that is called on it is noted. */
-  make<A extends unknown[], T extends object>(name: string, type: new (...args: A) => T, ...args: A): T {
-    this.did(`${name} = new ${type.name}(${showArguments(args)})`);
-    return recorded(name, new type(...args), this.called);
+  construct<A extends unknown[], T extends object>(name: string, type: new (...args: A) => T, ...args: A): T {
+    this.record(`${name} = new ${type.name}(${formatArguments(args)})`);
+    return recordCalls(name, new type(...args), this.enterCall);
   }
 
   /** A function of the learner's; its calls are noted. */
   function<F extends (...args: never[]) => unknown>(name: string, fn: F): F {
-    return recordedFunction(name, fn, this.called);
+    return recordFunctionCalls(name, fn, this.enterCall);
   }
 
   /** Notes something that happens, for the report. What happens within a call is indented. */
-  did(what: string): void {
-    if (this.isQuiet) return;
-    const line = INDENT.repeat(this.depth) + what;
-    this.lastAtDepth = [...this.lastAtDepth.slice(0, this.depth), what];
-    this.done.push(line);
-    this.tell(line);
+  record(description: string): void {
+    if (this.isRecordingPaused) return;
+    const line = INDENT.repeat(this.depth) + description;
+    this.lastCallAtDepth = [...this.lastCallAtDepth.slice(0, this.depth), description];
+    this.calls.push(line);
+    this.onCall(line);
   }
 
   /** Does something that is not noted: looking at what has become of it all. */
-  quietly<T>(look: () => T): T {
-    this.isQuiet = true;
+  withoutRecording<T>(read: () => T): T {
+    this.isRecordingPaused = true;
     try {
-      return look();
+      return read();
     } finally {
-      this.isQuiet = false;
+      this.isRecordingPaused = false;
     }
   }
 
-  private readonly called: Note = (call) => {
-    this.did(call);
+  private readonly enterCall: CallListener = (call) => {
+    this.record(call);
     this.depth++;
     return () => {
       this.depth--;
@@ -81,8 +81,8 @@ export class Attempt {
   };
 
   /** What the last value came from: not a call within the last one. */
-  protected get last(): string | undefined {
-    return this.lastAtDepth[this.depth];
+  protected get lastCall(): string | undefined {
+    return this.lastCallAtDepth[this.depth];
   }
 
   // ---------------------------------------------------------------------------------- what is expected
@@ -91,18 +91,18 @@ export class Attempt {
    * @param what what the value is, if the last call does not say it
    * @throws {Mismatch} it is another value
    */
-  equal<T>(got: T, expected: T, what?: string): void {
+  equal<T>(got: T, expected: T, subject?: string): void {
     if (isDeepStrictEqual(got, expected)) return;
-    this.wrong(show(expected), show(got), what);
+    this.fail(formatValue(expected), formatValue(got), subject);
   }
 
   /** @throws {Mismatch} it is not so */
-  holds(isSo: boolean, expected: string, got: string): void {
-    if (!isSo) this.wrong(expected, got);
+  assert(condition: boolean, expected: string, got: string): void {
+    if (!condition) this.fail(expected, got);
   }
 
   /** @throws {Mismatch} `run` throws nothing, or something else */
-  throws(run: () => unknown, type: new (...args: never[]) => Error, what?: string): void {
+  throws(run: () => unknown, type: new (...args: never[]) => Error, subject?: string): void {
     let result: unknown;
     try {
       result = run();
@@ -111,22 +111,22 @@ export class Attempt {
       // What goes wrong in the learner's file is told with its place.
       throw error;
     }
-    this.wrong(`it throws ${type.name}`, `no error, but ${show(result)}`, what);
+    this.fail(`it throws ${type.name}`, `no error, but ${formatValue(result)}`, subject);
   }
 
   /** @throws {Mismatch} always */
-  wrong(expected: string, got: string, what?: string): never {
-    throw new Mismatch(what ?? null, this.last, expected, got);
+  fail(expected: string, got: string, subject?: string): never {
+    throw new Mismatch(subject ?? null, this.lastCall, expected, got);
   }
 
   trace(): Omit<Trace, 'printed'> {
-    return { sent: fewOf(this.done, FIRST_CALLS, LAST_CALLS), seed: null, diagram: [] };
+    return { sent: elideMiddle(this.calls, HEAD_CALLS, TAIL_CALLS), seed: null, diagram: [] };
   }
 }
 
 /** For what is done thousands of times before it is told: nothing is noted, and nothing stands before the learner's code. */
 export class SilentAttempt extends Attempt {
-  override make<A extends unknown[], T extends object>(_name: string, type: new (...args: A) => T, ...args: A): T {
+  override construct<A extends unknown[], T extends object>(_name: string, type: new (...args: A) => T, ...args: A): T {
     return new type(...args);
   }
 
@@ -134,5 +134,5 @@ export class SilentAttempt extends Attempt {
     return fn;
   }
 
-  override did(): void {}
+  override record(): void {}
 }

@@ -2,12 +2,12 @@
  * What `labs/NN-name/grade.bench.ts` is written with. Nothing is judged by how long it takes, only by how the time grows with
  * the size: that is what the users of a server feel.
  */
-import type { CheckText } from '../grading/result.js';
+import type { CheckInfo } from '../grading/result.js';
 
-export interface SlopeCheck extends Omit<CheckText, 'points'> {
+export interface SlopeCheck extends Omit<CheckInfo, 'points'> {
   readonly points?: number;
   /** What there are so many of: `sessions`. */
-  readonly of: string;
+  readonly unit: string;
   readonly sizes: readonly number[];
   /** Time grows as the size to this power, at most. Work in proportion to the size is 1, its square is 2. */
   readonly limit: number;
@@ -19,7 +19,7 @@ export interface SlopeCheck extends Omit<CheckText, 'points'> {
 export const slope = (check: SlopeCheck): SlopeCheck => check;
 
 /** The exponent of the power law that fits times best: the slope of a line through the logarithms. */
-export function slopeOf(sizes: readonly number[], times: readonly number[]): number {
+export function logLogSlope(sizes: readonly number[], times: readonly number[]): number {
   const xs = sizes.map(Math.log);
   const ys = times.map(Math.log);
   const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
@@ -33,16 +33,16 @@ export function slopeOf(sizes: readonly number[], times: readonly number[]): num
  * @param growth so many times as many things
  * @param slope the power by which the time grows with their number
  */
-export function growthText(of: string, growth: number, slope: number, limit: number): string {
+export function formatGrowth(unit: string, growth: number, slope: number, limit: number): string {
   return (
-    `${growth} times the ${of} take ${timesText(growth ** slope)} the time; ` +
-    `in proportion it would be ${growth} times, and up to ${timesText(growth ** limit)} is allowed`
+    `${growth} times the ${unit} take ${formatFactor(growth ** slope)} the time; ` +
+    `in proportion it would be ${growth} times, and up to ${formatFactor(growth ** limit)} is allowed`
   );
 }
 
-export const timesText = (factor: number): string => `${factor.toFixed(factor < 10 ? 1 : 0)} times`;
+export const formatFactor = (factor: number): string => `${factor.toFixed(factor < 10 ? 1 : 0)} times`;
 
-export function medianOf(values: readonly number[]): number {
+export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length >> 1;
   return sorted.length % 2 === 1

@@ -2,16 +2,16 @@
 import { Buffer } from 'node:buffer';
 
 /** `00 00 00 02 77 31`; of very many only the first. */
-export function hexOf(bytes: Uint8Array): string {
-  const shown = Buffer.from(bytes.subarray(0, SHOWN_BYTES))
+export function toHex(bytes: Uint8Array): string {
+  const hex = Buffer.from(bytes.subarray(0, MAX_DISPLAY_BYTES))
     .toString('hex')
     .replace(/..(?=.)/g, '$& ');
-  return bytes.length > SHOWN_BYTES ? `${shown} … (${bytes.length} bytes)` : shown;
+  return bytes.length > MAX_DISPLAY_BYTES ? `${hex} … (${bytes.length} bytes)` : hex;
 }
 
-const SHOWN_BYTES = 48;
+const MAX_DISPLAY_BYTES = 48;
 
-export const bytesOf = (...hex: readonly string[]): Buffer => Buffer.from(hex.join('').replaceAll(' ', ''), 'hex');
+export const fromHex = (...hex: readonly string[]): Buffer => Buffer.from(hex.join('').replaceAll(' ', ''), 'hex');
 
 export const int = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
 

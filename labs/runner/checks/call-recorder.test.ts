@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Note, recorded, recordedFunction } from './call-recorder.js';
+import { type CallListener, recordCalls, recordFunctionCalls } from './call-recorder.js';
 
 class Counter {
   #count = 0;
@@ -15,7 +15,7 @@ class Counter {
 }
 
 const noteInto =
-  (notes: string[]): Note =>
+  (notes: string[]): CallListener =>
   (call) => {
     notes.push(call);
     return () => notes.push(`end of ${call}`);
@@ -23,7 +23,7 @@ const noteInto =
 
 test('calls and getters are noted before they are made, and do what they do', () => {
   const notes: string[] = [];
-  const counter = recorded('counter', new Counter(), noteInto(notes));
+  const counter = recordCalls('counter', new Counter(), noteInto(notes));
   expect(counter.add(2, 'a')).toBe(2);
   expect(counter.add(3)).toBe(5);
   expect(counter.count).toBe(5);
@@ -37,7 +37,7 @@ test('calls and getters are noted before they are made, and do what they do', ()
 
 test('a call that throws has been noted', () => {
   const notes: string[] = [];
-  const fail = recordedFunction(
+  const fail = recordFunctionCalls(
     'fail',
     (_: bigint, _run: () => void): void => {
       throw new Error('no');

@@ -17,15 +17,15 @@
  * our answer.
  */
 
-import { failureOf } from '../grading/failure.js';
-import type { CheckResult, CheckText, Trace } from '../grading/result.js';
-import { printed, request, tell, watched } from '../sandbox/events.node.js';
-import { bothModules } from '../sandbox/reference.node.js';
+import { toFailure } from '../grading/failure.js';
+import type { CheckInfo, CheckResult, Trace } from '../grading/result.js';
+import { emitEvent, printed, request, setDiagramSource } from '../sandbox/events.node.js';
+import { loadBothModules } from '../sandbox/reference.node.js';
 import { Attempt } from './attempt.js';
-import { Comparison, type Game } from './comparison.js';
+import { Comparison, type ComparisonSpec } from './comparison.js';
 import type { SimulatedAttempt } from './simulated-attempt.js';
 
-export type CheckOptions = Omit<CheckText, 'points'> & {
+export type CheckOptions = Omit<CheckInfo, 'points'> & {
   /** Default: 1. */
   readonly points?: number;
 };
@@ -39,7 +39,7 @@ export type SimulatedOptions = CheckOptions & {
 export interface Check {
   readonly text: Omit<CheckResult, 'state' | 'failure'>;
   /** Makes attempts, until one fails. */
-  run(): Promise<Outcome>;
+  run(): Promise<CheckOutcome>;
 }
 
 export const checks: Check[] = [];
@@ -47,9 +47,9 @@ export const checks: Check[] = [];
 /** A check of the learner's code by itself. */
 export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Promise<void>): void {
   register('unit', options, async () => {
-    watched(() => []);
-    const attempt = new Attempt((call) => tell({ event: 'sent', call }));
-    return { attempt, error: await errorOf(async () => run(attempt)) };
+    setDiagramSource(() => []);
+    const attempt = new Attempt((call) => emitEvent({ event: 'sent', call }));
+    return { attempt, error: await captureError(async () => run(attempt)) };
   });
 }
 
@@ -58,12 +58,12 @@ export function simulated(options: SimulatedOptions, run: (attempt: SimulatedAtt
   register('simulation', options, async (id) => {
     // Only now: a whole server takes longer to load than all unit checks to run.
     const { SimulatedAttempt } = await import('./simulated-attempt.js');
-    let outcome: Outcome | null = null;
+    let outcome: CheckOutcome | null = null;
     for (const seed of seedsOf(options, id)) {
-      tell({ event: 'seed', seed });
+      emitEvent({ event: 'seed', seed });
       const attempt = new SimulatedAttempt(seed, request?.isReplay ?? false);
-      watched(() => attempt.trace().diagram);
-      const error = await errorOf(async () => {
+      setDiagramSource(() => attempt.trace().diagram);
+      const error = await captureError(async () => {
         await run(attempt);
         attempt.checkServers();
       });
@@ -80,22 +80,22 @@ export function simulated(options: SimulatedOptions, run: (attempt: SimulatedAtt
  * too, since it says in which gap the mistake is.
  * @typeParam Module of the learner's file and of ours
  */
-export function compared<Module, Table, Step>(options: CheckOptions, game: Game<Module, Table, Step>): void {
+export function compared<Module, State, Step>(options: CheckOptions, spec: ComparisonSpec<Module, State, Step>): void {
   register('comparison', options, async () => {
-    watched(() => []);
-    const attempt = new Attempt((call) => tell({ event: 'sent', call }));
-    const { learners, ours } = await bothModules<Module>();
-    const comparison = new Comparison(learners, ours, game, () => tell({ event: 'sequence' }));
-    return { attempt, error: await errorOf(() => comparison.run(attempt)), gap: comparison.gap };
+    setDiagramSource(() => []);
+    const attempt = new Attempt((call) => emitEvent({ event: 'sent', call }));
+    const { learnerModule, referenceModule } = await loadBothModules<Module>();
+    const comparison = new Comparison(learnerModule, referenceModule, spec, () => emitEvent({ event: 'sequence' }));
+    return { attempt, error: await captureError(() => comparison.run(attempt)), gap: comparison.gap };
   });
 }
 
-type Layer = keyof typeof LETTERS;
+type Layer = keyof typeof ID_PREFIXES;
 /** With which the ids of the checks begin. */
-const LETTERS = { unit: 'u', simulation: 's', comparison: 'c' } as const;
+const ID_PREFIXES = { unit: 'u', simulation: 's', comparison: 'c' } as const;
 
 /** How the last attempt of a check went. */
-export interface Outcome {
+export interface CheckOutcome {
   readonly attempt: Attempt;
   /** What was thrown; null when all went well. */
   readonly error: { readonly thrown: unknown } | null;
@@ -103,7 +103,7 @@ export interface Outcome {
   readonly gap?: string | null;
 }
 
-async function errorOf(run: () => Promise<void>): Promise<Outcome['error']> {
+async function captureError(run: () => Promise<void>): Promise<CheckOutcome['error']> {
   try {
     await run();
     return null;
@@ -120,9 +120,9 @@ function seedsOf({ seeds }: SimulatedOptions, id: string): readonly number[] {
   return request?.seeds ?? Array.from({ length: seeds }, (_, index) => first + index + 1);
 }
 
-function register(layer: Layer, options: CheckOptions, run: (id: string) => Promise<Outcome>): void {
+function register(layer: Layer, options: CheckOptions, run: (id: string) => Promise<CheckOutcome>): void {
   const number = checks.filter(({ text }) => text.layer === layer).length + 1;
-  const id = `${LETTERS[layer]}${number}`;
+  const id = `${ID_PREFIXES[layer]}${number}`;
   const { gap, name, invariant, points = 1 } = options;
   checks.push({ text: { id, layer, gap, name, invariant, points }, run: () => run(id) });
 }
@@ -133,26 +133,26 @@ export const selectedChecks = (): Check[] =>
 
 /** Runs what the request asks for, and tells of it. */
 export async function runChecks(): Promise<void> {
-  for (const { text } of checks) tell({ event: 'check', check: { ...text, state: 'not run', failure: null } });
+  for (const { text } of checks) emitEvent({ event: 'check', check: { ...text, state: 'not run', failure: null } });
   let hasFailed = false;
   for (const check of selectedChecks()) {
     const { id, layer } = check.text;
-    const comesTooEarly = layer !== 'unit' && hasFailed && !request?.goesOn;
-    if (request?.only ? !request.only.includes(id) : comesTooEarly) continue;
-    const result = await resultOf(check);
-    tell({ event: 'end', check: result });
+    const isBlocked = layer !== 'unit' && hasFailed && !request?.keepGoing;
+    if (request?.only ? !request.only.includes(id) : isBlocked) continue;
+    const result = await runCheck(check);
+    emitEvent({ event: 'end', check: result });
     if (result.state !== 'passed' && layer === 'unit') hasFailed = true;
   }
 }
 
-async function resultOf({ text, run }: Check): Promise<CheckResult> {
-  printed?.take();
-  tell({ event: 'start', id: text.id });
+async function runCheck({ text, run }: Check): Promise<CheckResult> {
+  printed?.drain();
+  emitEvent({ event: 'start', id: text.id });
   const { attempt, error, gap } = await run();
   if (error === null && !request?.isReplay) return { ...text, state: 'passed', failure: null };
-  const trace: Trace = { ...attempt.trace(), printed: printed?.take() ?? '' };
+  const trace: Trace = { ...attempt.trace(), printed: printed?.drain() ?? '' };
   if (error === null) return { ...text, state: 'passed', failure: null, trace };
-  const failure = failureOf(error.thrown, trace, request?.learnerFile ?? null);
+  const failure = toFailure(error.thrown, trace, request?.learnerFile ?? null);
   const state = failure.kind === 'unwritten' ? 'unwritten' : 'failed';
   return { ...text, gap: gap ?? text.gap, state, failure };
 }

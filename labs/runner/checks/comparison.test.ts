@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Attempt, Mismatch } from './attempt.js';
-import { Comparison, type Game } from './comparison.js';
+import { Comparison, type ComparisonSpec } from './comparison.js';
 
 interface CounterModule {
   readonly Counter: new () => { add(by: number): number; clear(): void };
@@ -22,11 +22,11 @@ class Counter {
 
 type Step = { readonly call: 'add'; readonly by: number } | { readonly call: 'clear' };
 
-const GAME: Game<CounterModule, InstanceType<CounterModule['Counter']>, Step> = {
-  begin: (module, attempt) => attempt.make('counter', module.Counter),
-  draw: (random) => (random.integer(3) === 0 ? { call: 'clear' } : { call: 'add', by: random.integer(10) }),
+const GAME: ComparisonSpec<CounterModule, InstanceType<CounterModule['Counter']>, Step> = {
+  setup: (module, attempt) => attempt.construct('counter', module.Counter),
+  generate: (random) => (random.integer(3) === 0 ? { call: 'clear' } : { call: 'add', by: random.integer(10) }),
   gapOf: ({ call }) => (call === 'add' ? '1.1' : '1.2'),
-  play: (counter, step) => (step.call === 'add' ? counter.add(step.by) : counter.clear()),
+  apply: (counter, step) => (step.call === 'add' ? counter.add(step.by) : counter.clear()),
 };
 
 async function compare(learners: CounterModule['Counter'], ours: CounterModule['Counter'] = Counter) {

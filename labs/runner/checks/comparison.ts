@@ -8,73 +8,78 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { shrink } from '#testing/differential/shrink.js';
-import { unwrittenOf } from '../grading/unwritten.js';
+import { parseUnwritten } from '../grading/unwritten.js';
 import { type Attempt, SilentAttempt } from './attempt.js';
 
 /** What is played with a module: a table on which something of the module's lies, and steps. */
-export interface Game<Module, Table, Step> {
+export interface ComparisonSpec<Module, State, Step> {
   /** What the report is to tell of is made with the attempt. */
-  readonly begin: (module: Module, attempt: Attempt) => Table;
+  readonly setup: (module: Module, attempt: Attempt) => State;
   /**
    * A step, drawn by chance. It has to make sense after any others, since some are left out to make a sequence shorter.
    * @param index its place in the sequence
    */
-  readonly draw: (random: SeededRandom, index: number) => Step;
+  readonly generate: (random: SeededRandom, index: number) => Step;
   /** To which gap it belongs: `11.2`. */
   readonly gapOf: (step: Step) => string;
   /** @returns what comes of it, if that is promised */
-  readonly play: (table: Table, step: Step) => unknown;
+  readonly apply: (state: State, step: Step) => unknown;
   /** What can be seen after a step besides, by what the report calls it. */
-  readonly look?: (table: Table) => Readonly<Record<string, unknown>>;
+  readonly observe?: (state: State) => Readonly<Record<string, unknown>>;
   /** Steps that may take the place of this one in a sequence that fails, simplest first. */
-  readonly simpler?: (step: Step) => readonly Step[];
+  readonly simplify?: (step: Step) => readonly Step[];
   /** How many are played. Default: 500. */
   readonly sequences?: number;
 }
 
-export const oneOf = <T>(random: SeededRandom, of: readonly T[]): T => of[random.integer(of.length)] as T;
+export const oneOf = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;
 
-/** For `simpler`: the same step with one thing after the other as it is in the simplest one. */
-export const closerTo =
+/** For `simplify`: the same step with one thing after the other as it is in the simplest one. */
+export const simplifyToward =
   <Step extends object>(simplest: Partial<Step>) =>
   (step: Step): Step[] =>
     Object.entries(simplest)
-      .filter(([what, value]) => !isDeepStrictEqual(step[what as keyof Step], value))
-      .map(([what, value]) => ({ ...step, [what]: value }));
+      .filter(([key, value]) => !isDeepStrictEqual(step[key as keyof Step], value))
+      .map(([key, value]) => ({ ...step, [key]: value }));
 
-const SEQUENCES = 500;
-const MOST_STEPS = 24;
+const DEFAULT_SEQUENCES = 500;
+const MAX_STEPS = 24;
 
-export class Comparison<Module, Table, Step> {
-  private readonly learners: Module;
-  private readonly ours: Module;
-  private readonly game: Game<Module, Table, Step>;
+export class Comparison<Module, State, Step> {
+  private readonly learnerModule: Module;
+  private readonly referenceModule: Module;
+  private readonly spec: ComparisonSpec<Module, State, Step>;
   private readonly onSequence: () => void;
   /** That of the step which comes out differently; null when none does. */
   gap: string | null = null;
 
   /** @param onSequence called before each sequence is played */
-  constructor(learners: Module, ours: Module, game: Game<Module, Table, Step>, onSequence = (): void => {}) {
-    this.learners = learners;
-    this.ours = ours;
-    this.game = game;
+  constructor(
+    learnerModule: Module,
+    referenceModule: Module,
+    spec: ComparisonSpec<Module, State, Step>,
+    onSequence = (): void => {},
+  ) {
+    this.learnerModule = learnerModule;
+    this.referenceModule = referenceModule;
+    this.spec = spec;
     this.onSequence = onSequence;
   }
 
   /** @throws {Mismatch} they differ; the attempt has noted the shortest sequence that shows it */
   async run(attempt: Attempt): Promise<void> {
-    let found: readonly Step[] | null = null;
+    let failing: readonly Step[] | null = null;
     let next = await this.search();
     // One gap uses another. The mistake is in the first by which it shows.
     while (next !== null) {
-      found = next;
-      next = await this.search(this.gapOfLast(found));
+      failing = next;
+      next = await this.search(this.gapOfLast(failing));
     }
-    if (found === null) return;
-    const differs = async (part: readonly Step[]): Promise<boolean> => (await this.lengthToDifference(part)) !== null;
-    const steps = await shrink(found, differs, this.game.simpler);
+    if (failing === null) return;
+    const differs = async (part: readonly Step[]): Promise<boolean> => (await this.stepsUntilDivergence(part)) !== null;
+    const steps = await shrink(failing, differs, this.spec.simplify);
     this.gap = this.gapOfLast(steps);
-    await this.tell(attempt, steps);
+    await this.replay(attempt, steps);
   }
 
   /**
@@ -82,77 +87,77 @@ export class Comparison<Module, Table, Step> {
    * @returns steps, the last of which comes out differently; null when none were found
    */
   private async search(before?: string): Promise<readonly Step[] | null> {
-    const { draw, gapOf, sequences = SEQUENCES } = this.game;
+    const { generate, gapOf, sequences = DEFAULT_SEQUENCES } = this.spec;
     for (let sequence = 0; sequence < sequences; sequence++) {
       const random = new SeededRandom(sequence);
-      const drawn = Array.from({ length: 1 + random.integer(MOST_STEPS) }, (_, index) => draw(random, index));
-      const steps = before === undefined ? drawn : drawn.filter((step) => gapOf(step) < before);
-      const length = await this.lengthToDifference(steps);
+      const generated = Array.from({ length: 1 + random.integer(MAX_STEPS) }, (_, index) => generate(random, index));
+      const steps = before === undefined ? generated : generated.filter((step) => gapOf(step) < before);
+      const length = await this.stepsUntilDivergence(steps);
       if (length !== null) return steps.slice(0, length);
     }
     return null;
   }
 
   private gapOfLast(steps: readonly Step[]): string {
-    return this.game.gapOf(steps.at(-1) as Step);
+    return this.spec.gapOf(steps.at(-1) as Step);
   }
 
   /** @returns how many steps it takes until something comes out differently; null when nothing does */
-  private async lengthToDifference(steps: readonly Step[]): Promise<number | null> {
-    const [theirTable, ourTable] = this.tables(new SilentAttempt());
+  private async stepsUntilDivergence(steps: readonly Step[]): Promise<number | null> {
+    const [learnerState, referenceState] = this.createStates(new SilentAttempt());
     for (const [index, step] of steps.entries()) {
-      const theirs = await this.outcomeOf(theirTable, step);
-      if (!isDeepStrictEqual(theirs, await this.outcomeOf(ourTable, step))) return index + 1;
+      const actual = await this.runStep(learnerState, step);
+      if (!isDeepStrictEqual(actual, await this.runStep(referenceState, step))) return index + 1;
     }
     return null;
   }
 
   /** Plays the steps for the report. */
-  private async tell(attempt: Attempt, steps: readonly Step[]): Promise<never> {
-    const [theirTable, ourTable] = this.tables(attempt);
+  private async replay(attempt: Attempt, steps: readonly Step[]): Promise<never> {
+    const [learnerState, referenceState] = this.createStates(attempt);
     for (const step of steps) {
-      const expected = await this.outcomeOf(ourTable, step);
-      const { game } = this;
+      const expected = await this.runStep(referenceState, step);
+      const { spec } = this;
       let result: unknown;
       try {
-        result = await game.play(theirTable, step);
+        result = await spec.apply(learnerState, step);
       } catch (error) {
-        if (nameOf(error) === expected.thrown) continue;
+        if (errorKey(error) === expected.thrown) continue;
         // With its place in the learner's file.
         throw error;
       }
-      if (expected.thrown !== null) attempt.wrong(`it throws ${expected.thrown}`, 'no error');
+      if (expected.thrown !== null) attempt.fail(`it throws ${expected.thrown}`, 'no error');
       attempt.equal(result, expected.result);
-      for (const [what, value] of Object.entries(attempt.quietly(() => game.look?.(theirTable)) ?? {}))
-        attempt.equal(value, expected.seen?.[what], what);
+      for (const [key, value] of Object.entries(attempt.withoutRecording(() => spec.observe?.(learnerState)) ?? {}))
+        attempt.equal(value, expected.observed?.[key], key);
     }
     throw new Error('the same steps came out differently the second time: something besides them decides');
   }
 
-  private tables(attempt: Attempt): [theirs: Table, ours: Table] {
+  private createStates(attempt: Attempt): [actual: State, referenceModule: State] {
     this.onSequence();
-    const { begin } = this.game;
-    return [begin(this.learners, attempt), begin(this.ours, new SilentAttempt())];
+    const { setup } = this.spec;
+    return [setup(this.learnerModule, attempt), setup(this.referenceModule, new SilentAttempt())];
   }
 
-  private async outcomeOf(table: Table, step: Step): Promise<Outcome> {
-    const { play, look } = this.game;
+  private async runStep(state: State, step: Step): Promise<StepOutcome> {
+    const { apply, observe } = this.spec;
     try {
-      return { thrown: null, result: await play(table, step), seen: look?.(table) };
+      return { thrown: null, result: await apply(state, step), observed: observe?.(state) };
     } catch (error) {
-      return { thrown: nameOf(error) };
+      return { thrown: errorKey(error) };
     }
   }
 }
 
-interface Outcome {
+interface StepOutcome {
   readonly thrown: string | null;
   readonly result?: unknown;
-  readonly seen?: Readonly<Record<string, unknown>> | undefined;
+  readonly observed?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** The text of an error is free, but for that of a gap that is not written yet. */
-function nameOf(thrown: unknown): string {
+function errorKey(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
-  return unwrittenOf(thrown.message) === null ? thrown.name : thrown.message;
+  return parseUnwritten(thrown.message) === null ? thrown.name : thrown.message;
 }

@@ -4,22 +4,22 @@
  * promises.
  *
  *     simulated({ gap: '17.3', name: '…', invariant: '…', seeds: 5 }, async (attempt) => {
- *       await expectPromisesKept(attempt, makeEnsemblePlan(attempt.seed, { faults: ['crash the leader'] }));
+ *       await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { faults: ['crash the leader'] }));
  *     });
  */
 import { InvariantViolation } from '#00-introduction/invariant.js';
 import { DiskError } from '#00-introduction/world.js';
-import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
-import { type MakeRoles, PlannedEnsemble } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
+import { EnsembleFaultRun, type RolesFactory } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import {
+  createEnsemblePlan,
   type EnsemblePlan,
   type EnsemblePlanOptions,
-  makeEnsemblePlan,
 } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import { QUORUM_PORT } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { Mismatch } from './attempt.js';
-import type { SeenEntry, SimulatedAttempt, Watchable } from './simulated-attempt.js';
+import type { ObservableRun, ObservedEntry, SimulatedAttempt } from './simulated-attempt.js';
 
 /**
  * Runs a plan, and expects that every promise is kept.
@@ -28,15 +28,15 @@ import type { SeenEntry, SimulatedAttempt, Watchable } from './simulated-attempt
  * @throws {Mismatch} a promise was broken; the diagram ends there
  * @throws what the learner's code has thrown in a server
  */
-export async function expectPromisesKept(
+export async function expectGuaranteesHold(
   attempt: SimulatedAttempt,
   plan: EnsemblePlan,
-  makeRoles: MakeRoles = rolesOfServer,
-): Promise<PlannedEnsemble> {
-  const run = new PlannedEnsemble(plan, makeRoles);
-  attempt.watch(new Watched(run));
+  makeRoles: RolesFactory = createServerRoles,
+): Promise<EnsembleFaultRun> {
+  const run = new EnsembleFaultRun(plan, makeRoles);
+  attempt.observe(new ObservedEnsemble(run));
   await run.run();
-  const thrown = errorOfRole(run);
+  const thrown = findRoleError(run);
   if (thrown instanceof InvariantViolation) {
     // Found by a part that has to rely on what the learner's code does.
     throw new Mismatch(
@@ -47,13 +47,13 @@ export async function expectPromisesKept(
     );
   }
   if (thrown) throw thrown;
-  if (run.breach) {
-    const { promise, story } = run.breach;
+  if (run.violation) {
+    const { invariant: guarantee, details } = run.violation;
     throw new Mismatch(
       'the ensemble',
       undefined,
-      PROMISES[promise] ?? promise.replaceAll('-', ' '),
-      withMachines(story),
+      GUARANTEE_DESCRIPTIONS[guarantee] ?? guarantee.replaceAll('-', ' '),
+      withMachineNames(details),
     );
   }
   return run;
@@ -65,17 +65,17 @@ const SHORT_RUN_MS = 10_000;
  * The same with a plan that is made from the attempt's seed, and cut short: clients write to all servers and read, while what
  * the options say goes wrong.
  */
-export async function expectShortRunToKeepPromises(
+export async function expectGuaranteesHoldInShortRun(
   attempt: SimulatedAttempt,
   options: EnsemblePlanOptions,
 ): Promise<void> {
-  const plan = makeEnsemblePlan(attempt.seed, options);
+  const plan = createEnsemblePlan(attempt.seed, options);
   const faults = plan.faults.filter(({ atMs }) => atMs < SHORT_RUN_MS);
-  await expectPromisesKept(attempt, { ...plan, lastsMs: SHORT_RUN_MS, faults });
+  await expectGuaranteesHold(attempt, { ...plan, durationMs: SHORT_RUN_MS, faults });
 }
 
 /** The names of the others are sentences already. */
-const PROMISES: Readonly<Record<string, string>> = {
+const GUARANTEE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   integrity: 'a server has only what a leader has proposed, as it was proposed',
   'primary-order': 'a leader numbers its transactions without a gap, behind all that it knows',
   'total-order': 'all servers have the same transactions in the same order',
@@ -85,10 +85,10 @@ const PROMISES: Readonly<Record<string, string>> = {
 };
 
 /** As the diagram calls them. */
-const withMachines = (story: string): string => story.replace(/\bserver (?=\d)/g, 'zoo');
+const withMachineNames = (story: string): string => story.replace(/\bserver (?=\d)/g, 'zoo');
 
 /** A server that finds itself wrong stops; a role that fails otherwise is logged, and the server looks for a leader again. */
-function errorOfRole({ zoo }: PlannedEnsemble): unknown {
+function findRoleError({ zoo }: EnsembleFaultRun): unknown {
   const causes = zoo.members.flatMap(({ machine, failure }) => [
     failure,
     ...machine.logEntries.filter(({ message }) => message.endsWith(' has failed')).map(({ cause }) => cause),
@@ -97,21 +97,21 @@ function errorOfRole({ zoo }: PlannedEnsemble): unknown {
 }
 
 /** Clients, servers, and what befalls them, in the order of time. */
-class Watched implements Watchable {
-  readonly simulation: Watchable['simulation'];
-  private readonly run: PlannedEnsemble;
+class ObservedEnsemble implements ObservableRun {
+  readonly simulation: ObservableRun['simulation'];
+  private readonly run: EnsembleFaultRun;
   private readonly quorum: QuorumTranscript;
 
-  constructor(run: PlannedEnsemble) {
+  constructor(run: EnsembleFaultRun) {
     this.run = run;
     this.simulation = run.zoo.simulation;
     this.quorum = new QuorumTranscript(this.simulation, QUORUM_PORT);
   }
 
-  get transcript(): Watchable['transcript'] {
-    const { conversations, breach } = this.run;
-    const endMs = breach?.atMs ?? Number.POSITIVE_INFINITY;
-    const entries: SeenEntry[] = [...conversations.entries, ...this.quorum.entries];
-    return { entries: entries.filter(({ atMs }) => atMs <= endMs).sort((one, other) => one.atMs - other.atMs) };
+  get transcript(): ObservableRun['transcript'] {
+    const { transcript, violation } = this.run;
+    const endMs = violation?.atMs ?? Number.POSITIVE_INFINITY;
+    const entries: ObservedEntry[] = [...transcript.entries, ...this.quorum.entries];
+    return { entries: entries.filter(({ atMs }) => atMs <= endMs).sort((a, b) => a.atMs - b.atMs) };
   }
 }

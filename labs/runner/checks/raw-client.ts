@@ -4,14 +4,14 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
-import { bytesOf, framed, int, long } from './bytes.js';
+import { framed, fromHex, int, long } from './bytes.js';
 import type { SimulatedAttempt } from './simulated-attempt.js';
 
-const LONGEST_WAIT_MS = 10_000;
+const MAX_WAIT_MS = 10_000;
 /** In which a server would send what it should not. */
-const QUIET_MS = 1000;
+const QUIET_PERIOD_MS = 1000;
 
-export class RawPeer {
+export class RawClient {
   private readonly attempt: SimulatedAttempt;
   private readonly connection: Connection;
   private received = Buffer.alloc(0);
@@ -46,25 +46,25 @@ export class RawPeer {
 
   /** @param hex sent in one piece */
   send(...hex: readonly string[]): void {
-    this.connection.write(bytesOf(...hex));
+    this.connection.write(fromHex(...hex));
   }
 
   /** The content of the next frame that comes. @throws {Mismatch} none comes */
-  async frame(): Promise<Buffer> {
+  async readFrame(): Promise<Buffer> {
     await this.runUntil(() => this.frameCount > 0 || this.isClosed);
     if (this.frameCount === 0) {
-      this.attempt.wrong('an answer', this.isClosed ? 'the connection is closed' : 'none', 'the server');
+      this.attempt.fail('an answer', this.isClosed ? 'the connection is closed' : 'none', 'the server');
     }
     const end = 4 + this.received.readInt32BE(0);
-    const frame = this.received.subarray(4, end);
+    const payload = this.received.subarray(4, end);
     this.received = this.received.subarray(end);
-    return frame;
+    return payload;
   }
 
   /** @throws {Mismatch} there are fewer frames within some seconds, or more */
   async expectFrames(count: number): Promise<void> {
     await this.runUntil(() => this.frameCount >= count || this.isClosed);
-    await this.attempt.zoo.simulation.runFor(QUIET_MS);
+    await this.attempt.zoo.simulation.runFor(QUIET_PERIOD_MS);
     this.attempt.checkServers();
     this.attempt.equal(this.frameCount, count, 'the count of answers');
   }
@@ -72,21 +72,21 @@ export class RawPeer {
   /** @throws {Mismatch} the server leaves the connection open */
   async expectClosed(): Promise<void> {
     await this.runUntil(() => this.isClosed);
-    this.attempt.holds(this.isClosed, 'the server closes the connection', 'it waits for more');
+    this.attempt.assert(this.isClosed, 'the server closes the connection', 'it waits for more');
   }
 
   private get frameCount(): number {
     let count = 0;
-    for (let at = 0; at + 4 <= this.received.length; count++) {
-      at += 4 + this.received.readInt32BE(at);
-      if (at > this.received.length) break;
+    for (let offset = 0; offset + 4 <= this.received.length; count++) {
+      offset += 4 + this.received.readInt32BE(offset);
+      if (offset > this.received.length) break;
     }
     return count;
   }
 
   private async runUntil(until: () => boolean): Promise<void> {
     const { simulation } = this.attempt.zoo;
-    await simulation.run({ until, untilMs: simulation.nowMs + LONGEST_WAIT_MS });
+    await simulation.run({ until, untilMs: simulation.nowMs + MAX_WAIT_MS });
     this.attempt.checkServers();
   }
 }

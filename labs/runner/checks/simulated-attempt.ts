@@ -1,6 +1,6 @@
 /** An attempt with servers in a simulation. What was done is in the diagram, between the packets, at its time. */
 
-import type { PartyEntry } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
+import type { ProtocolEntry } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import type { ElectionEntry } from '#simulator/cluster/election/election-transcript.js';
 import type { QuorumEntry } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import { SimulatedServer, type SimulatedServerOptions } from '#simulator/cluster/server/simulated-server.js';
@@ -10,12 +10,12 @@ import type { Simulation } from '#simulator/world/simulation.js';
 import type { DiagramEntry, Trace } from '../grading/result.js';
 import { Attempt, Mismatch } from './attempt.js';
 
-export type SeenEntry = TranscriptEntry | ElectionEntry | QuorumEntry | PartyEntry;
+export type ObservedEntry = TranscriptEntry | ElectionEntry | QuorumEntry | ProtocolEntry;
 
 /** What can be watched in an attempt. */
-export interface Watchable {
+export interface ObservableRun {
   readonly simulation: Simulation;
-  readonly transcript: { readonly entries: readonly SeenEntry[] };
+  readonly transcript: { readonly entries: readonly ObservedEntry[] };
   /** Why a server has given up; null when none has. */
   readonly failure?: Error | null;
 }
@@ -23,7 +23,7 @@ export interface Watchable {
 export class SimulatedAttempt extends Attempt {
   readonly seed: number;
   private readonly withPings: boolean;
-  private watched: Watchable | null = null;
+  private observed: ObservableRun | null = null;
   private readonly notes: { readonly afterEntries: number; readonly entry: DiagramEntry }[] = [];
 
   /** @param withPings whether signs of life are part of the diagram */
@@ -35,17 +35,17 @@ export class SimulatedAttempt extends Attempt {
 
   /** A server, with the seed of this attempt. */
   server(options: Omit<SimulatedServerOptions, 'seed'> = {}): SimulatedServer {
-    return this.watch(new SimulatedServer({ ...options, seed: this.seed }));
+    return this.observe(new SimulatedServer({ ...options, seed: this.seed }));
   }
 
   /**
    * Another simulation than that of one server; it should have the seed of the attempt. The diagram is drawn from it. An
    * attempt has one.
    */
-  watch<T extends Watchable>(zoo: T): T {
-    if (this.watched !== null) throw new Error('an attempt has one simulation');
-    this.watched = zoo;
-    return zoo;
+  observe<T extends ObservableRun>(run: T): T {
+    if (this.observed !== null) throw new Error('an attempt has one simulation');
+    this.observed = run;
+    return run;
   }
 
   /** For the choices of the check. */
@@ -53,24 +53,24 @@ export class SimulatedAttempt extends Attempt {
     return this.simulated.simulation.random;
   }
 
-  override did(what: string): void {
-    super.did(what);
-    if (this.watched === null) return;
-    const { simulation, transcript } = this.watched;
-    const entry = { atMs: simulation.nowMs, kind: 'note', from: '', to: '', text: what, isLost: false } as const;
+  override record(description: string): void {
+    super.record(description);
+    if (this.observed === null) return;
+    const { simulation, transcript } = this.observed;
+    const entry = { atMs: simulation.nowMs, kind: 'note', from: '', to: '', text: description, isLost: false } as const;
     this.notes.push({ afterEntries: transcript.entries.length, entry });
   }
 
-  override wrong(expected: string, got: string, what?: string): never {
-    const { last } = this;
-    this.did('here the check fails');
-    throw new Mismatch(what ?? null, last, expected, got);
+  override fail(expected: string, got: string, subject?: string): never {
+    const { lastCall } = this;
+    this.record('here the check fails');
+    throw new Mismatch(subject ?? null, lastCall, expected, got);
   }
 
   /** @throws {Mismatch} a server has given up */
   checkServers(): void {
-    const failure = this.watched?.failure;
-    if (failure) this.wrong('the server goes on', `it has stopped itself: ${failure.message}`);
+    const failure = this.observed?.failure;
+    if (failure) this.fail('the server goes on', `it has stopped itself: ${failure.message}`);
   }
 
   override trace(): Omit<Trace, 'printed'> {
@@ -78,8 +78,8 @@ export class SimulatedAttempt extends Attempt {
   }
 
   private diagram(): DiagramEntry[] {
-    if (this.watched === null) return [];
-    const { entries } = this.watched.transcript;
+    if (this.observed === null) return [];
+    const { entries } = this.observed.transcript;
     const names = new SessionNames();
     const diagram: DiagramEntry[] = [];
     const notes = [...this.notes];
@@ -87,48 +87,48 @@ export class SimulatedAttempt extends Attempt {
       while (notes[0] && notes[0].afterEntries <= index) diagram.push((notes.shift() as (typeof notes)[0]).entry);
       const entry = entries[index];
       if (entry === undefined || (!this.withPings && isNoise(entry))) continue;
-      if (entry.kind === 'packet') names.learn(entry);
-      diagram.push(toDiagram(entry, names));
+      if (entry.kind === 'packet') names.register(entry);
+      diagram.push(toDiagramEntry(entry, names));
     }
     return diagram;
   }
 
   /** The server. @throws {Error} the check watches something else */
   get zoo(): SimulatedServer {
-    if (this.watched instanceof SimulatedServer) return this.watched;
+    if (this.observed instanceof SimulatedServer) return this.observed;
     throw new Error('the check has not asked for a server');
   }
 
-  private get simulated(): Watchable {
-    if (this.watched === null) throw new Error('the check has not asked for a server');
-    return this.watched;
+  private get simulated(): ObservableRun {
+    if (this.observed === null) throw new Error('the check has not asked for a server');
+    return this.observed;
   }
 }
 
 /** What is left out unless it is asked for: signs of life, and of a client what its program or the check says anyway. */
-function isNoise(entry: SeenEntry): boolean {
+function isNoise(entry: ObservedEntry): boolean {
   if (entry.kind === 'packet') return isPing(entry);
   if (entry.kind === 'quorum') return entry.text.startsWith('PING');
   if (entry.kind === 'message' || entry.kind === 'letter' || entry.kind === 'disk') return false;
-  if (entry.kind === 'server' || SERVER.test(entry.machine)) return false;
-  return entry.kind === 'log' ? entry.text.startsWith(INFO) : ['crash', 'kill', 'restart'].includes(entry.kind);
+  if (entry.kind === 'server' || SERVER_NAME.test(entry.machine)) return false;
+  return entry.kind === 'log' ? entry.text.startsWith(INFO_PREFIX) : ['crash', 'kill', 'restart'].includes(entry.kind);
 }
 
 /** What simulated servers call their machines. */
-const SERVER = /^(server|zoo\d+|zk\d+)$/;
+const SERVER_NAME = /^(server|zoo\d+|zk\d+)$/;
 
-const INFO = 'log info: ';
+const INFO_PREFIX = 'log info: ';
 
 /** A client has no disk: what becomes of that is nobody's question. */
-function textOf(entry: SeenEntry): string {
-  if (entry.kind === 'crash' && !SERVER.test(entry.machine)) return 'loses its power';
-  if (entry.kind === 'kill' && !SERVER.test(entry.machine)) return 'is killed';
-  return entry.text.replace(INFO, '');
+function formatEntry(entry: ObservedEntry): string {
+  if (entry.kind === 'crash' && !SERVER_NAME.test(entry.machine)) return 'loses its power';
+  if (entry.kind === 'kill' && !SERVER_NAME.test(entry.machine)) return 'is killed';
+  return entry.text.replace(INFO_PREFIX, '');
 }
 
-function toDiagram(entry: SeenEntry, names: SessionNames): DiagramEntry {
+function toDiagramEntry(entry: ObservedEntry, names: SessionNames): DiagramEntry {
   const { atMs } = entry;
-  const text = names.applied(textOf(entry));
+  const text = names.substitute(formatEntry(entry));
   if ('from' in entry) {
     return { atMs, kind: 'packet', from: entry.from, to: entry.to, text, isLost: entry.arrivedMs === null };
   }
@@ -140,14 +140,14 @@ function toDiagram(entry: SeenEntry, names: SessionNames): DiagramEntry {
 class SessionNames {
   private readonly names = new Map<string, string>();
 
-  learn({ text, to }: PacketEntry): void {
+  register({ text, to }: PacketEntry): void {
     const id = /^connected timeout \d+ session (0x[0-9a-f]+)/.exec(text)?.[1];
     if (id === undefined || this.names.has(id)) return;
     const count = [...this.names.values()].filter((name) => name.endsWith(` of ${to}`)).length;
     this.names.set(id, `session${count === 0 ? '' : ` ${count + 1}`} of ${to}`);
   }
 
-  applied(text: string): string {
-    return text.replace(/session (0x[0-9a-f]+)/g, (whole, id: string) => this.names.get(id) ?? whole);
+  substitute(text: string): string {
+    return text.replace(/session (0x[0-9a-f]+)/g, (match, id: string) => this.names.get(id) ?? match);
   }
 }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { csvOf, type Row, summaryOf } from './grades.js';
+import { formatCsv, formatSummary, type GradeRow } from './grades.js';
 
-const check = (id: string, state: Row['checks'][number]['state']): Row['checks'][number] => {
+const check = (id: string, state: GradeRow['checks'][number]['state']): GradeRow['checks'][number] => {
   return { id, gap: '11.1', name: `check ${id}`, points: 2, state };
 };
 
-const row = (student: string, change: Partial<Row> = {}): Row => ({
+const row = (student: string, change: Partial<GradeRow> = {}): GradeRow => ({
   student,
   lab: '11-session-buckets',
   points: 0,
@@ -24,7 +24,7 @@ const row = (student: string, change: Partial<Row> = {}): Row => ({
 test('a check that did not run has no points; one that failed has none of its points', () => {
   const checks = [check('u1', 'passed'), check('s1', 'failed'), check('b1', 'not run')];
   const rows = [row('alice', { points: 2, checks }), row('bob', { lab: '', state: 'missing', why: 'missing' })];
-  expect(csvOf(rows).split('\r\n')).toEqual([
+  expect(formatCsv(rows).split('\r\n')).toEqual([
     'student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,s1,b1',
     'alice,11-session-buckets,2,4,failed,wrong,,,1.5,,zoowalk 1.0.0,2,0,',
     'bob,,0,4,missing,missing,,,1.5,,zoowalk 1.0.0,,,',
@@ -39,12 +39,12 @@ test('the teacher is told what failed most', () => {
     row('carol', { state: 'passed', why: '', checks: [check('u1', 'passed')] }),
     row('dave', { state: 'passed', why: '' }),
   ];
-  expect(summaryOf(rows)).toEqual([
+  expect(formatSummary(rows)).toEqual([
     '4 rows: 2 passed, 1 failed (wrong), 1 failed (hang).',
     '',
     'What failed most:',
     '     2 times  s1  lab 11  check s1',
     '     1 time   u1  lab 11  check u1',
   ]);
-  expect(summaryOf([row('dave', { state: 'passed', why: '' })])).toEqual(['1 row: 1 passed.']);
+  expect(formatSummary([row('dave', { state: 'passed', why: '' })])).toEqual(['1 row: 1 passed.']);
 });

@@ -9,9 +9,10 @@ export function readSeeds(path: string): number[] {
   } catch (error) {
     throw new LabError(`The seeds can't be read: ${(error as Error).message}`);
   }
-  const words = text.split(/[\s,]+/).filter((word) => word !== '');
-  const wrong = words.find((word) => !/^\d{1,9}$/.test(word));
-  if (wrong !== undefined) throw new LabError(`${path}: "${wrong}" is no seed; seeds are whole numbers below 10^9.`);
-  if (words.length === 0) throw new LabError(`${path} has no seeds.`);
-  return words.map(Number);
+  const tokens = text.split(/[\s,]+/).filter((token) => token !== '');
+  const invalid = tokens.find((token) => !/^\d{1,9}$/.test(token));
+  if (invalid !== undefined)
+    throw new LabError(`${path}: "${invalid}" is no seed; seeds are whole numbers below 10^9.`);
+  if (tokens.length === 0) throw new LabError(`${path} has no seeds.`);
+  return tokens.map(Number);
 }

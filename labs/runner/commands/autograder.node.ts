@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { strToU8, type Zippable, zipSync } from 'fflate';
 import { readSeeds } from '../classroom/seeds.node.js';
-import { allLabs, type Lab, makeFolder, ownWorkspace } from '../project.node.js';
+import { ensureDir, type Lab, loadLabs, projectWorkspace } from '../project.node.js';
 
 export interface AutograderFlags {
   readonly out: string;
@@ -16,14 +16,14 @@ export interface AutograderFlags {
 }
 
 export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void> {
-  const from = process.env.INIT_CWD ?? process.cwd();
-  const seeds = flags.seeds === undefined ? null : readSeeds(resolve(from, flags.seeds));
-  const out = resolve(from, flags.out);
+  const cwd = process.env.INIT_CWD ?? process.cwd();
+  const seeds = flags.seeds === undefined ? null : readSeeds(resolve(cwd, flags.seeds));
+  const out = resolve(cwd, flags.out);
   const zip = join(out, `gradescope-lab-${lab.number}.zip`);
   const workflow = join(out, 'github', '.github', 'workflows', `lab-${lab.number}.yml`);
-  makeFolder(join(workflow, '..'));
-  writeFileSync(zip, zipSync(gradescopeFiles(await allLabs(), lab, seeds)));
-  writeFileSync(workflow, workflowText(lab));
+  ensureDir(join(workflow, '..'));
+  writeFileSync(zip, zipSync(gradescopeFiles(await loadLabs(), lab, seeds)));
+  writeFileSync(workflow, renderWorkflow(lab));
   console.log(`\n${zip}\n  Gradescope: upload it as the autograder, with the base image Ubuntu 22.04 or later.`);
   console.log(
     `\n${workflow}\n  GitHub Classroom: put it into the template repository, which has to be a copy of this project.`,
@@ -34,9 +34,9 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
 
 // --------------------------------------------------------------------------------------------- Gradescope
 
-const EXECUTABLE = 0o755;
+const EXECUTABLE_MODE = 0o755;
 const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json'];
-const PROJECT_FOLDERS = ['chapters', 'labs'];
+const PROJECT_DIRS = ['chapters', 'labs'];
 const PROJECT = 'zoowalk';
 
 /** The seeds are beside the project, and not in it: no submission is ever run in that folder. */
@@ -45,16 +45,16 @@ function gradescopeFiles(labs: readonly Lab[], lab: Lab, seeds: readonly number[
   const add = (name: string, text: Uint8Array, mode = 0o644): void => {
     files[name] = [text, { os: 3, attrs: (0o100000 | mode) * 0x10000 }];
   };
-  add('setup.sh', strToU8(setupScript()), EXECUTABLE);
-  add('run_autograder', strToU8(runScript(lab, seeds !== null)), EXECUTABLE);
+  add('setup.sh', strToU8(setupScript()), EXECUTABLE_MODE);
+  add('run_autograder', strToU8(runScript(lab, seeds !== null)), EXECUTABLE_MODE);
   if (seeds !== null) add('seeds.txt', strToU8(`${seeds.join('\n')}\n`));
-  for (const name of PROJECT_FILES) add(`${PROJECT}/${name}`, readFileSync(ownWorkspace.path(name)));
-  const own = new Set(labs.map((each) => ownWorkspace.learnerFile(each)));
-  for (const folder of PROJECT_FOLDERS) {
-    for (const entry of readdirSync(ownWorkspace.path(folder), { recursive: true, withFileTypes: true })) {
+  for (const name of PROJECT_FILES) add(`${PROJECT}/${name}`, readFileSync(projectWorkspace.path(name)));
+  const learnerFiles = new Set(labs.map((each) => projectWorkspace.learnerFile(each)));
+  for (const folder of PROJECT_DIRS) {
+    for (const entry of readdirSync(projectWorkspace.path(folder), { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name);
-      const name = path.slice(ownWorkspace.root.length + 1).replaceAll('\\', '/');
-      if (entry.isFile() && !own.has(path) && isNeeded(name)) add(`${PROJECT}/${name}`, readFileSync(path));
+      const name = path.slice(projectWorkspace.root.length + 1).replaceAll('\\', '/');
+      if (entry.isFile() && !learnerFiles.has(path) && isNeeded(name)) add(`${PROJECT}/${name}`, readFileSync(path));
     }
   }
   return files;
@@ -95,7 +95,7 @@ npm run --silent lab -- gradescope ${Number(lab.number)} "$root/submission" "$ro
 
 // ----------------------------------------------------------------------------------------- GitHub Classroom
 
-const workflowText = ({
+const renderWorkflow = ({
   number,
   folder,
   manifest,

@@ -4,22 +4,22 @@
  */
 import { statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { csvOf, type Row, summaryOf } from '../classroom/grades.js';
+import { formatCsv, formatSummary, type GradeRow } from '../classroom/grades.js';
 import { readSeeds } from '../classroom/seeds.node.js';
-import { findSubmissions, inFolder, LARGEST_FILE_BYTES, type Submission } from '../classroom/submissions.node.js';
+import { findSubmissions, MAX_FILE_BYTES, type Submission, submissionsInDir } from '../classroom/submissions.node.js';
 import { grade } from '../grading/grade.node.js';
-import { firstFailure, type GradeResult, whyOf } from '../grading/result.js';
+import { failureReason, firstFailure, type GradeResult } from '../grading/result.js';
 import {
   copyWorkspace,
+  ensureDir,
   type Lab,
   LabError,
-  makeFolder,
-  ownWorkspace,
+  projectWorkspace,
   readText,
   type Workspace,
 } from '../project.node.js';
-import { terminalPaint } from '../report/terminal.node.js';
-import { cut, wrap } from '../report/theme.js';
+import { terminalTheme } from '../report/terminal.node.js';
+import { truncate, wrap } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 
 export interface ClassFlags {
@@ -30,12 +30,17 @@ export interface ClassFlags {
 
 export async function gradeClass(labs: readonly Lab[], folder: string, flags: ClassFlags): Promise<void> {
   // npm runs in the project; the teacher may be anywhere.
-  const from = process.env.INIT_CWD ?? process.cwd();
-  const seedsFile = flags.seeds === undefined ? null : resolve(from, flags.seeds);
-  const out = resolve(from, flags.out ?? folder);
+  const cwd = process.env.INIT_CWD ?? process.cwd();
+  const seedsFile = flags.seeds === undefined ? null : resolve(cwd, flags.seeds);
+  const out = resolve(cwd, flags.out ?? folder);
   const [csv, json] = [join(out, 'grades.csv'), join(out, 'grades.json')];
-  const own = [csv, json, ...(flags.out === undefined ? [] : [out]), ...(seedsFile === null ? [] : [seedsFile])];
-  const submissions = findSubmissions(labs, resolve(from, folder), flags.lab ?? null, own);
+  const excludedPaths = [
+    csv,
+    json,
+    ...(flags.out === undefined ? [] : [out]),
+    ...(seedsFile === null ? [] : [seedsFile]),
+  ];
+  const submissions = findSubmissions(labs, resolve(cwd, folder), flags.lab ?? null, excludedPaths);
   if (submissions.length === 0) {
     const names = labs.map(({ manifest }) => manifest.file).join(', ');
     throw new LabError(
@@ -43,21 +48,21 @@ export async function gradeClass(labs: readonly Lab[], folder: string, flags: Cl
     );
   }
   const seeds = seedsFile === null ? null : readSeeds(seedsFile);
-  const { width } = terminalPaint().terminal;
+  const { width } = terminalTheme().terminal;
   using workspace = copyWorkspace(labs);
   const runners = new Map(labs.map((lab) => [lab, new CheckRunner(workspace, lab, [])]));
-  const rows: Row[] = [];
+  const rows: GradeRow[] = [];
   for (const submission of submissions) {
     const row = await gradeSubmission(workspace, submission, seeds, runners);
     rows.push(row);
-    console.log(cut(lineOf(row, rows.length, submissions.length), width));
+    console.log(truncate(formatRow(row, rows.length, submissions.length), width));
   }
   for (const runner of runners.values()) runner.close();
-  makeFolder(out);
-  writeFileSync(csv, csvOf(rows));
+  ensureDir(out);
+  writeFileSync(csv, formatCsv(rows));
   writeFileSync(json, `${JSON.stringify(rows, null, 2)}\n`);
   console.log(
-    `\n${summaryOf(rows)
+    `\n${formatSummary(rows)
       .flatMap((line) => wrap(line, width))
       .join('\n')}\n\n${csv} and grades.json`,
   );
@@ -68,9 +73,9 @@ async function gradeSubmission(
   submission: Submission,
   seeds: readonly number[] | null,
   runners: ReadonlyMap<Lab, CheckRunner>,
-): Promise<Row> {
+): Promise<GradeRow> {
   const { student, lab } = submission;
-  const nothing = {
+  const emptyRow = {
     student,
     lab: lab?.folder ?? '',
     points: 0,
@@ -78,10 +83,10 @@ async function gradeSubmission(
     failed: '',
     seconds: 0,
     seeds: seeds?.length ?? null,
-    grader: GRADER,
+    grader: GRADER_VERSION,
     checks: [],
   };
-  if (submission.path === null) return { ...nothing, state: 'missing', why: 'missing', message: submission.reason };
+  if (submission.path === null) return { ...emptyRow, state: 'missing', why: 'missing', message: submission.reason };
   const { result, message } = await gradeFile(
     workspace,
     submission.lab,
@@ -89,12 +94,12 @@ async function gradeSubmission(
     seeds,
     runners.get(submission.lab),
   );
-  if (result === null) return { ...nothing, state: 'refused', why: 'refused', message };
+  if (result === null) return { ...emptyRow, state: 'refused', why: 'refused', message };
   return {
-    ...nothing,
+    ...emptyRow,
     points: result.points,
     state: result.state,
-    why: whyOf(result),
+    why: failureReason(result),
     failed: firstFailure(result)?.id ?? '',
     message,
     seconds: Math.round(result.seconds * 10) / 10,
@@ -102,9 +107,9 @@ async function gradeSubmission(
   };
 }
 
-const GRADER = `zoowalk ${(JSON.parse(readText(ownWorkspace.path('package.json'))) as { version: string }).version}`;
+const GRADER_VERSION = `zoowalk ${(JSON.parse(readText(projectWorkspace.path('package.json'))) as { version: string }).version}`;
 
-export interface Graded {
+export interface GradedFile {
   /** Null when the file was not even read. */
   readonly result: GradeResult | null;
   readonly message: string;
@@ -120,24 +125,29 @@ export async function gradeFile(
   path: string,
   seeds: readonly number[] | null,
   runner?: CheckRunner,
-): Promise<Graded> {
-  if (statSync(path).size > LARGEST_FILE_BYTES) return { result: null, message: 'the file is larger than a megabyte' };
+): Promise<GradedFile> {
+  if (statSync(path).size > MAX_FILE_BYTES) return { result: null, message: 'the file is larger than a megabyte' };
   writeFileSync(workspace.learnerFile(lab), readText(path));
-  const result = await grade(workspace, lab, { seeds, goesOn: true, ...(runner ? { runner } : {}) });
+  const result = await grade(workspace, lab, { seeds, keepGoing: true, ...(runner ? { runner } : {}) });
   return { result, message: messageOf(result) };
 }
 
 /** The submission of one student, in a folder. */
-export const submissionIn = (lab: Lab, folder: string): Submission => inFolder([lab], folder, '', lab)[0] as Submission;
+export const findSubmission = (lab: Lab, folder: string): Submission =>
+  submissionsInDir([lab], folder, '', lab)[0] as Submission;
 
 /** Without the seed: it may be one that students should not know. */
 function messageOf(result: GradeResult): string {
   return result.obstacle?.summary ?? firstFailure(result)?.failure?.summary ?? '';
 }
 
-function lineOf({ student, lab, points, of, state, failed, message }: Row, number: number, count: number): string {
+function formatRow(
+  { student, lab, points, of, state, failed, message }: GradeRow,
+  number: number,
+  count: number,
+): string {
   const score = `${points} of ${of}`.padEnd(9);
-  const what = message === '' ? state : `${failed === '' ? '' : `${failed}: `}${message}`;
-  const ofLab = lab === '' ? '      ' : `lab ${lab.slice(0, 2)}`;
-  return `${`${number}/${count}`.padStart(7)}  ${student.padEnd(16)} ${ofLab}  ${score} ${what}`;
+  const outcome = message === '' ? state : `${failed === '' ? '' : `${failed}: `}${message}`;
+  const labLabel = lab === '' ? '      ' : `lab ${lab.slice(0, 2)}`;
+  return `${`${number}/${count}`.padStart(7)}  ${student.padEnd(16)} ${labLabel}  ${score} ${outcome}`;
 }

@@ -3,13 +3,13 @@ import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { readSeeds } from '../classroom/seeds.node.js';
 import type { CheckResult, GradeResult } from '../grading/result.js';
-import { type Lab, makeFolder, ownWorkspace } from '../project.node.js';
-import { report } from '../report/report.js';
-import { Paint } from '../report/theme.js';
-import { type Graded, gradeFile, submissionIn } from './class.node.js';
-import { contextOf } from './run.node.js';
+import { ensureDir, type Lab, projectWorkspace } from '../project.node.js';
+import { formatReport } from '../report/report.js';
+import { Theme } from '../report/theme.js';
+import { findSubmission, type GradedFile, gradeFile } from './class.node.js';
+import { createReportContext } from './run.node.js';
 
-const PLAIN = new Paint({ width: 80, hasColor: false, hasUnicode: true });
+const PLAIN_THEME = new Theme({ width: 80, hasColor: false, hasUnicode: true });
 
 /** @param resultsFile `results.json`, as Gradescope has it in its documentation of autograders */
 export async function gradescope(
@@ -19,29 +19,36 @@ export async function gradescope(
   flags: { readonly seeds?: string },
 ): Promise<void> {
   const seeds = flags.seeds === undefined ? null : readSeeds(resolve(flags.seeds));
-  const submission = submissionIn(lab, resolve(folder));
-  const graded: Graded =
+  const submission = findSubmission(lab, resolve(folder));
+  const graded: GradedFile =
     submission.path === null
       ? { result: null, message: `There is nothing to grade: ${submission.reason}.` }
-      : await gradeFile(ownWorkspace, lab, submission.path, seeds);
-  makeFolder(dirname(resolve(resultsFile)));
-  writeFileSync(resolve(resultsFile), `${JSON.stringify(resultsOf(lab, graded, seeds !== null), null, 2)}\n`);
+      : await gradeFile(projectWorkspace, lab, submission.path, seeds);
+  ensureDir(dirname(resolve(resultsFile)));
+  writeFileSync(resolve(resultsFile), `${JSON.stringify(toGradescopeResults(lab, graded, seeds !== null), null, 2)}\n`);
 }
 
-function resultsOf(lab: Lab, { result, message }: Graded, hidesSeeds: boolean): object {
+function toGradescopeResults(lab: Lab, { result, message }: GradedFile, hidesSeeds: boolean): object {
   if (result === null) return { score: 0, output: message, tests: [] };
   return {
     score: result.points,
     max_score: result.of,
-    output: report(result, { ...contextOf(lab, result), hidesSeeds, isDemonstration: true }, PLAIN),
+    output: formatReport(
+      result,
+      { ...createReportContext(lab, result), hidesSeeds, isDemonstration: true },
+      PLAIN_THEME,
+    ),
     output_format: 'text',
-    tests: result.checks.map((check) => testOf(check, result)),
+    tests: result.checks.map((check) => toGradescopeTest(check, result)),
   };
 }
 
-const testOf = ({ id, gap, name, points, state, failure }: CheckResult, { state: whole }: GradeResult): object => ({
+const toGradescopeTest = (
+  { id, gap, name, points, state, failure }: CheckResult,
+  { state: overallState }: GradeResult,
+): object => ({
   name: `${id} (gap ${gap}) ${name}`,
-  score: state === 'passed' && whole !== 'refused' ? points : 0,
+  score: state === 'passed' && overallState !== 'refused' ? points : 0,
   max_score: points,
   ...(state === 'not run' ? { output: 'not run: what it builds on fails' } : {}),
   ...(failure === null ? {} : { output: failure.summary }),

@@ -1,16 +1,16 @@
 /** `npm run lab 11 hint`: one hint more, for the gap that failed last. */
 
-import { type Lab, LabError, ownWorkspace } from '../project.node.js';
-import { terminalPaint } from '../report/terminal.node.js';
+import { type Lab, LabError, projectWorkspace } from '../project.node.js';
+import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
 import { readProgress, saveProgress } from '../workspace/progress.node.js';
 
 export function hint(lab: Lab, gapId: string | undefined, flags: { readonly ascii?: boolean }): void {
   const { gaps } = lab.manifest;
-  const progress = readProgress(ownWorkspace, lab);
+  const progress = readProgress(projectWorkspace, lab);
   const number = Number(lab.number);
   if (gapId === undefined && progress.hasPassed && progress.gap === null) {
-    say(
+    print(
       `All checks pass: there is nothing left to hint at.
 
   npm run lab ${number} solution   how we did it, and why`,
@@ -21,23 +21,23 @@ export function hint(lab: Lab, gapId: string | undefined, flags: { readonly asci
   const gap = gaps.find((each) => each.id === id || each.id.endsWith(`.${id}`));
   if (gap === undefined)
     throw new LabError(`Lab ${lab.number} has no gap ${id}; it has ${gaps.map((each) => each.id).join(', ')}.`);
-  const paint = terminalPaint(flags);
-  const shown = Math.min(gap.hints.length, (progress.hints[gap.id] ?? 0) + 1);
-  const lines = gap.hints.slice(0, shown).flatMap((text, index) => {
-    const isNew = index === shown - 1;
-    const words = wrap(text, paint.terminal.width - 6).map(
+  const theme = terminalTheme(flags);
+  const shownCount = Math.min(gap.hints.length, (progress.hints[gap.id] ?? 0) + 1);
+  const lines = gap.hints.slice(0, shownCount).flatMap((text, index) => {
+    const isNew = index === shownCount - 1;
+    const wrapped = wrap(text, theme.terminal.width - 6).map(
       (line, row) => `${row === 0 ? `${String(index + 1).padStart(3)}. ` : '     '}${line}`,
     );
-    return isNew ? words : words.map(paint.dim);
+    return isNew ? wrapped : wrapped.map(theme.dim);
   });
-  const rest = gap.hints.length - shown;
+  const remaining = gap.hints.length - shownCount;
   const solution = `npm run lab ${number} solution${progress.hasPassed ? '' : ' -- --spoil'}`;
   const more =
-    rest > 0
-      ? `${rest} more: npm run lab ${number} hint ${gap.id}`
+    remaining > 0
+      ? `${remaining} more: npm run lab ${number} hint ${gap.id}`
       : `That was the last one. How we did it: ${solution}`;
-  say(`${paint.bold(`Gap ${gap.id}  ${gap.title}`)}\n\n${lines.join('\n')}\n\n  ${paint.dim(more)}`);
-  saveProgress(ownWorkspace, lab, { hints: { ...progress.hints, [gap.id]: shown } });
+  print(`${theme.bold(`Gap ${gap.id}  ${gap.title}`)}\n\n${lines.join('\n')}\n\n  ${theme.dim(more)}`);
+  saveProgress(projectWorkspace, lab, { hints: { ...progress.hints, [gap.id]: shownCount } });
 }
 
-const say = (text: string): void => void process.stdout.write(`\n${text}\n`);
+const print = (text: string): void => void process.stdout.write(`\n${text}\n`);

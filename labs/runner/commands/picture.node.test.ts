@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest';
 import { peers } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
-import { project } from '../project.node.js';
+import { projectRoot } from '../project.node.js';
 
 async function pictureOf(lab: string): Promise<string> {
   const args = ['--import', 'tsx', `labs/${lab}/grade-picture.node.ts`, '--ascii'];
   const { exitCode, stdout, stderr } = await runProgram(process.execPath, args, {
-    cwd: project,
+    cwd: projectRoot,
     env: { COLUMNS: '80' },
   });
   expect(`${exitCode} ${stderr}`).toBe('0 ');

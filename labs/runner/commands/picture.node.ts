@@ -5,59 +5,60 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { unwrittenGaps } from '../grading/unwritten.js';
-import { type Lab, LabError, ownWorkspace, readText } from '../project.node.js';
-import { startIfNew } from '../workspace/learner-file.node.js';
+import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
+import { ensureLearnerFile } from '../workspace/learner-file.node.js';
 
 /** Servers have to start, and to notice that others are gone. */
-const LIMIT_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 export interface PictureFlags {
   readonly ascii?: boolean;
 }
 
-const pictureOf = (lab: Lab): string => ownWorkspace.labFile(lab, 'grade-picture.node.ts');
-const problemOf = (lab: Lab): string => ownWorkspace.labFile(lab, 'grade-problem.node.ts');
+const demoScript = (lab: Lab): string => projectWorkspace.labFile(lab, 'grade-picture.node.ts');
+const problemScript = (lab: Lab): string => projectWorkspace.labFile(lab, 'grade-problem.node.ts');
 
-export const hasPicture = (lab: Lab): boolean => existsSync(pictureOf(lab));
+export const hasDemo = (lab: Lab): boolean => existsSync(demoScript(lab));
 /** Whether there is something to see before anything is written. */
-export const hasProblem = (lab: Lab): boolean => existsSync(problemOf(lab));
+export const hasProblemDemo = (lab: Lab): boolean => existsSync(problemScript(lab));
 
 export async function picture(lab: Lab, flags: PictureFlags): Promise<void> {
   const number = Number(lab.number);
-  if (!hasPicture(lab)) {
-    const instead = lab.manifest.isOfClient ? '' : ` A real server on your file: npm run lab ${number} serve`;
+  if (!hasDemo(lab)) {
+    const instead = lab.manifest.isClientSide ? '' : ` A real server on your file: npm run lab ${number} serve`;
     throw new LabError(`Lab ${number} has no picture.${instead}`);
   }
-  startIfNew(ownWorkspace, lab);
-  const open = unwrittenGaps(readText(ownWorkspace.learnerFile(lab)));
-  if (open.length === 0) {
-    process.exitCode = await showPicture(lab, flags);
+  ensureLearnerFile(projectWorkspace, lab);
+  const unwritten = unwrittenGaps(readText(projectWorkspace.learnerFile(lab)));
+  if (unwritten.length === 0) {
+    process.exitCode = await runDemo(lab, flags);
     return;
   }
-  const missing = `Not written yet: ${open.join(', ')}.`;
-  if (!hasProblem(lab)) throw new LabError(`${missing} Before that there is nothing to see.`);
-  process.exitCode = await showProblem(lab, flags);
+  const missing = `Not written yet: ${unwritten.join(', ')}.`;
+  if (!hasProblemDemo(lab)) throw new LabError(`${missing} Before that there is nothing to see.`);
+  process.exitCode = await runProblemDemo(lab, flags);
   process.stdout.write(`${missing}\n`);
 }
 
 /** @returns the exit code of the program that shows it, as with the next one */
-export const showPicture = (lab: Lab, flags: PictureFlags): Promise<number> => show(lab, pictureOf(lab), flags);
+export const runDemo = (lab: Lab, flags: PictureFlags): Promise<number> => runScript(lab, demoScript(lab), flags);
 
 /** What goes wrong as long as nothing is written. */
-export const showProblem = (lab: Lab, flags: PictureFlags): Promise<number> => show(lab, problemOf(lab), flags);
+export const runProblemDemo = (lab: Lab, flags: PictureFlags): Promise<number> =>
+  runScript(lab, problemScript(lab), flags);
 
-function show(lab: Lab, program: string, { ascii = false }: PictureFlags): Promise<number> {
+function runScript(lab: Lab, program: string, { ascii = false }: PictureFlags): Promise<number> {
   const args = [`--conditions=${lab.condition}`, '--import', 'tsx', program, ...(ascii ? ['--ascii'] : [])];
-  const child = spawn(process.execPath, args, { cwd: ownWorkspace.root, stdio: 'inherit' });
-  const end = (): void => {
-    process.stderr.write(`\nThe picture is not finished after ${LIMIT_MS / 1000} s, and is ended.\n`);
+  const child = spawn(process.execPath, args, { cwd: projectWorkspace.root, stdio: 'inherit' });
+  const onTimeout = (): void => {
+    process.stderr.write(`\nThe picture is not finished after ${TIMEOUT_MS / 1000} s, and is ended.\n`);
     child.kill('SIGKILL');
   };
   // Who sits at a terminal may have a part in it, and can end it.
-  const limit = process.stdin.isTTY ? undefined : setTimeout(end, LIMIT_MS);
+  const timer = process.stdin.isTTY ? undefined : setTimeout(onTimeout, TIMEOUT_MS);
   return new Promise((resolve) => {
     child.once('exit', (code) => {
-      clearTimeout(limit);
+      clearTimeout(timer);
       resolve(code ?? 1);
     });
   });

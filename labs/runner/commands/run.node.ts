@@ -4,16 +4,16 @@ import { watch as watchFolder } from 'node:fs';
 import { dirname } from 'node:path';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { type GradeOptions, grade } from '../grading/grade.node.js';
-import { firstFailure, type GradeResult, suspectOf } from '../grading/result.js';
+import { firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
 import { unwrittenGaps } from '../grading/unwritten.js';
-import { type Lab, LabError, ownWorkspace, readText } from '../project.node.js';
-import { type ReportContext, report, reportBeginning, typesReport } from '../report/report.js';
-import { terminalPaint } from '../report/terminal.node.js';
-import type { Paint } from '../report/theme.js';
+import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
+import { formatReport, formatReportHead, formatTypesReport, type ReportContext } from '../report/report.js';
+import { terminalTheme } from '../report/terminal.node.js';
+import type { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
-import { hasNewStarter, requireUtf8, shownPath, startIfNew } from '../workspace/learner-file.node.js';
+import { displayPath, ensureLearnerFile, hasNewStarter, requireUtf8 } from '../workspace/learner-file.node.js';
 import { fingerprintOf, readProgress, saveProgress } from '../workspace/progress.node.js';
-import { hasPicture, hasProblem, showPicture, showProblem } from './picture.node.js';
+import { hasDemo, hasProblemDemo, runDemo, runProblemDemo } from './picture.node.js';
 
 export interface RunFlags {
   readonly check?: readonly string[];
@@ -29,25 +29,25 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
   if (flags.seed !== undefined && flags.check === undefined) {
     throw new LabError('A seed belongs to a check: npm run lab 11 -- --check s1 --seed 7');
   }
-  const isNew = startIfNew(ownWorkspace, lab);
-  if (isNew && !flags.json && hasProblem(lab)) await showProblem(lab, flags);
+  const isNew = ensureLearnerFile(projectWorkspace, lab);
+  if (isNew && !flags.json && hasProblemDemo(lab)) await runProblemDemo(lab, flags);
   const result = await gradeOnce(lab, flags);
   if (flags.json) {
     process.stdout.write(
-      `${JSON.stringify({ ...result, modules: result.modules.map((path) => shownPath(ownWorkspace, path)) }, null, 2)}\n`,
+      `${JSON.stringify({ ...result, modules: result.modules.map((path) => displayPath(projectWorkspace, path)) }, null, 2)}\n`,
     );
   } else {
-    process.stdout.write(`\n${afterwards(lab, isNew, terminalPaint(flags))}`);
-    if (result.state === 'passed' && hasPicture(lab)) await showPicture(lab, flags);
+    process.stdout.write(`\n${formatFooter(lab, isNew, terminalTheme(flags))}`);
+    if (result.state === 'passed' && hasDemo(lab)) await runDemo(lab, flags);
   }
   process.exitCode =
     result.state === 'passed' || (result.state === 'partial run' && firstFailure(result) === null) ? 0 : 1;
 }
 
 /** @throws {LabError} it would fail in the checks of another lab, which would be blamed */
-function expectWritten(other: Lab): void {
-  const text = readIfThere(ownWorkspace.learnerFile(other));
-  if (text !== '') requireUtf8(ownWorkspace, other);
+function requireImplemented(other: Lab): void {
+  const text = readOrEmpty(projectWorkspace.learnerFile(other));
+  if (text !== '') requireUtf8(projectWorkspace, other);
   if (text !== '' && unwrittenGaps(text).length === 0) return;
   const number = Number(other.number);
   throw new LabError(`Lab ${number} is not written yet, so it can't take part: npm run lab ${number}`);
@@ -55,45 +55,47 @@ function expectWritten(other: Lab): void {
 
 /** Settles when the terminal is closed or Ctrl-C is pressed. */
 export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
-  startIfNew(ownWorkspace, lab);
-  const path = ownWorkspace.learnerFile(lab);
-  const runner = new CheckRunner(ownWorkspace, lab, []);
-  let seen = '';
-  let run = new AbortController();
+  ensureLearnerFile(projectWorkspace, lab);
+  const path = projectWorkspace.learnerFile(lab);
+  const runner = new CheckRunner(projectWorkspace, lab, []);
+  let lastGraded = '';
+  let controller = new AbortController();
   let wake = (): void => {};
   // The folder and not the file: many editors write a new file and rename it.
   watchFolder(dirname(path), () => {
-    if (isNew(readIfThere(path))) run.abort();
+    if (hasChanged(readOrEmpty(path))) controller.abort();
     wake();
   });
   process.once('SIGINT', () => process.exit(0));
   for (;;) {
-    const text = readIfThere(path);
-    if (!isNew(text)) {
+    const text = readOrEmpty(path);
+    if (!hasChanged(text)) {
       await new Promise<void>((resolve) => {
         wake = resolve;
       });
       continue;
     }
-    seen = text;
-    run = new AbortController();
-    await gradeSaved(lab, flags, runner, run.signal);
+    lastGraded = text;
+    controller = new AbortController();
+    await gradeSaved(lab, flags, runner, controller.signal);
   }
 
   /** An editor may empty the file before it writes it. */
-  function isNew(text: string): boolean {
-    return text !== '' && text !== seen;
+  function hasChanged(text: string): boolean {
+    return text !== '' && text !== lastGraded;
   }
 }
 
 /** @param signal the file was saved again, and nobody wants to know more of this one */
 async function gradeSaved(lab: Lab, flags: RunFlags, runner: CheckRunner, signal: AbortSignal): Promise<void> {
-  const paint = terminalPaint(flags);
+  const theme = terminalTheme(flags);
   process.stdout.write(process.stdout.isTTY ? '\x1b[2J\x1b[3J\x1b[H' : '\n');
-  process.stdout.write(paint.dim(`${shownPath(ownWorkspace, ownWorkspace.learnerFile(lab))} is being graded …\n`));
+  process.stdout.write(
+    theme.dim(`${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} is being graded …\n`),
+  );
   try {
     await gradeOnce(lab, flags, { runner, signal });
-    process.stdout.write(paint.dim('\nWatching. Save the file to grade it again; Ctrl-C ends.\n'));
+    process.stdout.write(theme.dim('\nWatching. Save the file to grade it again; Ctrl-C ends.\n'));
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
@@ -105,26 +107,26 @@ async function gradeSaved(lab: Lab, flags: RunFlags, runner: CheckRunner, signal
 async function gradeOnce(
   lab: Lab,
   flags: RunFlags,
-  watching: Pick<GradeOptions, 'runner' | 'signal'> = {},
+  watchOptions: Pick<GradeOptions, 'runner' | 'signal'> = {},
 ): Promise<GradeResult> {
-  for (const other of flags.with ?? []) expectWritten(other);
+  for (const other of flags.with ?? []) requireImplemented(other);
   const progress = new ProgressLine(flags.json !== true);
-  const telling = flags.json ? null : new Telling(lab, flags, progress);
+  const printer = flags.json ? null : new ReportPrinter(lab, flags, progress);
   const options: GradeOptions = {
-    also: flags.with ?? [],
+    otherLabs: flags.with ?? [],
     only: flags.check ?? null,
     seeds: flags.seed === undefined ? null : [flags.seed],
     isReplay: flags.check !== undefined,
-    goesOn: flags.all ?? false,
+    keepGoing: flags.all ?? false,
     onCheck: ({ id, name }) => progress.show(`${id} ${name}`),
-    onFirstWord: (result) => telling?.first(result),
-    ...watching,
+    onEarlyResult: (result) => printer?.printEarly(result),
+    ...watchOptions,
   };
   progress.show('getting ready');
   try {
-    const result = await grade(ownWorkspace, lab, options);
-    telling?.rest(result);
-    remember(lab, result);
+    const result = await grade(projectWorkspace, lab, options);
+    printer?.printFinal(result);
+    recordProgress(lab, result);
     return result;
   } finally {
     progress.clear();
@@ -132,86 +134,90 @@ async function gradeOnce(
 }
 
 /** Prints a report as it comes to be known. */
-class Telling {
+class ReportPrinter {
   private readonly lab: Lab;
-  private readonly paint: Paint;
-  private readonly isWhole: boolean;
+  private readonly theme: Theme;
+  private readonly showsFullRun: boolean;
   private readonly progress: ProgressLine;
-  private told = '';
-  private isOnlyTypesLeft = false;
+  private printed = '';
+  private isOnlyTypeCheckPending = false;
 
   constructor(lab: Lab, flags: RunFlags, progress: ProgressLine) {
     this.lab = lab;
-    this.paint = terminalPaint(flags);
-    this.isWhole = flags.whole ?? false;
+    this.theme = terminalTheme(flags);
+    this.showsFullRun = flags.whole ?? false;
     this.progress = progress;
   }
 
   /** @param result without the types */
-  first(result: GradeResult): void {
-    this.isOnlyTypesLeft = firstFailure(result) !== null;
-    this.tell(this.isOnlyTypesLeft ? report : reportBeginning, result);
+  printEarly(result: GradeResult): void {
+    this.isOnlyTypeCheckPending = firstFailure(result) !== null;
+    this.print(this.isOnlyTypeCheckPending ? formatReport : formatReportHead, result);
     this.progress.show('types');
   }
 
-  rest(result: GradeResult): void {
-    if (this.isOnlyTypesLeft) this.told = '';
-    this.tell(this.isOnlyTypesLeft ? typesReport : report, result);
+  printFinal(result: GradeResult): void {
+    if (this.isOnlyTypeCheckPending) this.printed = '';
+    this.print(this.isOnlyTypeCheckPending ? formatTypesReport : formatReport, result);
   }
 
   /** What was told already is left out. */
-  private tell(text: typeof report, result: GradeResult): void {
-    const whole = text(result, { ...contextOf(this.lab, result), isWhole: this.isWhole }, this.paint);
+  private print(format: typeof formatReport, result: GradeResult): void {
+    const output = format(
+      result,
+      { ...createReportContext(this.lab, result), showsFullRun: this.showsFullRun },
+      this.theme,
+    );
     this.progress.clear();
-    process.stdout.write(whole.startsWith(this.told) ? whole.slice(this.told.length) : whole);
-    this.told = whole;
+    process.stdout.write(output.startsWith(this.printed) ? output.slice(this.printed.length) : output);
+    this.printed = output;
   }
 }
 
-export function contextOf(lab: Lab, result: GradeResult): ReportContext {
+export function createReportContext(lab: Lab, result: GradeResult): ReportContext {
   const { manifest, number } = lab;
-  const gap = suspectOf(result)?.gap;
-  const path = ownWorkspace.learnerFile(lab);
+  const gap = suspectedGap(result)?.gap;
+  const path = projectWorkspace.learnerFile(lab);
   return {
     title: manifest.title,
     number: String(Number(number)),
-    path: shownPath(ownWorkspace, path),
-    source: readIfThere(path),
-    isOfClient: manifest.isOfClient,
-    hasPicture: hasPicture(lab),
+    path: displayPath(projectWorkspace, path),
+    source: readOrEmpty(path),
+    isClientSide: manifest.isClientSide,
+    hasDemo: hasDemo(lab),
     gapTitles: new Map(manifest.gaps.map(({ id, title }) => [id, title])),
     hints: {
-      shown: gap === undefined ? 0 : (readProgress(ownWorkspace, lab).hints[gap] ?? 0),
+      shown: gap === undefined ? 0 : (readProgress(projectWorkspace, lab).hints[gap] ?? 0),
       total: manifest.gaps.find(({ id }) => id === gap)?.hints.length ?? 0,
     },
   };
 }
 
-function remember(lab: Lab, result: GradeResult): void {
-  const before = readProgress(ownWorkspace, lab);
-  const isWhole = result.state !== 'partial run';
-  const gap = suspectOf(result)?.gap ?? null;
-  saveProgress(ownWorkspace, lab, {
-    points: isWhole ? Math.max(before.points, result.points) : before.points,
-    hasPassed: before.hasPassed || result.state === 'passed',
-    ...(result.state === 'passed' ? { passedFile: fingerprintOf(ownWorkspace, lab) } : {}),
+function recordProgress(lab: Lab, result: GradeResult): void {
+  const previous = readProgress(projectWorkspace, lab);
+  const isFullRun = result.state !== 'partial run';
+  const gap = suspectedGap(result)?.gap ?? null;
+  saveProgress(projectWorkspace, lab, {
+    points: isFullRun ? Math.max(previous.points, result.points) : previous.points,
+    hasPassed: previous.hasPassed || result.state === 'passed',
+    ...(result.state === 'passed' ? { passedFile: fingerprintOf(projectWorkspace, lab) } : {}),
     // One check that passes does not say that nothing else fails.
-    gap: isWhole ? gap : (gap ?? before.gap),
+    gap: isFullRun ? gap : (gap ?? previous.gap),
   });
 }
 
-function afterwards(lab: Lab, isNew: boolean, paint: Paint): string {
+function formatFooter(lab: Lab, isNew: boolean, theme: Theme): string {
   const number = Number(lab.number);
   if (isNew)
-    return paint.dim(
-      `The starter is now at ${shownPath(ownWorkspace, ownWorkspace.learnerFile(lab))}; git does not see it.\nThe task: labs/${lab.folder}/README.md\n`,
+    return theme.dim(
+      `The starter is now at ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))}; git does not see it.\nThe task: labs/${lab.folder}/README.md\n`,
     );
-  if (hasNewStarter(ownWorkspace, lab))
-    return paint.warn(`The starter has changed since you began. Take it in: npm run lab ${number} update\n`);
+  if (hasNewStarter(projectWorkspace, lab))
+    return theme.warn(`The starter has changed since you began. Take it in: npm run lab ${number} update\n`);
   return '';
 }
 
-function readIfThere(path: string): string {
+function readOrEmpty(path: string): string {
   try {
     return readText(path);
   } catch {

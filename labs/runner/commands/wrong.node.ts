@@ -1,13 +1,13 @@
 /** `npm run lab 11 wrong touch-only-later`: how a known misconception fails, in a copy, for a lesson. */
 import { writeFileSync } from 'node:fs';
 import { grade } from '../grading/grade.node.js';
-import { allLabs, copyWorkspace, type Lab, LabError, ownWorkspace } from '../project.node.js';
-import { report } from '../report/report.js';
-import { terminalPaint } from '../report/terminal.node.js';
-import { type Paint, wrap } from '../report/theme.js';
-import { type WrongAnswer, wrongAnswers } from '../verify/known-answers.node.js';
+import { copyWorkspace, type Lab, LabError, loadLabs, projectWorkspace } from '../project.node.js';
+import { formatReport } from '../report/report.js';
+import { terminalTheme } from '../report/terminal.node.js';
+import { type Theme, wrap } from '../report/theme.js';
+import { readWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
 import { readProgress } from '../workspace/progress.node.js';
-import { contextOf } from './run.node.js';
+import { createReportContext } from './run.node.js';
 
 export interface WrongFlags {
   readonly ascii?: boolean;
@@ -16,44 +16,46 @@ export interface WrongFlags {
 }
 
 export async function wrong(lab: Lab, name: string | undefined, flags: WrongFlags): Promise<void> {
-  const answers = wrongAnswers(ownWorkspace, lab);
-  const paint = terminalPaint(flags);
+  const answers = readWrongAnswers(projectWorkspace, lab);
+  const theme = terminalTheme(flags);
   const number = Number(lab.number);
-  const isOpen = flags.spoil === true || readProgress(ownWorkspace, lab).hasPassed;
+  const isUnlocked = flags.spoil === true || readProgress(projectWorkspace, lab).hasPassed;
   if (name === undefined) {
-    if (!isOpen) {
+    if (!isUnlocked) {
       throw new LabError(
         `You have not passed lab ${number} yet, and its ${answers.length} wrong answers would tell you what to look out for.\n` +
           `To see them all the same: npm run lab ${number} wrong -- --spoil`,
       );
     }
-    process.stdout.write(listing(lab, answers, paint));
+    process.stdout.write(formatList(lab, answers, theme));
     return;
   }
   const answer = answers.find((each) => each.name === name);
   if (answer === undefined) {
-    const names = isOpen
+    const names = isUnlocked
       ? `There are:\n\n${answers.map((each) => `    ${each.name}`).join('\n')}`
       : `Which there are:\n  npm run lab ${number} wrong -- --spoil`;
     throw new LabError(`Lab ${number} knows no wrong answer "${name}". ${names}`);
   }
-  using workspace = copyWorkspace(await allLabs());
+  using workspace = copyWorkspace(await loadLabs());
   writeFileSync(workspace.learnerFile(lab), answer.text);
   const result = await grade(workspace, lab);
-  const context = { ...contextOf(lab, result), path: `${answer.name} (in a copy)`, source: answer.text };
-  process.stdout.write(`${report(result, { ...context, isDemonstration: true }, paint)}\n${about(lab, answer, paint)}`);
+  const context = { ...createReportContext(lab, result), path: `${answer.name} (in a copy)`, source: answer.text };
+  process.stdout.write(
+    `${formatReport(result, { ...context, isDemonstration: true }, theme)}\n${formatMisconception(lab, answer, theme)}`,
+  );
 }
 
-function listing(lab: Lab, answers: readonly WrongAnswer[], paint: Paint): string {
+function formatList(lab: Lab, answers: readonly WrongAnswer[], theme: Theme): string {
   const lines = answers.flatMap(({ name, gap, caughtBy, misconception }) => [
     '',
-    `  ${paint.bold(name)}  ${paint.dim(`gap ${gap}, caught by ${caughtBy}`)}`,
-    ...wrap(misconception, paint.terminal.width - 4).map((line) => `    ${line}`),
+    `  ${theme.bold(name)}  ${theme.dim(`gap ${gap}, caught by ${caughtBy}`)}`,
+    ...wrap(misconception, theme.terminal.width - 4).map((line) => `    ${line}`),
   ]);
   const number = Number(lab.number);
   return [
     '',
-    paint.bold(`Wrong answers of lab ${number}, and what is thought by those who give them`),
+    theme.bold(`Wrong answers of lab ${number}, and what is thought by those who give them`),
     ...lines,
     '',
     `How one of them fails:  npm run lab ${number} wrong ${answers[0]?.name ?? 'NAME'}`,
@@ -61,12 +63,12 @@ function listing(lab: Lab, answers: readonly WrongAnswer[], paint: Paint): strin
   ].join('\n');
 }
 
-function about(lab: Lab, { name, misconception, gap }: WrongAnswer, paint: Paint): string {
+function formatMisconception(lab: Lab, { name, misconception, gap }: WrongAnswer, theme: Theme): string {
   return [
-    `  ${paint.bold('Misconception')}`,
-    ...wrap(misconception, paint.terminal.width - 4).map((line) => `    ${line}`),
+    `  ${theme.bold('Misconception')}`,
+    ...wrap(misconception, theme.terminal.width - 4).map((line) => `    ${line}`),
     '',
-    paint.dim(`  The code: solutions/${lab.folder}/wrong/${name}.* (gap ${gap})`),
+    theme.dim(`  The code: solutions/${lab.folder}/wrong/${name}.* (gap ${gap})`),
     '',
   ].join('\n');
 }

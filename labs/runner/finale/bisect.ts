@@ -4,39 +4,40 @@
  */
 import type { Lab } from '../project.node.js';
 
-export interface FileError {
+export interface LearnerFileError {
   /** `TypeError: x is not a function`. */
-  readonly what: string;
+  readonly message: string;
   /** `labs/17-leader/proposals.ts:120`. */
-  readonly place: string;
+  readonly location: string;
 }
 
 /** An error with its stack, in which is a learner's file. */
-export const FILE_ERROR = /^([^\n]*)\n(?: +at [^\n]*\n)*? +at [^\n]*\b(labs[\\/]\d\d-[\w-]+[\\/][\w.-]+\.ts:\d+)/m;
+export const LEARNER_FILE_ERROR =
+  /^([^\n]*)\n(?: +at [^\n]*\n)*? +at [^\n]*\b(labs[\\/]\d\d-[\w-]+[\\/][\w.-]+\.ts:\d+)/m;
 
 /** The first of them in the log of a server. One that is well has none. */
-export function errorIn(log: string): FileError | null {
-  const [, line = '', place = ''] = FILE_ERROR.exec(log) ?? [];
-  if (place === '') return null;
-  return { what: line.replace(/^\S+ ERROR +/, '').trim(), place: place.replaceAll('\\', '/') };
+export function findLearnerError(log: string): LearnerFileError | null {
+  const [, line = '', location = ''] = LEARNER_FILE_ERROR.exec(log) ?? [];
+  if (location === '') return null;
+  return { message: line.replace(/^\S+ ERROR +/, '').trim(), location: location.replaceAll('\\', '/') };
 }
 
 /**
  * @param log of the servers
- * @param breaks runs a server with these files
+ * @param fails runs a server with these files
  * @returns the one that does it alone; all, when no one does
  */
-export async function findCulprits(
+export async function bisectLabs(
   labs: readonly Lab[],
   log: string,
-  breaks: (labs: readonly Lab[]) => Promise<boolean>,
+  fails: (labs: readonly Lab[]) => Promise<boolean>,
 ): Promise<readonly Lab[]> {
-  const named = labs.find(({ folder }) => errorIn(log)?.place.startsWith(`labs/${folder}/`));
-  if (named !== undefined && (await breaks([named]))) return [named];
+  const mentioned = labs.find(({ folder }) => findLearnerError(log)?.location.startsWith(`labs/${folder}/`));
+  if (mentioned !== undefined && (await fails([mentioned]))) return [mentioned];
   let suspects = labs;
   while (suspects.length > 1) {
     const half = suspects.slice(0, Math.ceil(suspects.length / 2));
-    suspects = (await breaks(half)) ? half : suspects.slice(half.length);
+    suspects = (await fails(half)) ? half : suspects.slice(half.length);
   }
-  return (await breaks(suspects)) ? suspects : labs;
+  return (await fails(suspects)) ? suspects : labs;
 }

@@ -2,15 +2,15 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { peers } from '#testing/peers/peers.node.js';
-import { allLabs, copyWorkspace, type Lab, labNamed } from '../project.node.js';
-import { playWith } from './build-and-run.node.js';
+import { copyWorkspace, findLab, type Lab, loadLabs } from '../project.node.js';
+import { buildAndRun } from './build-and-run.node.js';
 import { buildServer } from './build-server.node.js';
 import { isInZooKeeper } from './server-diagram.js';
 
 /** Whatever the machine is busy with. */
 const stepLimitMs = 60_000;
 
-const all = await allLabs();
+const all = await loadLabs();
 const labs = all.filter(({ number }) => isInZooKeeper(number));
 const workspace = copyWorkspace(all);
 afterAll(() => workspace[Symbol.dispose]());
@@ -24,7 +24,9 @@ function change({ lab, from, to }: { readonly lab: Lab; readonly from: string; r
 
 test('servers on all files of a learner keep everything, for all clients that are here', async () => {
   const told: string[] = [];
-  const proof = await playWith(workspace, labs, { stepLimitMs, hasGuests: true }, (line) => told.push(line));
+  const proof = await buildAndRun(workspace, labs, { stepLimitMs, withThirdPartyClients: true }, (line) =>
+    told.push(line),
+  );
   const guests = [
     ...(peers.kazoo.isInstalled() ? ['kazoo'] : []),
     ...(peers.zkCli.isInstalled() ? ['zkCli'] : []),
@@ -37,10 +39,10 @@ test('servers on all files of a learner keep everything, for all clients that ar
 });
 
 test('an error in a file is told at once, with its place, and what does not compile with its lab', async () => {
-  const leader = labNamed(all, '17');
+  const leader = findLab(all, '17');
   const from = 'export class Proposals<P extends LoggedTxn> {\n';
   change({ lab: leader, from, to: `${from}  readonly mine = nothing();\n` });
-  const failure = playWith(workspace, [leader], { stepLimitMs, hasGuests: false });
+  const failure = buildAndRun(workspace, [leader], { stepLimitMs, withThirdPartyClients: false });
   await expect(failure).rejects.toThrow(/ReferenceError: nothing is not defined, at labs.17-leader.proposals\.ts:50$/);
   change({ lab: leader, from, to: 'export class Proposal<P extends LoggedTxn> {\n' });
   await expect(buildServer(workspace, [leader])).rejects.toThrow('Your proposals.ts of lab 17 does not fit');

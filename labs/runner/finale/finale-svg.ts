@@ -1,21 +1,24 @@
 /** The finale as a picture to keep: whose parts are in the servers, and how the clients fared. It is an SVG, for any browser. */
 
-import { type Piece, partsOfServer } from './server-diagram.js';
-import { type Course, partOf, writesInParts } from './timeline.js';
+import { type Component, groupComponents } from './server-diagram.js';
+import { bucketOf, type Timeline, writesPerBucket } from './timeline.js';
 
 const WIDTH = 900;
 const MARGIN = 32;
 const LABEL_WIDTH = 120;
 const LEFT = MARGIN + LABEL_WIDTH;
-const ROOM = WIDTH - LEFT - MARGIN;
-const ROW = 28;
+const CHART_WIDTH = WIDTH - LEFT - MARGIN;
+const ROW_HEIGHT = 28;
 const BAR_HEIGHT = 20;
 /** Each of them is one bar, or none. */
-const PARTS = ROOM / 4;
+const BUCKETS = CHART_WIDTH / 4;
 /** In the boxes all letters are as wide as this, since nobody can measure a text here. */
-const LETTER = 7.3;
+const CHAR_WIDTH = 7.3;
 /** For those to whom it is shown. */
-const NAMES: Readonly<Record<string, string>> = { 'our client': "Zoowalk's client", 'your client': 'my client' };
+const DISPLAY_NAMES: Readonly<Record<string, string>> = {
+  'our client': "Zoowalk's client",
+  'your client': 'my client',
+};
 
 const STYLE = `
   svg { background: #fff; font: 13px system-ui, sans-serif; fill: #1c2430 }
@@ -35,78 +38,84 @@ const STYLE = `
     .ours { stroke: #4a5464 }
   }`;
 
-export interface Keepsake {
-  readonly pieces: readonly Piece[];
-  readonly course: Course;
+export interface FinaleSvgOptions {
+  readonly components: readonly Component[];
+  readonly timeline: Timeline;
   /** `23 December 2026`. */
-  readonly day: string;
+  readonly date: string;
   /** What was proved, in a sentence. */
-  readonly proof: string;
+  readonly summary: string;
 }
 
-export function keepsake({ pieces, course, day, proof }: Keepsake): string {
-  const page = new Page();
-  const own = pieces.filter(({ isYours }) => isYours).length;
-  page.down(24).text(MARGIN, 'My ZooKeeper', 'title');
-  page.down(ROW).text(MARGIN, `${own} of its ${pieces.length} parts are written by me. ${day}`, 'quiet');
-  drawServer(page, pieces);
-  drawCourse(page, course);
-  page.down(ROW + 8).text(MARGIN, proof, 'head');
-  return page.svg();
+export function renderFinaleSvg({ components, timeline, date, summary }: FinaleSvgOptions): string {
+  const canvas = new SvgCanvas();
+  const learnerCount = components.filter(({ isYours }) => isYours).length;
+  canvas.moveDown(24).text(MARGIN, 'My ZooKeeper', 'title');
+  canvas
+    .moveDown(ROW_HEIGHT)
+    .text(MARGIN, `${learnerCount} of its ${components.length} parts are written by me. ${date}`, 'quiet');
+  drawServer(canvas, components);
+  drawTimeline(canvas, timeline);
+  canvas.moveDown(ROW_HEIGHT + 8).text(MARGIN, summary, 'head');
+  return canvas.toSvg();
 }
 
-function drawServer(page: Page, pieces: readonly Piece[]): void {
-  for (const { title, floors } of partsOfServer(pieces)) {
-    page.down(ROW + 12).text(MARGIN, title, 'head');
-    for (const floor of floors) {
-      page.down(ROW).text(MARGIN, floor.name, 'quiet');
+function drawServer(canvas: SvgCanvas, components: readonly Component[]): void {
+  for (const { title, layers } of groupComponents(components)) {
+    canvas.moveDown(ROW_HEIGHT + 12).text(MARGIN, title, 'head');
+    for (const layer of layers) {
+      canvas.moveDown(ROW_HEIGHT).text(MARGIN, layer.name, 'quiet');
       let x = LEFT;
-      for (const { number, title: name, isYours } of floor.pieces) {
+      for (const { number, title: name, isYours } of layer.components) {
         const text = `${number} ${name}`;
-        const width = text.length * LETTER + 16;
+        const width = text.length * CHAR_WIDTH + 16;
         if (x + width > WIDTH - MARGIN) {
-          page.down(ROW);
+          canvas.moveDown(ROW_HEIGHT);
           x = LEFT;
         }
-        const whose = isYours ? 'yours' : 'ours';
-        page.box(x, width, whose).text(x + 8, text, `on-${whose}`);
+        const owner = isYours ? 'yours' : 'ours';
+        canvas.box(x, width, owner).text(x + 8, text, `on-${owner}`);
         x += width + 6;
       }
     }
   }
 }
 
-function drawCourse(page: Page, course: Course): void {
-  const seconds = Math.round(course.durationMs / 1000);
-  page.down(ROW + 12).text(MARGIN, `${seconds} seconds, and the writes that each client was told of`, 'head');
-  page.down(ROW);
-  const top = page.y;
-  for (const name of course.writes.keys()) {
-    page.down(ROW).text(MARGIN, NAMES[name] ?? name, 'quiet');
-    const counts = writesInParts(course, name, PARTS);
-    const most = Math.max(1, ...counts);
-    for (const [part, count] of counts.entries()) page.bar(placeOf(part), (count / most) * BAR_HEIGHT);
+function drawTimeline(canvas: SvgCanvas, timeline: Timeline): void {
+  const seconds = Math.round(timeline.durationMs / 1000);
+  canvas
+    .moveDown(ROW_HEIGHT + 12)
+    .text(MARGIN, `${seconds} seconds, and the writes that each client was told of`, 'head');
+  canvas.moveDown(ROW_HEIGHT);
+  const top = canvas.y;
+  for (const name of timeline.writes.keys()) {
+    canvas.moveDown(ROW_HEIGHT).text(MARGIN, DISPLAY_NAMES[name] ?? name, 'quiet');
+    const counts = writesPerBucket(timeline, name, BUCKETS);
+    const max = Math.max(1, ...counts);
+    for (const [bucket, count] of counts.entries()) canvas.bar(bucketX(bucket), (count / max) * BAR_HEIGHT);
   }
-  let free = 0;
-  for (const [index, { atMs }] of course.events.entries()) {
-    const x = placeOf(partOf(course, atMs, PARTS));
-    page.line(x, top + 6);
-    free = Math.max(free, x - 4);
-    page.text(free, `${index + 1}`, 'number', top);
-    free += 12;
+  let nextFreeX = 0;
+  for (const [index, { atMs }] of timeline.events.entries()) {
+    const x = bucketX(bucketOf(timeline, atMs, BUCKETS));
+    canvas.line(x, top + 6);
+    nextFreeX = Math.max(nextFreeX, x - 4);
+    canvas.text(nextFreeX, `${index + 1}`, 'number', top);
+    nextFreeX += 12;
   }
-  page.down(ROW).text(MARGIN, course.events.map(({ text }, index) => `${index + 1} ${text}`).join('    '), 'quiet');
+  canvas
+    .moveDown(ROW_HEIGHT)
+    .text(MARGIN, timeline.events.map(({ text }, index) => `${index + 1} ${text}`).join('    '), 'quiet');
 }
 
-const placeOf = (part: number): number => LEFT + (part * ROOM) / PARTS;
+const bucketX = (bucket: number): number => LEFT + (bucket * CHART_WIDTH) / BUCKETS;
 
 /** Things are drawn at the height that has been reached. */
-class Page {
+class SvgCanvas {
   /** The line on which the text stands. */
   y = MARGIN;
   private readonly shapes: string[] = [];
 
-  down(height: number): this {
+  moveDown(height: number): this {
     this.y += height;
     return this;
   }
@@ -131,7 +140,7 @@ class Page {
     this.add(`<path d="M${x} ${top}V${this.y + 4}" class="event"/>`);
   }
 
-  svg(): string {
+  toSvg(): string {
     const height = this.y + MARGIN;
     const head = `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}">`;
     return [head, `<style>${STYLE}\n</style>`, ...this.shapes, '</svg>', ''].join('\n');

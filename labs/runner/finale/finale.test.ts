@@ -1,24 +1,24 @@
 /** What the finale says, and whom it blames. */
 import { expect, test } from 'vitest';
-import { allLabs, type Lab } from '../project.node.js';
-import { Paint } from '../report/theme.js';
-import { errorIn, findCulprits } from './bisect.js';
-import { keepsake } from './finale-svg.js';
-import { isInZooKeeper, serverPicture } from './server-diagram.js';
-import type { Course } from './timeline.js';
-import { courseLines } from './timeline-chart.js';
+import { type Lab, loadLabs } from '../project.node.js';
+import { Theme } from '../report/theme.js';
+import { bisectLabs, findLearnerError } from './bisect.js';
+import { renderFinaleSvg } from './finale-svg.js';
+import { formatServerDiagram, isInZooKeeper } from './server-diagram.js';
+import type { Timeline } from './timeline.js';
+import { formatTimeline } from './timeline-chart.js';
 import { Writer } from './writers.node.js';
 
-const labs = await allLabs();
+const labs = await loadLabs();
 /** Of protocols that are compared with ZooKeeper's, and of what came after it. */
 const ELSEWHERE = ['00', '28', '30', '33'];
 
 test('each lab has its place in the picture, marked as yours or ours, and no line is too long', () => {
-  const paint = new Paint({ width: 60, hasColor: false, hasUnicode: true });
+  const paint = new Theme({ width: 60, hasColor: false, hasUnicode: true });
   const inIt = labs.filter(({ number }) => isInZooKeeper(number));
   expect(labs.filter((lab) => !inIt.includes(lab) && !ELSEWHERE.includes(lab.number))).toEqual([]);
   const pieces = inIt.map(({ number, manifest }) => ({ number, title: manifest.title, isYours: number === '11' }));
-  const lines = serverPicture(pieces, paint);
+  const lines = formatServerDiagram(pieces, paint);
   for (const { number, title, isYours } of pieces) {
     expect(lines.join('\n')).toContain(`${isYours ? '✓' : '·'} ${number} ${title}`);
   }
@@ -39,7 +39,7 @@ function world(guilty: readonly string[], isEnough: 'one' | 'all') {
 test('of all labs, the one that breaks it is found in a few runs', async () => {
   for (const { number } of labs) {
     const { runs, breaks } = world([number], 'one');
-    expect((await findCulprits(labs, '', breaks)).map((lab) => lab.number)).toEqual([number]);
+    expect((await bisectLabs(labs, '', breaks)).map((lab) => lab.number)).toEqual([number]);
     expect(runs.length).toBeLessThanOrEqual(Math.ceil(Math.log2(labs.length)) + 1);
   }
 });
@@ -47,19 +47,22 @@ test('of all labs, the one that breaks it is found in a few runs', async () => {
 test('a file that an error names is looked at first, and not blamed without a look', async () => {
   const log =
     '2026-12-23T04:12:08.276Z ERROR TypeError: x is not a function\n    at Proposals.add (/home/ann/labs/17-leader/proposals.ts:120:5)\n';
-  expect(errorIn(log)).toEqual({ what: 'TypeError: x is not a function', place: 'labs/17-leader/proposals.ts:120' });
+  expect(findLearnerError(log)).toEqual({
+    message: 'TypeError: x is not a function',
+    location: 'labs/17-leader/proposals.ts:120',
+  });
   const guilty = world(['17'], 'one');
-  expect((await findCulprits(labs, log, guilty.breaks)).map(({ number }) => number)).toEqual(['17']);
+  expect((await bisectLabs(labs, log, guilty.breaks)).map(({ number }) => number)).toEqual(['17']);
   expect(guilty.runs).toEqual([1]);
   const innocent = world(['04'], 'one');
-  expect((await findCulprits(labs, log, innocent.breaks)).map(({ number }) => number)).toEqual(['04']);
+  expect((await bisectLabs(labs, log, innocent.breaks)).map(({ number }) => number)).toEqual(['04']);
 });
 
 test('when no file breaks it alone, none is blamed', async () => {
-  expect(await findCulprits(labs, '', world(['01', '32'], 'all').breaks)).toEqual(labs);
+  expect(await bisectLabs(labs, '', world(['01', '32'], 'all').breaks)).toEqual(labs);
 });
 
-const course: Course = {
+const timeline: Timeline = {
   durationMs: 1000,
   writes: new Map([
     ['our client', [20, 30, 500, 990].map((atMs) => ({ atMs, count: 1 }))],
@@ -73,7 +76,7 @@ const course: Course = {
 };
 
 test('the writes of each client stand where they were in time, and so does what happened', () => {
-  const lines = courseLines(course, new Paint({ width: 35, hasColor: false, hasUnicode: true }));
+  const lines = formatTimeline(timeline, new Theme({ width: 35, hasColor: false, hasUnicode: true }));
   expect(lines).toEqual([
     '                      12        3',
     '  our client █         ▄        ▄',
@@ -86,11 +89,11 @@ test('the writes of each client stand where they were in time, and so does what 
 });
 
 test('the picture to keep has each part as yours or ours, and is well-formed whatever a lab is called', () => {
-  const pieces = [
+  const components = [
     { number: '11', title: 'Sessions & <buckets>', isYours: true },
     { number: '17', title: 'Proposals', isYours: false },
   ];
-  const svg = keepsake({ pieces, course, day: '23 December 2026', proof: 'Nothing is lost.' });
+  const svg = renderFinaleSvg({ components, timeline, date: '23 December 2026', summary: 'Nothing is lost.' });
   expect(svg).toMatch(/class="on-yours"[^>]*>11 Sessions &amp; &lt;buckets></);
   expect(svg).toMatch(/class="on-ours"[^>]*>17 Proposals</);
   expect(svg).toContain('1 of its 2 parts are written by me. 23 December 2026');
@@ -115,10 +118,10 @@ test.each([
   ],
 ])('of a client that ends, it is told why: %s', async (_, lastWords, why) => {
   const writer = new Writer('a client', {
-    type: () => {},
+    sendLine: () => {},
     waitFor: () => Promise.reject(new Error(`node ended without a word:\n${lastWords}`)),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   });
-  writer.begin();
-  await expect(writer.writes(1)).rejects.toThrow(new Error(`a client: ${why}`));
+  writer.start();
+  await expect(writer.waitForWrites(1)).rejects.toThrow(new Error(`a client: ${why}`));
 });

@@ -16,59 +16,59 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 const [servers = ''] = process.argv.slice(2);
 /** Connections break here, and nobody needs to be warned of it. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
-const open = (): Promise<ZooKeeper> => connect(QUIET_WORLD, servers, { retryDelayMs: 100 });
+const openClient = (): Promise<ZooKeeper> => connect(QUIET_WORLD, servers, { retryDelayMs: 100 });
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 await lines.next();
-let isOver = false;
+let isStopped = false;
 void lines.next().then(() => {
-  isOver = true;
+  isStopped = true;
 });
 
 /** Who is paying at this moment: one at a time. */
-let paying: string | null = null;
+let lockHolder: string | null = null;
 
 class Worker {
   private readonly name: string;
   private readonly client: ZooKeeper;
-  private readonly turns: Mutex;
+  private readonly mutex: Mutex;
   private readonly ids: SnowflakeIds;
 
   constructor(name: string, client: ZooKeeper) {
     this.name = name;
     this.client = client;
-    this.turns = new Mutex(client, '/payout/turns', name);
+    this.mutex = new Mutex(client, '/payout/turns', name);
     this.ids = new SnowflakeIds(client, '/payout/ids', name);
   }
 
   async pay(currency: string): Promise<void> {
-    const turn = await this.turns.acquire();
+    const lock = await this.mutex.acquire();
     try {
-      if (paying !== null) throw new Error(`${this.name} and ${paying} have the lock at the same time`);
-      paying = this.name;
+      if (lockHolder !== null) throw new Error(`${this.name} and ${lockHolder} have the lock at the same time`);
+      lockHolder = this.name;
       const path = `/payout/yours-${await this.ids.next()}`;
       await this.client.create(path, currency);
       console.log(`Created ${path}`);
     } finally {
-      if (paying === this.name) paying = null;
-      await turn.release();
+      if (lockHolder === this.name) lockHolder = null;
+      await lock.release();
     }
   }
 }
 
-const clerk = await open();
-await clerk.create('/payout/currency', 'EUR');
-const settings = await openCache(clerk, '/payout/currency');
-const discovery = await openDiscovery(open, '/payout/services');
+const dispatcher = await openClient();
+await dispatcher.create('/payout/currency', 'EUR');
+const settings = await openCache(dispatcher, '/payout/currency');
+const discovery = await openDiscovery(openClient, '/payout/services');
 const workers = new Map<number, Worker>();
 for (const port of [1, 2]) {
-  workers.set(port, new Worker(`w${port}`, await open()));
+  workers.set(port, new Worker(`w${port}`, await openClient()));
   await discovery.register({ name: 'payout', address: '127.0.0.1', port });
 }
 const payout = await discovery.find('payout');
 
-async function payOn(): Promise<void> {
-  while (!isOver) {
+async function paymentLoop(): Promise<void> {
+  while (!isStopped) {
     const currency = settings.get('/payout/currency')?.data?.toString() ?? '';
     await payout
       .call(async ({ port }) => workers.get(port ?? 0)?.pay(currency))
@@ -78,9 +78,9 @@ async function payOn(): Promise<void> {
       });
   }
 }
-await Promise.all([payOn(), payOn()]);
+await Promise.all([paymentLoop(), paymentLoop()]);
 
-await clerk.setData('/payout/currency', 'CHF');
+await dispatcher.setData('/payout/currency', 'CHF');
 for await (const _ of settings.changes()) {
   if (settings.get('/payout/currency')?.data?.toString() === 'CHF') break;
 }

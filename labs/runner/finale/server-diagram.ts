@@ -1,7 +1,7 @@
 /** A server as a picture: the labs where their files are in it, and whose file each of them is. */
-import type { Paint } from '../report/theme.js';
+import type { Theme } from '../report/theme.js';
 
-export interface Piece {
+export interface Component {
   /** `11`. */
   readonly number: string;
   /** `Session buckets`. */
@@ -9,22 +9,22 @@ export interface Piece {
   readonly isYours: boolean;
 }
 
-interface Floor {
+interface LayerSpec {
   readonly name: string;
   readonly chapters: readonly string[];
 }
 
-interface Storey {
+interface SectionSpec {
   readonly title: string;
-  readonly floors: readonly Floor[];
+  readonly layers: readonly LayerSpec[];
 }
 
 /** By the numbers of the chapters, so that a new lab has its place. */
-const HOUSE: readonly Storey[] = [
-  { title: 'A program that uses it', floors: [{ name: 'client', chapters: ['10', '13', '21', '22', '23', '24'] }] },
+const ARCHITECTURE: readonly SectionSpec[] = [
+  { title: 'A program that uses it', layers: [{ name: 'client', chapters: ['10', '13', '21', '22', '23', '24'] }] },
   {
     title: 'Each server',
-    floors: [
+    layers: [
       { name: 'messages', chapters: ['04', '05', '06'] },
       { name: 'sessions', chapters: ['07', '09', '11'] },
       { name: 'requests', chapters: ['12', '03', '02', '26'] },
@@ -34,7 +34,7 @@ const HOUSE: readonly Storey[] = [
   },
   {
     title: 'Between the servers',
-    floors: [
+    layers: [
       { name: 'who leads', chapters: ['08', '14', '15'] },
       { name: 'catching up', chapters: ['29', '16'] },
       { name: 'each write', chapters: ['31', '17', '18', '19'] },
@@ -43,54 +43,54 @@ const HOUSE: readonly Storey[] = [
   },
 ];
 
-const IN_IT = new Set(HOUSE.flatMap(({ floors }) => floors.flatMap(({ chapters }) => chapters)));
+const ZOOKEEPER_CHAPTERS = new Set(ARCHITECTURE.flatMap(({ layers }) => layers.flatMap(({ chapters }) => chapters)));
 
 /** Of protocols that are compared with ZooKeeper's, no server has anything in it. */
-export const isInZooKeeper = (number: string): boolean => IN_IT.has(number);
+export const isInZooKeeper = (number: string): boolean => ZOOKEEPER_CHAPTERS.has(number);
 
 const NAME_WIDTH = 13;
 
-export function serverPicture(pieces: readonly Piece[], paint: Paint): string[] {
-  return partsOfServer(pieces).flatMap(({ title, floors }) => [
+export function formatServerDiagram(components: readonly Component[], theme: Theme): string[] {
+  return groupComponents(components).flatMap(({ title, layers }) => [
     '',
-    `  ${paint.bold(title)}`,
-    ...floors.flatMap((floor) => floorLines(floor.name, floor.pieces, paint)),
+    `  ${theme.bold(title)}`,
+    ...layers.flatMap((layer) => formatLayer(layer.name, layer.components, theme)),
   ]);
 }
 
-interface Part {
+interface Section {
   readonly title: string;
-  readonly floors: readonly { readonly name: string; readonly pieces: readonly Piece[] }[];
+  readonly layers: readonly { readonly name: string; readonly components: readonly Component[] }[];
 }
 
 /** Each piece where its file is, from the client down to the disk, and then between the servers. */
-export function partsOfServer(pieces: readonly Piece[]): Part[] {
-  const piecesOf = (chapters: readonly string[]): readonly Piece[] =>
-    chapters.flatMap((number) => pieces.filter((piece) => piece.number === number));
-  return HOUSE.map(({ title, floors }) => ({
+export function groupComponents(components: readonly Component[]): Section[] {
+  const componentsOf = (chapters: readonly string[]): readonly Component[] =>
+    chapters.flatMap((number) => components.filter((component) => component.number === number));
+  return ARCHITECTURE.map(({ title, layers }) => ({
     title,
-    floors: floors
-      .map(({ name, chapters }) => ({ name, pieces: piecesOf(chapters) }))
-      .filter((floor) => floor.pieces.length > 0),
+    layers: layers
+      .map(({ name, chapters }) => ({ name, components: componentsOf(chapters) }))
+      .filter((layer) => layer.components.length > 0),
   }));
 }
 
 /** As many pieces in a line as fit. */
-function floorLines(name: string, pieces: readonly Piece[], paint: Paint): string[] {
-  const { signs, terminal } = paint;
-  const room = terminal.width - NAME_WIDTH - 6;
+function formatLayer(name: string, components: readonly Component[], theme: Theme): string[] {
+  const { symbols, terminal } = theme;
+  const availableWidth = terminal.width - NAME_WIDTH - 6;
   const lines: string[] = [];
   let width = Number.POSITIVE_INFINITY;
-  for (const { number, title, isYours } of pieces) {
-    const sign = (isYours ? signs.passed : signs.open).padEnd(signs.passed.length);
-    const text = `${sign} ${number} ${title}`;
-    const shown = isYours ? paint.good(text) : paint.dim(text);
-    if (width + text.length + 3 > room) {
+  for (const { number, title, isYours } of components) {
+    const symbol = (isYours ? symbols.passed : symbols.open).padEnd(symbols.passed.length);
+    const text = `${symbol} ${number} ${title}`;
+    const styled = isYours ? theme.good(text) : theme.dim(text);
+    if (width + text.length + 3 > availableWidth) {
       const label = lines.length === 0 ? name : '';
-      lines.push(`  ${paint.dim(signs.lane)} ${label.padEnd(NAME_WIDTH)} ${shown}`);
+      lines.push(`  ${theme.dim(symbols.lane)} ${label.padEnd(NAME_WIDTH)} ${styled}`);
       width = text.length;
     } else {
-      lines.push(`${lines.pop()}   ${shown}`);
+      lines.push(`${lines.pop()}   ${styled}`);
       width += text.length + 3;
     }
   }

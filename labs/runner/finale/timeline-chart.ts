@@ -7,44 +7,42 @@
  *
  *       1 server 3 is killed   2 server 2 leads
  */
-import { type Paint, wrap } from '../report/theme.js';
-import { type Course, partOf, writesInParts } from './timeline.js';
+import { type Theme, wrap } from '../report/theme.js';
+import { bucketOf, type Timeline, writesPerBucket } from './timeline.js';
 
 const MARGIN = '  ';
 const BARS = { unicode: '▁▂▃▄▅▆▇█', ascii: '.:-=+*%#' };
 
-export function courseLines(course: Course, paint: Paint): string[] {
-  const names = [...course.writes.keys()];
+export function formatTimeline(timeline: Timeline, theme: Theme): string[] {
+  const names = [...timeline.writes.keys()];
   const nameWidth = Math.max(...names.map((name) => name.length)) + 1;
-  const parts = paint.terminal.width - nameWidth - 2 * MARGIN.length;
-  const bars = paint.terminal.hasUnicode ? BARS.unicode : BARS.ascii;
-  const events = course.events.map(({ text }, index) => `${index + 1} ${text}`.replaceAll(' ', NO_BREAK));
+  const buckets = theme.terminal.width - nameWidth - 2 * MARGIN.length;
+  const bars = theme.terminal.hasUnicode ? BARS.unicode : BARS.ascii;
+  const events = timeline.events.map(({ text }, index) => `${index + 1} ${text}`.replaceAll(' ', NBSP));
   return [
-    `${MARGIN}${' '.repeat(nameWidth)}${numberLine(course, parts)}`,
+    `${MARGIN}${' '.repeat(nameWidth)}${formatEventMarkers(timeline, buckets)}`,
     ...names.map((name) => {
-      const counts = writesInParts(course, name, parts);
-      return `${MARGIN}${name.padEnd(nameWidth)}${paint.good(barLine(counts, bars))}`;
+      const counts = writesPerBucket(timeline, name, buckets);
+      return `${MARGIN}${name.padEnd(nameWidth)}${theme.good(formatSparkline(counts, bars))}`;
     }),
     '',
-    ...wrap(`${MARGIN}${events.join('   ')}`, paint.terminal.width).map((line) =>
-      line.replaceAll(NO_BREAK, ' ').trimEnd(),
-    ),
+    ...wrap(`${MARGIN}${events.join('   ')}`, theme.terminal.width).map((line) => line.replaceAll(NBSP, ' ').trimEnd()),
   ];
 }
 
 /** So that an event stays in one line. */
-const NO_BREAK = '\u00a0';
+const NBSP = '\u00a0';
 
 /** Two that would be at the same place stand beside each other. */
-function numberLine(course: Course, parts: number): string {
+function formatEventMarkers(timeline: Timeline, buckets: number): string {
   let line = '';
-  for (const [index, { atMs }] of course.events.entries()) {
-    line = `${line.padEnd(partOf(course, atMs, parts))}${index + 1}`;
+  for (const [index, { atMs }] of timeline.events.entries()) {
+    line = `${line.padEnd(bucketOf(timeline, atMs, buckets))}${index + 1}`;
   }
   return line;
 }
 
-function barLine(counts: readonly number[], bars: string): string {
-  const most = Math.max(1, ...counts);
-  return counts.map((count) => (count === 0 ? ' ' : bars[Math.ceil((count / most) * bars.length) - 1])).join('');
+function formatSparkline(counts: readonly number[], bars: string): string {
+  const max = Math.max(1, ...counts);
+  return counts.map((count) => (count === 0 ? ' ' : bars[Math.ceil((count / max) * bars.length) - 1])).join('');
 }

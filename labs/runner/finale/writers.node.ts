@@ -3,51 +3,51 @@
  * people, as far as they are installed, and the learner's.
  */
 
-import { converseWithCurator } from '#testing/peers/curator.node.js';
-import { converseWithKazoo } from '#testing/peers/kazoo.node.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
-import { converseWithZkCli } from '#testing/peers/zk-cli.node.js';
-import { type Conversation, converse } from '#testing/processes/interactive-process.node.js';
-import { errorIn } from './bisect.js';
+import { spawnZkCli } from '#testing/peers/zk-cli.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
+import { findLearnerError } from './bisect.js';
 
 export class Writer implements AsyncDisposable {
   readonly name: string;
   /** The nodes that were acknowledged, in their order. */
   readonly acknowledged: string[] = [];
-  protected readonly program: Conversation;
-  private listening: Promise<void> = Promise.resolve();
-  private wake = (): void => {};
+  protected readonly program: InteractiveProcess;
+  private reading: Promise<void> = Promise.resolve();
+  private notify = (): void => {};
 
   /** @param program begins when it has read a line, and ends when it has read another one */
-  constructor(name: string, program: Conversation) {
+  constructor(name: string, program: InteractiveProcess) {
     this.name = name;
     this.program = program;
   }
 
-  begin(): void {
-    this.say('begin');
-    this.listening = this.listen();
+  start(): void {
+    this.send('begin');
+    this.reading = this.readAcks();
     // A failure is told to who waits for writes, or for the end.
-    this.listening.catch(() => {});
+    this.reading.catch(() => {});
   }
 
   /**
    * Waits until so many more writes were acknowledged.
    * @throws {Error} (as a rejection) the program has failed
    */
-  async writes(count: number): Promise<void> {
-    const until = this.acknowledged.length + count;
+  async waitForWrites(count: number): Promise<void> {
+    const target = this.acknowledged.length + count;
     const written = new Promise<void>((resolve) => {
-      this.wake = () => {
-        if (this.acknowledged.length >= until) resolve();
+      this.notify = () => {
+        if (this.acknowledged.length >= target) resolve();
       };
     });
-    await Promise.race([written, this.listening]);
+    await Promise.race([written, this.reading]);
   }
 
   async stop(): Promise<readonly string[]> {
-    this.say('end');
-    await this.listening;
+    this.send('end');
+    await this.reading;
     return this.acknowledged;
   }
 
@@ -55,52 +55,52 @@ export class Writer implements AsyncDisposable {
     return this.program[Symbol.asyncDispose]() as Promise<void>;
   }
 
-  protected say(line: string): void {
-    this.program.type(line);
+  protected send(line: string): void {
+    this.program.sendLine(line);
   }
 
   /** @returns the next node that was acknowledged; null when there will be no more */
-  protected async next(): Promise<string | null> {
-    const said = await this.program.waitFor(/Created \S+\s|The end\s/);
-    return /Created (\S+)/.exec(said)?.[1] ?? null;
+  protected async nextAck(): Promise<string | null> {
+    const output = await this.program.waitFor(/Created \S+\s|The end\s/);
+    return /Created (\S+)/.exec(output)?.[1] ?? null;
   }
 
-  private async listen(): Promise<void> {
+  private async readAcks(): Promise<void> {
     try {
-      for (let path = await this.next(); path !== null; path = await this.next()) {
+      for (let path = await this.nextAck(); path !== null; path = await this.nextAck()) {
         this.acknowledged.push(path);
-        this.wake();
+        this.notify();
       }
     } catch (error) {
-      throw new Error(`${this.name}: ${reasonIn((error as Error).message)}`, { cause: error });
+      throw new Error(`${this.name}: ${extractFailureReason((error as Error).message)}`, { cause: error });
     }
   }
 }
 
-/** @param said the last words of a program: in Java the reason stands before the stack, in Python behind it */
-function reasonIn(said: string): string {
-  const error = errorIn(said);
-  if (error !== null) return `${error.what}, at ${error.place}`;
-  const lines = said.trim().split('\n');
+/** @param output the last words of a program: in Java the reason stands before the stack, in Python behind it */
+function extractFailureReason(output: string): string {
+  const error = findLearnerError(output);
+  if (error !== null) return `${error.message}, at ${error.location}`;
+  const lines = output.trim().split('\n');
   return lines.find((line) => /^\S*(?:Error|Exception)\b/.test(line)) ?? lines.at(-1) ?? '';
 }
 
 /** Somebody who types one line after the other into Apache's shell. */
-class Typist extends Writer {
-  private typed = 0;
-  private isOver = false;
+class ZkCliWriter extends Writer {
+  private commandCount = 0;
+  private isStopped = false;
 
   /** A shell knows neither of these words. */
-  protected override say(line: string): void {
-    this.isOver = line === 'end';
+  protected override send(line: string): void {
+    this.isStopped = line === 'end';
   }
 
-  protected override async next(): Promise<string | null> {
-    while (!this.isOver) {
-      this.program.type(`create /payout/zkCli-${this.typed++} paid`);
+  protected override async nextAck(): Promise<string | null> {
+    while (!this.isStopped) {
+      this.program.sendLine(`create /payout/zkCli-${this.commandCount++} paid`);
       // An answer that was lost may be that of a node that is there.
-      const said = await this.program.waitFor(/Created \S+\s|KeeperErrorCode/);
-      const path = /Created (\S+)/.exec(said)?.[1];
+      const output = await this.program.waitFor(/Created \S+\s|KeeperErrorCode/);
+      const path = /Created (\S+)/.exec(output)?.[1];
       if (path !== undefined) return path;
     }
     return null;
@@ -138,21 +138,21 @@ System.out.println("The end");
 `;
 
 /** Whether any client of other people is on this machine. */
-export const areOthersHere = (): boolean =>
+export const hasThirdPartyClients = (): boolean =>
   [peers.kazoo, peers.zkCli, peers.curator].some((client) => client.isInstalled());
 
 /**
  * Starts the clients of other people that are on this machine. They wait until the servers are there.
  * @param servers a connect string
  */
-export function otherPeoplesClients(servers: string): Writer[] {
+export function startThirdPartyClients(servers: string): Writer[] {
   return [
-    ...(peers.kazoo.isInstalled() ? [new Writer('kazoo', converseWithKazoo(servers, KAZOO_PROGRAM))] : []),
-    ...(peers.zkCli.isInstalled() ? [new Typist('zkCli', converseWithZkCli(servers))] : []),
-    ...(peers.curator.isInstalled() ? [new Writer('Curator', converseWithCurator(servers, CURATOR_PROGRAM))] : []),
+    ...(peers.kazoo.isInstalled() ? [new Writer('kazoo', spawnKazoo(servers, KAZOO_PROGRAM))] : []),
+    ...(peers.zkCli.isInstalled() ? [new ZkCliWriter('zkCli', spawnZkCli(servers))] : []),
+    ...(peers.curator.isInstalled() ? [new Writer('Curator', spawnCurator(servers, CURATOR_PROGRAM))] : []),
   ];
 }
 
 /** @param program what Node.js is called with to run it */
-export const yourClient = (program: readonly string[], servers: string): Writer =>
-  new Writer('your client', converse(process.execPath, [...program, servers]));
+export const startLearnerClient = (program: readonly string[], servers: string): Writer =>
+  new Writer('your client', spawnInteractive(process.execPath, [...program, servers]));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { unwrittenGaps, unwrittenOf } from '../grading/unwritten.js';
-import { findGaps, starterOf } from './gaps.js';
+import { parseUnwritten, unwrittenGaps } from '../grading/unwritten.js';
+import { createStarter, findGaps } from './gaps.js';
 
 const FILE = `/** A file. */
 import { a } from '#00-x/a.js';
@@ -59,11 +59,11 @@ export const twice = (text: string): string => {
 `;
 
 test('a starter is the file with its gaps open and the helpers gone, and otherwise the same', () => {
-  expect(starterOf('queue.ts', FILE)).toBe(STARTER);
+  expect(createStarter('queue.ts', FILE)).toBe(STARTER);
 });
 
 test('some gaps may be left as they are, with their helpers', () => {
-  const text = starterOf('queue.ts', FILE, (id) => id === '11.3');
+  const text = createStarter('queue.ts', FILE, (id) => id === '11.3');
   expect(text).toBe(
     FILE.replace('=> text + text', "=> {\n  throw new Error('lab 11.3 is not written yet: twice');\n}"),
   );
@@ -88,12 +88,12 @@ test('gaps are told in the order of the text, with their lines', () => {
 
 test('a file without tags has no gaps, and is its own starter', () => {
   expect(findGaps('a.ts', 'export const a = 1;\n')).toEqual([]);
-  expect(starterOf('a.ts', 'export const a = 1;\n')).toBe('export const a = 1;\n');
+  expect(createStarter('a.ts', 'export const a = 1;\n')).toBe('export const a = 1;\n');
 });
 
 test('what an open gap throws is told from other errors', () => {
-  expect(unwrittenOf('lab 11.2 is not written yet: Queue.size')).toEqual({ id: '11.2', symbol: 'Queue.size' });
-  expect(unwrittenOf('lab 11.2 is too hard')).toBeNull();
+  expect(parseUnwritten('lab 11.2 is not written yet: Queue.size')).toEqual({ id: '11.2', symbol: 'Queue.size' });
+  expect(parseUnwritten('lab 11.2 is too hard')).toBeNull();
   expect(unwrittenGaps(STARTER)).toEqual(['11.1', '11.2', '11.3']);
   expect(unwrittenGaps(FILE)).toEqual([]);
   expect(unwrittenGaps(STARTER.replaceAll('throw new', '// throw new'))).toEqual([]);

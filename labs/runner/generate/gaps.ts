@@ -41,7 +41,7 @@ export function findGaps(path: string, text: string): Gap[] {
   const visit = (node: ts.Node): void => {
     const tag = labTagOf(node);
     if (tag !== null) {
-      const gap = gapOf(source, node, tag);
+      const gap = parseGap(source, node, tag);
       gaps.push(gap);
       tagged.set(node, gap);
     }
@@ -57,7 +57,7 @@ export function findGaps(path: string, text: string): Gap[] {
  * The file as the learner gets it.
  * @param isOpen which gaps are to be left open; all of them, unless somebody wants to see a learner on the way
  */
-export function starterOf(path: string, text: string, isOpen: (id: string) => boolean = () => true): string {
+export function createStarter(path: string, text: string, isOpen: (id: string) => boolean = () => true): string {
   let result = text;
   const gaps = findGaps(path, text).filter(({ id }) => isOpen(id));
   for (const gap of gaps.sort((a, b) => b.start - a.start)) {
@@ -67,7 +67,7 @@ export function starterOf(path: string, text: string, isOpen: (id: string) => bo
   return result;
 }
 
-type Tagged = ts.FunctionDeclaration | ts.MethodDeclaration | ts.GetAccessorDeclaration | ts.ArrowFunction;
+type TaggedFunction = ts.FunctionDeclaration | ts.MethodDeclaration | ts.GetAccessorDeclaration | ts.ArrowFunction;
 
 interface LabTag {
   readonly text: string;
@@ -83,7 +83,7 @@ function labTagOf(node: ts.Node): LabTag | null {
   return { text: (ts.getTextOfJSDocComment(tag.comment) ?? '').trim() };
 }
 
-function gapOf(source: ts.SourceFile, node: ts.Node, tag: LabTag): Gap {
+function parseGap(source: ts.SourceFile, node: ts.Node, tag: LabTag): Gap {
   const match = /^(\d\d\.\d+)( helper)?$/.exec(tag.text);
   if (match === null) {
     throw errorAt(source, node, `"@lab ${tag.text}" has to be "@lab 11.2" or "@lab 11.2 helper"`);
@@ -107,7 +107,7 @@ function gapOf(source: ts.SourceFile, node: ts.Node, tag: LabTag): Gap {
   return { id, symbol, role: 'body', ...lines(body.getStart(source), body.end) };
 }
 
-function taggedFunction(source: ts.SourceFile, node: ts.Node): Tagged {
+function taggedFunction(source: ts.SourceFile, node: ts.Node): TaggedFunction {
   const fn = ts.isVariableStatement(node) ? node.declarationList.declarations[0]?.initializer : node;
   const isFunction =
     fn !== undefined &&
@@ -126,9 +126,9 @@ function taggedFunction(source: ts.SourceFile, node: ts.Node): Tagged {
 /** @throws {GapError} somebody uses the helper who stays in the starter */
 function checkHelper(source: ts.SourceFile, helper: ts.Node, gaps: readonly Gap[]): void {
   const name = symbolOf(helper).split('.').at(-1);
-  const goes = (position: number) => gaps.some(({ start, end }) => position >= start && position < end);
+  const isRemoved = (position: number) => gaps.some(({ start, end }) => position >= start && position < end);
   const visit = (node: ts.Node): void => {
-    if (ts.isIdentifier(node) && node.text === name && !goes(node.getStart(source))) {
+    if (ts.isIdentifier(node) && node.text === name && !isRemoved(node.getStart(source))) {
       throw errorAt(source, node, `"${name}" is a helper of a gap, so only gaps may use it`);
     }
     ts.forEachChild(node, visit);
@@ -157,7 +157,7 @@ function symbolOf(node: ts.Node): string {
 const startWithComment = (node: ts.Node): number =>
   Math.min(node.getStart(), ...ts.getJSDocCommentsAndTags(node).map((comment) => comment.pos));
 
-function errorAt(source: ts.SourceFile, node: ts.Node, what: string): GapError {
+function errorAt(source: ts.SourceFile, node: ts.Node, message: string): GapError {
   const { line } = source.getLineAndCharacterOfPosition(node.getStart(source));
-  return new GapError(`${source.fileName}:${line + 1}: ${what}`);
+  return new GapError(`${source.fileName}:${line + 1}: ${message}`);
 }

@@ -1,7 +1,7 @@
 /** What the page for teachers says of the labs. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { allLabs, ownWorkspace, readText } from '../project.node.js';
+import { loadLabs, projectWorkspace, readText } from '../project.node.js';
 import { linesToWrite, withLabTable } from './lab-table.js';
 
 const REFERENCE = `
@@ -24,7 +24,7 @@ test('lines to write are those of the gaps, and of what only they use', () => {
 });
 
 test('the table is exchanged, and nothing else', async () => {
-  const [lab] = await allLabs();
+  const [lab] = await loadLabs();
   if (lab === undefined) throw new Error('there are no labs');
   const manifest = { ...lab.manifest, title: 'Adding', effortMinutes: [5, 9] as const, after: ['04', '09'], points: 7 };
   const page = 'Before.\n\n| lab | gaps | lines | points | minutes | after |\n|---|\n| old |\n\nBehind.\n';
@@ -42,12 +42,12 @@ test('the table is exchanged, and nothing else', async () => {
 });
 
 test('there is each wrong answer that a teacher is to show', async () => {
-  const labs = await allLabs();
-  const page = readText(ownWorkspace.path('site', 'for-teachers.md'));
+  const labs = await loadLabs();
+  const page = readText(projectWorkspace.path('site', 'for-teachers.md'));
   const named = [...page.matchAll(/npm run lab (\d\d) wrong ([\w-]+)/g)].map(([, number, name]) => ({ number, name }));
   const missing = named.filter(({ number, name }) => {
     const folder = labs.find((lab) => lab.number === number)?.folder ?? '';
-    const wrong = readdirSync(ownWorkspace.path('solutions', folder, 'wrong'));
+    const wrong = readdirSync(projectWorkspace.path('solutions', folder, 'wrong'));
     return !wrong.some((file) => file.replace(/\.\w+$/, '') === name);
   });
   expect(named.length).toBeGreaterThan(0);

@@ -3,7 +3,7 @@
 import type { LabManifest } from '../manifest.js';
 import { findGaps } from './gaps.js';
 
-export interface PlannedLab {
+export interface LabTableEntry {
   readonly number: string;
   readonly folder: string;
   readonly manifest: LabManifest;
@@ -11,17 +11,21 @@ export interface PlannedLab {
   readonly reference: string;
 }
 
-const HEAD = '| lab | gaps | lines | points | minutes | after |';
+const TABLE_HEADER = '| lab | gaps | lines | points | minutes | after |';
 
 /** @returns the page with a new table in the place of its old one */
-export function withLabTable(page: string, labs: readonly PlannedLab[]): string {
-  const start = page.indexOf(HEAD);
-  if (start < 0) throw new Error(`the page has no table that begins with ${HEAD}`);
+export function withLabTable(page: string, labs: readonly LabTableEntry[]): string {
+  const start = page.indexOf(TABLE_HEADER);
+  if (start < 0) throw new Error(`the page has no table that begins with ${TABLE_HEADER}`);
   const end = page.indexOf('\n\n', start);
-  return page.slice(0, start) + [HEAD, '|---|---|---|---|---|---|', ...labs.map(rowOf)].join('\n') + page.slice(end);
+  return (
+    page.slice(0, start) +
+    [TABLE_HEADER, '|---|---|---|---|---|---|', ...labs.map(formatRow)].join('\n') +
+    page.slice(end)
+  );
 }
 
-function rowOf({ number, folder, manifest, reference }: PlannedLab): string {
+function formatRow({ number, folder, manifest, reference }: LabTableEntry): string {
   const { title, file, gaps, points, effortMinutes, after } = manifest;
   const cells = [
     `[${number} ${title}](../labs/${folder}/README.md)`,

@@ -9,35 +9,35 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import {
-  allLabs,
+  ensureDir,
   type Lab,
   LabError,
-  makeFolder,
-  ownWorkspace,
-  project,
+  loadLabs,
+  projectRoot,
+  projectWorkspace,
   readText,
   type Workspace,
 } from '../project.node.js';
-import { findGaps, GapError, starterOf } from './gaps.js';
+import { createStarter, findGaps, GapError } from './gaps.js';
 import { withLabTable } from './lab-table.js';
 
 const isCheck = process.argv.includes('--check');
 
 try {
-  const labs = await allLabs();
-  const stale = [...generatedFiles(labs, ownWorkspace)].filter(
+  const labs = await loadLabs();
+  const stale = [...generatedFiles(labs, projectWorkspace)].filter(
     ([path, text]) => !existsSync(path) || readText(path) !== text,
   );
-  const names = stale.map(([path]) => path.slice(project.length + 1).replaceAll('\\', '/'));
+  const names = stale.map(([path]) => path.slice(projectRoot.length + 1).replaceAll('\\', '/'));
   if (isCheck && names.length > 0) {
     throw new LabError(`Not as the @lab tags would have it: ${names.join(', ')}. Mend it with: npm run labs:generate`);
   }
   for (const [path, text] of stale) {
-    makeFolder(dirname(path));
+    ensureDir(dirname(path));
     writeFileSync(path, text);
   }
-  const done = names.length === 0 ? 'everything is up to date' : `wrote ${names.join(', ')}`;
-  console.log(`${labs.length} ${labs.length === 1 ? 'lab' : 'labs'}: ${done}`);
+  const summary = names.length === 0 ? 'everything is up to date' : `wrote ${names.join(', ')}`;
+  console.log(`${labs.length} ${labs.length === 1 ? 'lab' : 'labs'}: ${summary}`);
 } catch (error) {
   if (!(error instanceof LabError) && !(error instanceof GapError)) throw error;
   console.error(error.message);
@@ -50,20 +50,20 @@ function generatedFiles(labs: readonly Lab[], workspace: Workspace): Map<string,
   for (const lab of labs) {
     checkGaps(lab, workspace);
     const reference = readText(workspace.referenceFile(lab));
-    const starter = starterOf(workspace.referenceFile(lab), reference);
+    const starter = createStarter(workspace.referenceFile(lab), reference);
     files.set(workspace.starterFile(lab), starter);
-    files.set(join(workspace.solutionFolder(lab), 'answer.patch'), answerPatch(lab, starter, reference));
+    files.set(join(workspace.solutionDir(lab), 'answer.patch'), createAnswerPatch(lab, starter, reference));
   }
   checkNoOtherTags(labs, workspace);
-  files.set(workspace.path('package.json'), packageJson(labs, workspace));
+  files.set(workspace.path('package.json'), renderPackageJson(labs, workspace));
   const page = workspace.path('site', 'for-teachers.md');
-  const planned = labs.map((lab) => ({ ...lab, reference: readText(workspace.referenceFile(lab)) }));
-  files.set(page, withLabTable(readText(page), planned));
+  const tableRows = labs.map((lab) => ({ ...lab, reference: readText(workspace.referenceFile(lab)) }));
+  files.set(page, withLabTable(readText(page), tableRows));
   return files;
 }
 
 /** From the starter to the reference, for the place where the learner's file is: `git apply` takes it there. */
-function answerPatch({ folder, manifest }: Lab, starter: string, reference: string): string {
+function createAnswerPatch({ folder, manifest }: Lab, starter: string, reference: string): string {
   const path = `labs/${folder}/${manifest.file}`;
   const patch = createTwoFilesPatch(`a/${path}`, `b/${path}`, starter, reference, undefined, undefined, { context: 3 });
   return patch.replace(/^=+\n/, '').replaceAll('\t\n', '\n');
@@ -75,10 +75,10 @@ function checkGaps(lab: Lab, workspace: Workspace): void {
   if (!existsSync(path))
     throw new LabError(`labs/${lab.folder}/lab.ts names ${lab.manifest.file}, but there is no ${path}`);
   const tagged = [...new Set(findGaps(path, readText(path)).map(({ id }) => id))].sort();
-  const named = lab.manifest.gaps.map(({ id }) => id);
-  if (tagged.join() !== named.join()) {
+  const declared = lab.manifest.gaps.map(({ id }) => id);
+  if (tagged.join() !== declared.join()) {
     throw new LabError(
-      `labs/${lab.folder}/lab.ts has the gaps ${named.join(', ')}, the tags in ${path} are ${tagged.join(', ')}`,
+      `labs/${lab.folder}/lab.ts has the gaps ${declared.join(', ')}, the tags in ${path} are ${tagged.join(', ')}`,
     );
   }
   const foreign = tagged.find((id) => !id.startsWith(`${lab.number}.`));
@@ -88,17 +88,17 @@ function checkGaps(lab: Lab, workspace: Workspace): void {
 
 /** A tag in a file that no lab names would be a gap that nobody fills. */
 function checkNoOtherTags(labs: readonly Lab[], workspace: Workspace): void {
-  const known = new Set(labs.map((lab) => workspace.referenceFile(lab)));
+  const referenceFiles = new Set(labs.map((lab) => workspace.referenceFile(lab)));
   const chapters = workspace.path('chapters');
   for (const name of readdirSync(chapters, { recursive: true }) as string[]) {
     const path = join(chapters, name);
-    if (!name.endsWith('.ts') || known.has(path) || !/^\s*\* @lab /m.test(readText(path))) continue;
+    if (!name.endsWith('.ts') || referenceFiles.has(path) || !/^\s*\* @lab /m.test(readText(path))) continue;
     throw new LabError(`${path} has an @lab tag, but no labs/*/lab.ts names this file`);
   }
 }
 
 /** The exact names come before the pattern that holds for everything else. */
-function packageJson(labs: readonly Lab[], workspace: Workspace): string {
+function renderPackageJson(labs: readonly Lab[], workspace: Workspace): string {
   const json = JSON.parse(readText(workspace.path('package.json'))) as { imports: Record<string, unknown> };
   const others = Object.entries(json.imports).filter(([name]) => name.includes('*'));
   const exact = labs.map(({ specifier, condition, folder, manifest }): [string, unknown] => [

@@ -1,11 +1,11 @@
 /** The last layer: how the time grows that the learner's code takes, measured in a process of its own. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
-import { growthText, medianOf, type SlopeCheck, slopeOf, timesText } from '../checks/bench-checks.js';
+import { formatFactor, formatGrowth, logLogSlope, median, type SlopeCheck } from '../checks/bench-checks.js';
 import { type Lab, LabError, type Workspace } from '../project.node.js';
-import type { BenchAnswer, BenchQuestion } from '../sandbox/bench-child.node.js';
+import type { BenchRequest, BenchResponse } from '../sandbox/bench-child.node.js';
 import { MEMORY_LIMIT_MB } from '../sandbox/watchdog.node.js';
-import { failureOf } from './failure.js';
+import { toFailure } from './failure.js';
 import type { CheckResult, Failure } from './result.js';
 
 /**
@@ -14,15 +14,15 @@ import type { CheckResult, Failure } from './result.js';
  */
 const GROWTH_ROUNDS = 5;
 /** Before it counts: a machine that has just started compiles yet. */
-const WARM_UPS = 3;
+const WARMUP_RUNS = 3;
 /** For one answer. */
-const ANSWER_LIMIT_MS = 60_000;
-const START_LIMIT_MS = 60_000;
+const RESPONSE_TIMEOUT_MS = 60_000;
+const START_TIMEOUT_MS = 60_000;
 
 export interface BenchOptions {
   readonly onCheck?: (check: CheckResult) => void;
   /** Which of the checks are to be run. */
-  readonly isWanted?: (check: CheckResult) => boolean;
+  readonly shouldRun?: (check: CheckResult) => boolean;
   /** Ends it; what it says then is worth nothing. */
   readonly signal?: AbortSignal;
 }
@@ -32,71 +32,75 @@ export async function runBenchmark(
   workspace: Workspace,
   lab: Lab,
   conditions: readonly string[],
-  { onCheck = () => {}, isWanted = () => true, signal }: BenchOptions = {},
+  { onCheck = () => {}, shouldRun = () => true, signal }: BenchOptions = {},
 ): Promise<CheckResult[]> {
-  const learner = new BenchProcess(workspace, lab, [lab.condition, ...conditions]);
-  signal?.addEventListener('abort', () => learner.end());
+  const benchProcess = new BenchProcess(workspace, lab, [lab.condition, ...conditions]);
+  signal?.addEventListener('abort', () => benchProcess.kill());
   try {
-    const { checks } = await learner.ready;
+    const { checks } = await benchProcess.ready;
     const results: CheckResult[] = [];
     for (const [index, check] of checks.entries()) {
       const { gap, name, invariant, points = 1 } = check;
-      const text = { id: `b${index + 1}`, layer: 'benchmark', gap, name, invariant, points } as const;
-      const unknown: CheckResult = { ...text, state: 'not run', failure: null };
-      if (!isWanted(unknown)) {
-        results.push(unknown);
+      const info = { id: `b${index + 1}`, layer: 'benchmark', gap, name, invariant, points } as const;
+      const notRun: CheckResult = { ...info, state: 'not run', failure: null };
+      if (!shouldRun(notRun)) {
+        results.push(notRun);
         continue;
       }
-      const found = await measure(check, index, learner).catch((error: unknown) => {
+      const measurement = await measure(check, index, benchProcess).catch((error: unknown) => {
         return { measured: '', failure: failure(error, workspace, lab) };
       });
-      const result: CheckResult = { ...text, ...found, state: found.failure === null ? 'passed' : 'failed' };
+      const result: CheckResult = {
+        ...info,
+        ...measurement,
+        state: measurement.failure === null ? 'passed' : 'failed',
+      };
       results.push(result);
       onCheck(result);
     }
     return results;
   } finally {
-    learner.end();
+    benchProcess.kill();
   }
 }
 
-interface Measured {
+interface Measurement {
   readonly measured: string;
   readonly failure: Failure | null;
 }
 
 async function measure(
-  { sizes, limit, of }: Omit<SlopeCheck, 'prepare'>,
+  { sizes, limit, unit }: Omit<SlopeCheck, 'prepare'>,
   index: number,
-  learner: BenchProcess,
-): Promise<Measured> {
+  benchProcess: BenchProcess,
+): Promise<Measurement> {
   // What is not compiled yet is slow, and the small sizes come first.
-  for (let i = 0; i < WARM_UPS; i++) await learner.timeOf({ index, size: sizes[0] as number });
+  for (let i = 0; i < WARMUP_RUNS; i++) await benchProcess.measureMs({ index, size: sizes[0] as number });
   const slopes: number[] = [];
   for (let round = 0; round < GROWTH_ROUNDS; round++) {
     const times: number[] = [];
-    for (const size of sizes) times.push(await learner.timeOf({ index, size }));
-    slopes.push(slopeOf(sizes, times));
+    for (const size of sizes) times.push(await benchProcess.measureMs({ index, size }));
+    slopes.push(logLogSlope(sizes, times));
     // Most of the rounds agree already: the others could not move the median to the other side of the limit.
-    const beyond = slopes.filter((slope) => slope > limit).length;
-    if (Math.max(beyond, slopes.length - beyond) > GROWTH_ROUNDS / 2) break;
+    const overLimit = slopes.filter((slope) => slope > limit).length;
+    if (Math.max(overLimit, slopes.length - overLimit) > GROWTH_ROUNDS / 2) break;
   }
-  const slope = medianOf(slopes);
-  const [least, most] = [sizes[0] as number, sizes.at(-1) as number];
-  const measured = growthText(of, most / least, slope, limit);
+  const slope = median(slopes);
+  const [minSize, maxSize] = [sizes[0] as number, sizes.at(-1) as number];
+  const measured = formatGrowth(unit, maxSize / minSize, slope, limit);
   if (slope <= limit) return { measured, failure: null };
   return {
     measured,
-    failure: wrong(
+    failure: mismatchFailure(
       `${measured}: the work for one grows with the number of the others`,
-      [`${least} ${of}, then ${most}, in ${slopes.length} rounds`],
-      `about ${most / least} times the time, and not more than ${timesText((most / least) ** limit)}`,
-      `${timesText((most / least) ** slope)} the time: the work for one grows with the number of the others`,
+      [`${minSize} ${unit}, then ${maxSize}, in ${slopes.length} rounds`],
+      `about ${maxSize / minSize} times the time, and not more than ${formatFactor((maxSize / minSize) ** limit)}`,
+      `${formatFactor((maxSize / minSize) ** slope)} the time: the work for one grows with the number of the others`,
     ),
   };
 }
 
-function wrong(summary: string, sent: readonly string[], expected: string, got: string): Failure {
+function mismatchFailure(summary: string, sent: readonly string[], expected: string, got: string): Failure {
   return {
     kind: 'wrong',
     summary,
@@ -113,15 +117,15 @@ function wrong(summary: string, sent: readonly string[], expected: string, got: 
 
 function failure(error: unknown, workspace: Workspace, lab: Lab): Failure {
   const trace = { sent: [], seed: null, diagram: [], printed: '' };
-  const found = failureOf(error, trace, workspace.learnerFile(lab));
-  return error instanceof Silence ? { ...found, kind: 'hang' } : found;
+  const measurement = toFailure(error, trace, workspace.learnerFile(lab));
+  return error instanceof NoResponseError ? { ...measurement, kind: 'hang' } : measurement;
 }
 
 /** No answer in time. */
-class Silence extends Error {}
+class NoResponseError extends Error {}
 
 class BenchProcess {
-  readonly ready: Promise<Extract<BenchAnswer, { kind: 'ready' }>>;
+  readonly ready: Promise<Extract<BenchResponse, { kind: 'ready' }>>;
   private readonly child: ChildProcess;
 
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
@@ -132,45 +136,46 @@ class BenchProcess {
       cwd: workspace.root,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
-    this.ready = this.answer(START_LIMIT_MS).then((answer) => {
-      if (answer.kind !== 'ready') throw new LabError(`the benchmark answered "${answer.kind}" before it was ready`);
-      if (answer.module !== pathToFileURL(workspace.learnerFile(lab)).href) {
-        throw new LabError(`${lab.specifier} is ${answer.module} in the benchmark: run npm run labs:generate`);
+    this.ready = this.response(START_TIMEOUT_MS).then((response) => {
+      if (response.kind !== 'ready')
+        throw new LabError(`the benchmark answered "${response.kind}" before it was ready`);
+      if (response.module !== pathToFileURL(workspace.learnerFile(lab)).href) {
+        throw new LabError(`${lab.specifier} is ${response.module} in the benchmark: run npm run labs:generate`);
       }
-      return answer;
+      return response;
     });
     this.ready.catch(() => {});
   }
 
-  async timeOf(question: BenchQuestion): Promise<number> {
-    this.child.send(question);
-    const answer = await this.answer(ANSWER_LIMIT_MS);
-    return answer.kind === 'time' ? answer.ms : Number.NaN;
+  async measureMs(request: BenchRequest): Promise<number> {
+    this.child.send(request);
+    const response = await this.response(RESPONSE_TIMEOUT_MS);
+    return response.kind === 'time' ? response.ms : Number.NaN;
   }
 
-  end(): void {
+  kill(): void {
     this.child.kill('SIGKILL');
   }
 
-  private answer(withinMs: number): Promise<BenchAnswer> {
+  private response(timeoutMs: number): Promise<BenchResponse> {
     return new Promise((resolve, reject) => {
-      const done = (settle: () => void): void => {
+      const finish = (settle: () => void): void => {
         clearTimeout(timer);
         this.child.off('message', onMessage);
         this.child.off('exit', onExit);
         settle();
       };
-      const onMessage = (answer: BenchAnswer): void =>
-        done(() =>
-          answer.kind === 'error'
-            ? reject(Object.assign(new Error(answer.message), { stack: answer.stack }))
-            : resolve(answer),
+      const onMessage = (response: BenchResponse): void =>
+        finish(() =>
+          response.kind === 'error'
+            ? reject(Object.assign(new Error(response.message), { stack: response.stack }))
+            : resolve(response),
         );
       const onExit = (): void =>
-        done(() => reject(new Silence('its process has ended: too much memory, or process.exit')));
+        finish(() => reject(new NoResponseError('its process has ended: too much memory, or process.exit')));
       const timer = setTimeout(
-        () => done(() => reject(new Silence(`it does not come back: no end within ${withinMs / 1000} s`))),
-        withinMs,
+        () => finish(() => reject(new NoResponseError(`it does not come back: no end within ${timeoutMs / 1000} s`))),
+        timeoutMs,
       );
       this.child.once('message', onMessage);
       this.child.once('exit', onExit);

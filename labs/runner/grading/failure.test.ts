@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { placeIn } from './failure.js';
+import { locateInStack } from './failure.js';
 
 test.each([
   ['/Jürgen M/x.ts', '/Jürgen M/x.ts'],
@@ -10,5 +10,5 @@ test.each([
 ])('an error in %s is located when the stack names it %s', (learnerFile, inStack) => {
   const error = new Error();
   error.stack = `Error: file://100%\n    at other (/other.ts:1:2)\n    at update (${inStack}:12:7)`;
-  expect(placeIn(error, learnerFile)).toEqual({ line: 12, column: 7 });
+  expect(locateInStack(error, learnerFile)).toEqual({ line: 12, column: 7 });
 });

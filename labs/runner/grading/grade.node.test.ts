@@ -1,7 +1,7 @@
 /** What is told of a run while it goes on, and how it is given up. In a copy of the project. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { allLabs, copyWorkspace, type Lab, labNamed, type Workspace } from '../project.node.js';
+import { copyWorkspace, findLab, type Lab, loadLabs, type Workspace } from '../project.node.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import { grade } from './grade.node.js';
 import type { CheckResult, GradeResult } from './result.js';
@@ -12,8 +12,8 @@ let runner: CheckRunner;
 let answer: string;
 
 beforeAll(async () => {
-  const labs = await allLabs();
-  lab = labNamed(labs, '11');
+  const labs = await loadLabs();
+  lab = findLab(labs, '11');
   workspace = copyWorkspace(labs);
   runner = new CheckRunner(workspace, lab, []);
   answer = readFileSync(workspace.referenceFile(lab), 'utf8');
@@ -29,7 +29,11 @@ const hanging = (): string => answer.replace('    if (nowMs < this.nextBucketMs)
 test('the unit checks are told before the simulation begins', async () => {
   writeFileSync(workspace.learnerFile(lab), answer);
   const words: GradeResult[] = [];
-  const result = await grade(workspace, lab, { runner, withBenchmark: false, onFirstWord: (word) => words.push(word) });
+  const result = await grade(workspace, lab, {
+    runner,
+    withBenchmark: false,
+    onEarlyResult: (word) => words.push(word),
+  });
   expect(result.state).toBe('passed');
   expect(words.map(({ layers }) => [layers.unit, layers.simulation])).toEqual([['passed', 'not run']]);
 });

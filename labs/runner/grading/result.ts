@@ -1,12 +1,12 @@
 /** What a graded run found: made by the grader, read by the report, by JSON, by a class's CSV and by `labs:verify`. */
-import type { Unwritten } from './unwritten.js';
+import type { UnwrittenGap } from './unwritten.js';
 
 export type Layer = 'types' | 'unit' | 'simulation' | 'comparison' | 'benchmark';
 
 /** In the order in which they are told; for a learner the first that fails is the last. */
 export const LAYERS: readonly Layer[] = ['unit', 'types', 'simulation', 'comparison', 'benchmark'];
 
-export interface CheckText {
+export interface CheckInfo {
   /** The gap that it is about: `11.2`. */
   readonly gap: string;
   /** What is so when it passes, in a few words. */
@@ -16,7 +16,7 @@ export interface CheckText {
   readonly points: number;
 }
 
-export interface CheckResult extends CheckText {
+export interface CheckResult extends CheckInfo {
   /** `u3`, `s1`, `c1`, `b2`: the layer, and a number that counts from 1 in the order of the file. */
   readonly id: string;
   readonly layer: Layer;
@@ -37,9 +37,9 @@ export interface Failure extends Trace {
   readonly expected: string | null;
   readonly got: string | null;
   /** Where in the learner's file; null when it is not known. */
-  readonly place: Place | null;
+  readonly place: SourceLocation | null;
   /** Of the kind `unwritten`: which gap was reached, and in which function. */
-  readonly unwritten?: Unwritten;
+  readonly unwritten?: UnwrittenGap;
 }
 
 /** What happened in a check. */
@@ -53,7 +53,7 @@ export interface Trace {
   readonly printed: string;
 }
 
-export interface Place {
+export interface SourceLocation {
   /** Counted from 1. */
   readonly line: number;
   readonly column: number;
@@ -83,7 +83,7 @@ export interface GradeResult {
   readonly layers: Readonly<Record<Layer, 'passed' | 'failed' | 'not run' | 'none'>>;
   readonly checks: readonly CheckResult[];
   /** What stands in the way of every check: types, an import, a file that can't be loaded. */
-  readonly obstacle: Obstacle | null;
+  readonly obstacle: BlockingError | null;
   /** The proof: which file ran. Null when none ran. */
   readonly ran: string | null;
   /** Files that were loaded, by absolute path. */
@@ -91,7 +91,7 @@ export interface GradeResult {
   readonly seconds: number;
 }
 
-export interface Obstacle {
+export interface BlockingError {
   readonly layer: Layer;
   readonly why: 'types' | 'refused' | 'error' | 'hang' | 'memory' | 'crash';
   /** A heading: `Your file does not compile`. */
@@ -107,27 +107,27 @@ export const firstFailure = (result: GradeResult): CheckResult | null =>
   result.checks.find(({ failure }) => failure !== null) ?? null;
 
 /** Which gap is to be mended first. */
-export interface Suspect {
+export interface SuspectedGap {
   readonly gap: string;
   /** A simulated server shows that something is wrong, and not always where. */
   readonly isGuess: boolean;
 }
 
 /** @returns null when nothing has failed */
-export function suspectOf(result: GradeResult): Suspect | null {
+export function suspectedGap(result: GradeResult): SuspectedGap | null {
   const failed = firstFailure(result);
   if (failed === null) return null;
-  const compared = comparisonOf(result);
+  const compared = failedComparison(result);
   if (failed.layer !== 'simulation') return { gap: failed.gap, isGuess: false };
   return { gap: (compared ?? failed).gap, isGuess: compared === null };
 }
 
 /** The calls that come out otherwise than with our answer; null when none were found. */
-export const comparisonOf = ({ checks }: GradeResult): CheckResult | null =>
+export const failedComparison = ({ checks }: GradeResult): CheckResult | null =>
   checks.find(({ layer, failure }) => layer === 'comparison' && failure !== null) ?? null;
 
 /** In a word, why it is no pass; empty when it is one. */
-export function whyOf(result: GradeResult): Obstacle['why'] | Failure['kind'] | 'slow' | '' {
+export function failureReason(result: GradeResult): BlockingError['why'] | Failure['kind'] | 'slow' | '' {
   if (result.obstacle !== null) return result.obstacle.why;
   const failed = firstFailure(result);
   if (failed?.failure?.kind === 'wrong' && failed.layer === 'benchmark') return 'slow';

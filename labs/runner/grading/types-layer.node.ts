@@ -6,51 +6,55 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import ts from 'typescript';
 import type { Lab, Workspace } from '../project.node.js';
-import type { Obstacle } from './result.js';
+import type { BlockingError } from './result.js';
 
 /** More than these would only be read from below. */
-const MOST_ERRORS = 3;
+const MAX_ERRORS = 3;
 
 const DOES_NOT_COMPILE = 'Your file does not compile';
 
 /** What the compiler has read and bound, kept for the next time. */
-const knownFiles = new Map<string, ts.SourceFile>();
+const sourceFileCache = new Map<string, ts.SourceFile>();
 
 /** @returns null when everything is in order */
-export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly string[]): Obstacle | null {
+export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly string[]): BlockingError | null {
   const learnerFile = workspace.learnerFile(lab);
   const text = readFileSync(learnerFile, 'utf8');
-  const refused = refusedImports(workspace, lab, text);
-  if (refused !== null) return refused;
+  const rejected = checkImports(workspace, lab, text);
+  if (rejected !== null) return rejected;
   // At once, without all that the file imports.
   const { diagnostics = [] } = ts.transpileModule(text, {
     fileName: learnerFile,
     reportDiagnostics: true,
   });
-  if (diagnostics.length > 0) return obstacle(DOES_NOT_COMPILE, diagnostics, workspace);
-  const users = filesThatImport(workspace, lab);
+  if (diagnostics.length > 0) return toBlockingError(DOES_NOT_COMPILE, diagnostics, workspace);
+  const importers = findImporters(workspace, lab);
   const starterFile = workspace.starterFile(lab);
-  const options = { ...optionsOf(workspace), customConditions: [lab.condition, ...conditions] };
-  const program = ts.createProgram([learnerFile, starterFile, ...users], options, rememberingHost(options));
+  const options = { ...compilerOptionsOf(workspace), customConditions: [lab.condition, ...conditions] };
+  const program = ts.createProgram([learnerFile, starterFile, ...importers], options, createCachingHost(options));
   const errors = diagnosticsOf(program, learnerFile);
-  if (errors.length > 0) return obstacle(DOES_NOT_COMPILE, errors, workspace);
-  const usersErrors = users.flatMap((path) => diagnosticsOf(program, path));
-  if (usersErrors.length > 0) {
-    return obstacle('Your file compiles, but what it exports does not fit where it is used', usersErrors, workspace);
+  if (errors.length > 0) return toBlockingError(DOES_NOT_COMPILE, errors, workspace);
+  const importerErrors = importers.flatMap((path) => diagnosticsOf(program, path));
+  if (importerErrors.length > 0) {
+    return toBlockingError(
+      'Your file compiles, but what it exports does not fit where it is used',
+      importerErrors,
+      workspace,
+    );
   }
-  const own = valueExports(program, learnerFile);
-  const hidden = valueExports(program, starterFile).filter((name) => !own.includes(name));
-  return hidden.length === 0 ? null : notExported(hidden);
+  const learnerExports = valueExports(program, learnerFile);
+  const missing = valueExports(program, starterFile).filter((name) => !learnerExports.includes(name));
+  return missing.length === 0 ? null : missingExportsError(missing);
 }
 
-export function rememberingHost(options: ts.CompilerOptions): ts.CompilerHost {
+export function createCachingHost(options: ts.CompilerOptions): ts.CompilerHost {
   const host = ts.createCompilerHost(options);
   const read = host.getSourceFile;
   host.getSourceFile = (path, ...rest) => {
-    const known = knownFiles.get(path);
-    if (known !== undefined && known.text === ts.sys.readFile(path)) return known;
+    const cached = sourceFileCache.get(path);
+    if (cached !== undefined && cached.text === ts.sys.readFile(path)) return cached;
     const file = read(path, ...rest);
-    if (file !== undefined) knownFiles.set(path, file);
+    if (file !== undefined) sourceFileCache.set(path, file);
     return file;
   };
   return host;
@@ -66,7 +70,7 @@ function valueExports(program: ts.Program, path: string): string[] {
 }
 
 /** The checks import more than the chapters do. */
-function notExported(names: readonly string[]): Obstacle {
+function missingExportsError(names: readonly string[]): BlockingError {
   const title = 'Your file does not export all that the starter does';
   const details = [`There is no export of: ${names.join(', ')}`];
   return { layer: 'types', why: 'types', title, details, summary: `${title}: ${names.join(', ')}` };
@@ -75,7 +79,7 @@ function notExported(names: readonly string[]): Obstacle {
 /**
  * What is left of the project's rules for a file that is being written: a name that is not used yet is no mistake.
  */
-export function optionsOf(workspace: Workspace): ts.CompilerOptions {
+export function compilerOptionsOf(workspace: Workspace): ts.CompilerOptions {
   const { config } = ts.readConfigFile(workspace.path('tsconfig.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent({ ...config, include: [], files: [] }, ts.sys, workspace.root);
   return { ...options, noUnusedLocals: false, noUnusedParameters: false };
@@ -88,9 +92,9 @@ export function diagnosticsOf(program: ts.Program, path: string): ts.Diagnostic[
   return syntactic.length > 0 ? [...syntactic] : [...program.getSemanticDiagnostics(source)];
 }
 
-function obstacle(title: string, diagnostics: readonly ts.Diagnostic[], workspace: Workspace): Obstacle {
-  const details = diagnostics.slice(0, MOST_ERRORS).flatMap((each) => [...describe(each, workspace), '']);
-  if (diagnostics.length > MOST_ERRORS) details.push(`… and ${diagnostics.length - MOST_ERRORS} more.`);
+function toBlockingError(title: string, diagnostics: readonly ts.Diagnostic[], workspace: Workspace): BlockingError {
+  const details = diagnostics.slice(0, MAX_ERRORS).flatMap((each) => [...formatDiagnostic(each, workspace), '']);
+  if (diagnostics.length > MAX_ERRORS) details.push(`… and ${diagnostics.length - MAX_ERRORS} more.`);
   else details.pop();
   const [first] = diagnostics;
   const { line } = first?.file?.getLineAndCharacterOfPosition(first.start ?? 0) ?? { line: 0 };
@@ -98,13 +102,16 @@ function obstacle(title: string, diagnostics: readonly ts.Diagnostic[], workspac
   return { layer: 'types', why: 'types', title, details, summary: `${title}: line ${line + 1}: ${message}` };
 }
 
-function describe({ file, start = 0, length = 1, messageText, code }: ts.Diagnostic, workspace: Workspace): string[] {
+function formatDiagnostic(
+  { file, start = 0, length = 1, messageText, code }: ts.Diagnostic,
+  workspace: Workspace,
+): string[] {
   const message = `${ts.flattenDiagnosticMessageText(messageText, '\n')} (TS${code})`;
   if (file === undefined) return [message];
   const { line, character } = file.getLineAndCharacterOfPosition(start);
   return [
     `${relative(workspace.root, file.fileName).replaceAll('\\', '/')}:${line + 1}:${character + 1}`,
-    ...sourceLines(file.text.split('\n'), line, character, length),
+    ...formatCodeFrame(file.text.split('\n'), line, character, length),
     ...message.split('\n'),
   ];
 }
@@ -113,17 +120,17 @@ function describe({ file, start = 0, length = 1, messageText, code }: ts.Diagnos
 const LINES_BEFORE = 1;
 
 /** The line with the error and the one before it, as they stand in the file, and a sign under the place. */
-function sourceLines(all: readonly string[], line: number, character: number, length: number): string[] {
+function formatCodeFrame(all: readonly string[], line: number, character: number, length: number): string[] {
   const from = Math.max(0, line - LINES_BEFORE);
   // A tab is as wide as the space that stands for it, so the sign is under its place.
-  const shown = all.slice(from, line + 1).map((text) => text.trimEnd().replaceAll('\t', ' '));
-  const width = Math.max(1, Math.min(length, (shown.at(-1) as string).length - character));
-  const numbered = shown.map((text, index) => `  ${String(from + index + 1).padStart(4)} | ${text}`);
+  const excerpt = all.slice(from, line + 1).map((text) => text.trimEnd().replaceAll('\t', ' '));
+  const width = Math.max(1, Math.min(length, (excerpt.at(-1) as string).length - character));
+  const numbered = excerpt.map((text, index) => `  ${String(from + index + 1).padStart(4)} | ${text}`);
   return [...numbered, `  ${' '.repeat(4)} | ${' '.repeat(character)}${'^'.repeat(width)}`];
 }
 
 /** Chapters that import the lab's file by its name, tests left out. */
-function filesThatImport(workspace: Workspace, lab: Lab): string[] {
+function findImporters(workspace: Workspace, lab: Lab): string[] {
   const chapters = workspace.path('chapters');
   return (readdirSync(chapters, { recursive: true }) as string[])
     .filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !name.endsWith('.d.ts'))
@@ -137,23 +144,23 @@ function filesThatImport(workspace: Workspace, lab: Lab): string[] {
  * A learner's file may import what any file of a chapter may: chapters by their names, and the packages that the
  * reference uses. Everything else would be a way around the task.
  */
-export function refusedImports(workspace: Workspace, lab: Lab, text: string): Obstacle | null {
+export function checkImports(workspace: Workspace, lab: Lab, text: string): BlockingError | null {
   const allowed = new Set([...importsOf(readFileSync(workspace.referenceFile(lab), 'utf8')), 'node:buffer']);
-  const refused = importsOf(text).filter((name) => {
+  const rejected = importsOf(text).filter((name) => {
     return (
       !allowed.has(name) &&
       !/^#(?:\d\d-[\w-]+|runtime|security|simulator|commands)\/(?:[\w-]+\/)*(?!.*\.node\.js$)[\w.-]+\.js$/.test(name)
     );
   });
-  if (refused.length === 0) return null;
-  const details = refused.flatMap((name) => [
+  if (rejected.length === 0) return null;
+  const details = rejected.flatMap((name) => [
     `It imports '${name}'.`,
     name.includes('chapters/')
       ? 'That is the reference itself: a lab is passed by a file of your own.'
       : 'A file of a chapter imports only chapters, by their names: #00-introduction/world.js.',
   ]);
   const title = 'Your file imports what it may not';
-  return { layer: 'types', why: 'refused', title, details, summary: `${title}: ${refused.join(', ')}` };
+  return { layer: 'types', why: 'refused', title, details, summary: `${title}: ${rejected.join(', ')}` };
 }
 
 function importsOf(text: string): string[] {

@@ -2,17 +2,17 @@
 
 const UNWRITTEN = /^lab (\d\d\.\d+) is not written yet: (.+)$/;
 
-export interface Unwritten {
+export interface UnwrittenGap {
   /** The gap: `11.2`. */
   readonly id: string;
   /** The function: `ExpiryQueue.update`. */
   readonly symbol: string;
 }
 
-export const unwrittenMessage = ({ id, symbol }: Unwritten): string => `lab ${id} is not written yet: ${symbol}`;
+export const unwrittenMessage = ({ id, symbol }: UnwrittenGap): string => `lab ${id} is not written yet: ${symbol}`;
 
 /** @returns which gap the message of an error is about; null when it is another error */
-export function unwrittenOf(message: string): Unwritten | null {
+export function parseUnwritten(message: string): UnwrittenGap | null {
   const match = UNWRITTEN.exec(message);
   return match === null ? null : { id: match[1] as string, symbol: match[2] as string };
 }

@@ -1,37 +1,37 @@
 /** A sequence diagram of what happens among real servers, drawn when it is over. */
 import type { DiagramEntry } from '../grading/result.js';
-import { sequenceDiagram } from '../report/sequence-diagram.js';
-import { terminalPaint } from '../report/terminal.node.js';
+import { formatSequenceDiagram } from '../report/sequence-diagram.js';
+import { terminalTheme } from '../report/terminal.node.js';
 
 /** Of what is said in one scene. */
-const MOST_MESSAGES = 24;
+const MAX_MESSAGES = 24;
 
-export class LivePicture {
+export class LiveDiagram {
   private readonly entries: DiagramEntry[] = [];
   private readonly startedMs = performance.now();
-  private readonly mostMessages: number;
-  private messages = 0;
+  private readonly maxMessages: number;
+  private messageCount = 0;
 
-  constructor(mostMessages = MOST_MESSAGES) {
-    this.mostMessages = mostMessages;
+  constructor(maxMessages = MAX_MESSAGES) {
+    this.maxMessages = maxMessages;
   }
 
   /** What comes now, as a heading. */
-  scene(text: string): void {
-    this.messages = 0;
+  section(text: string): void {
+    this.messageCount = 0;
     this.add('note', '', '', text);
   }
 
-  event(who: string, text: string): void {
-    this.add('event', who, '', text);
+  event(machine: string, text: string): void {
+    this.add('event', machine, '', text);
   }
 
   message(from: string, to: string, text: string, isLost = false): void {
-    if (++this.messages <= this.mostMessages) this.add('packet', from, to, text, isLost);
+    if (++this.messageCount <= this.maxMessages) this.add('packet', from, to, text, isLost);
   }
 
   lines(): string[] {
-    return sequenceDiagram(this.entries, terminalPaint({ ascii: process.argv.includes('--ascii') }));
+    return formatSequenceDiagram(this.entries, terminalTheme({ ascii: process.argv.includes('--ascii') }));
   }
 
   private add(kind: DiagramEntry['kind'], from: string, to: string, text: string, isLost = false): void {

@@ -3,13 +3,13 @@ import { expect, test } from 'vitest';
 import { RealEnsemble } from './real-ensemble.node.js';
 
 test('what your server and its leader say to each other is drawn, and what is asked of them', async () => {
-  await using zoo = await RealEnsemble.plan({ yours: 1 });
-  zoo.scene('Yours and another one start');
+  await using zoo = await RealEnsemble.plan({ learnerId: 1 });
+  zoo.section('Yours and another one start');
   expect(await zoo.start(1, 2)).toBe(2);
-  expect(await zoo.ask(1, 'create /a', (client) => client.create('/a'))).toBe('/a');
+  expect(await zoo.request(1, 'create /a', (client) => client.create('/a'))).toBe('/a');
   await zoo.start(3);
   await zoo.kill(2);
-  expect(await zoo.goOn()).toBe(3);
+  expect(await zoo.waitForLeader()).toBe(3);
   const drawn = zoo.lines().map((line) => line.slice(12));
   const told = [
     'ACKEPOCH',

@@ -8,20 +8,20 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import type { SimulationEvent, SimulationEventDetails } from '#simulator/world/simulation-event.js';
 
 /** What all of them are told to have: which one it is in truth is nobody's business. */
-export const OVERHEARD_PORT = 2888;
+export const RECORDED_PORT = 2888;
 const HOST = '127.0.0.1';
 /**
  * Who finds nobody at a port tries again, but who was let in does not. So the other side is looked for as long as it may
  * take to come.
  */
-const ATTEMPTS = 20;
-const PAUSE_MS = 50;
+const MAX_CONNECT_ATTEMPTS = 20;
+const RETRY_DELAY_MS = 50;
 
-export class OverheardConnections implements AsyncDisposable {
+export class RecordingProxy implements AsyncDisposable {
   private readonly listeners: ((event: SimulationEvent) => void)[] = [];
   private readonly servers: Server[] = [];
   private readonly sockets = new Set<Socket>();
-  private lastConnection = 0;
+  private lastConnectionId = 0;
 
   onEvent(listener: (event: SimulationEvent) => void): () => void {
     this.listeners.push(listener);
@@ -29,60 +29,61 @@ export class OverheardConnections implements AsyncDisposable {
   }
 
   /** @returns the port at which `from` finds `to`, which listens on another one */
-  async between(from: string, to: string, port: number): Promise<number> {
-    const server = createServer((socket) => this.pass(socket, from, to, port));
+  async addRoute(from: string, to: string, port: number): Promise<number> {
+    const server = createServer((socket) => this.onConnection(socket, from, to, port));
     this.servers.push(server);
-    const ownPort = await freePort();
+    const proxyPort = await freePort();
     await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(ownPort, HOST, resolve);
+      server.once('error', reject).listen(proxyPort, HOST, resolve);
     });
-    return ownPort;
+    return proxyPort;
   }
 
   /** What somebody who listens is being told of does not arrive any more. */
-  breakAll(): void {
+  closeConnections(): void {
     for (const socket of this.sockets) socket.destroy();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     const closed = this.servers.map((server) => new Promise((resolve) => server.close(resolve)));
-    this.breakAll();
+    this.closeConnections();
     await Promise.all(closed);
   }
 
-  private pass(near: Socket, from: string, to: string, port: number): void {
-    const connection = ++this.lastConnection;
-    this.watch(near);
-    this.tell({ kind: 'connect', port: OVERHEARD_PORT, connection, from, to });
-    const reach = (attempt: number): void => {
-      const far = this.watch(tcpConnect(port, HOST));
-      far.once('connect', () => {
-        this.join(near, far, { connection, from, to });
-        this.join(far, near, { connection, from: to, to: from });
+  private onConnection(inbound: Socket, from: string, to: string, port: number): void {
+    const connection = ++this.lastConnectionId;
+    this.track(inbound);
+    this.emit({ kind: 'connect', port: RECORDED_PORT, connection, from, to });
+    const connectUpstream = (attempt: number): void => {
+      const outbound = this.track(tcpConnect(port, HOST));
+      outbound.once('connect', () => {
+        this.pipe(inbound, outbound, { connection, from, to });
+        this.pipe(outbound, inbound, { connection, from: to, to: from });
       });
-      far.once('close', (hadError) => {
-        if (hadError && attempt < ATTEMPTS && !near.destroyed) setTimeout(() => reach(attempt + 1), PAUSE_MS);
-        else near.destroy();
+      outbound.once('close', (hadError) => {
+        if (hadError && attempt < MAX_CONNECT_ATTEMPTS && !inbound.destroyed)
+          setTimeout(() => connectUpstream(attempt + 1), RETRY_DELAY_MS);
+        else inbound.destroy();
       });
     };
-    reach(1);
+    connectUpstream(1);
   }
 
-  private join(near: Socket, far: Socket, link: { connection: number; from: string; to: string }): void {
-    near.on('data', (bytes: Buffer) => {
-      this.tell({ kind: 'send', bytes, ...link });
-      far.write(bytes);
+  private pipe(source: Socket, destination: Socket, link: { connection: number; from: string; to: string }): void {
+    source.on('data', (bytes: Buffer) => {
+      this.emit({ kind: 'send', bytes, ...link });
+      destination.write(bytes);
     });
-    near.once('close', () => far.destroy());
+    source.once('close', () => destination.destroy());
   }
 
-  private watch(socket: Socket): Socket {
+  private track(socket: Socket): Socket {
     this.sockets.add(socket);
     // It closes after an error, and that is all there is to know.
     return socket.on('error', () => {}).once('close', () => this.sockets.delete(socket));
   }
 
-  private tell(event: SimulationEventDetails): void {
+  private emit(event: SimulationEventDetails): void {
     for (const listener of this.listeners) listener({ atMs: performance.now(), ...event });
   }
 }

@@ -7,45 +7,45 @@ export interface DiagramLimits {
   /** … of the end … */
   readonly last: number;
   /** … and, of those between, so many of the last ones that tell of what is wrong. */
-  readonly telling: number;
+  readonly relevant: number;
 }
 
 /**
- * @param said what is said about the failure; what it names is looked for in the run. Null when there is none.
+ * @param failureText what is said about the failure; what it names is looked for in the run. Null when there is none.
  * @returns places in `entries`, in order; all of them when they are not too many
  */
-export function chosenPlaces(
+export function selectEntries(
   entries: readonly DiagramEntry[],
-  said: string | null,
-  { first, last, telling }: DiagramLimits,
+  failureText: string | null,
+  { first, last, relevant }: DiagramLimits,
 ): number[] {
   const all = [...entries.keys()];
-  if (all.length <= first + last + telling) return all;
-  const [begin, end] = [all.slice(0, first), all.slice(-last)];
-  const between = all.slice(first, -last);
-  const isTelling = tellingOf(entries, said ?? '');
-  const subject = between.filter((place) => isTelling(entries[place] as DiagramEntry)).slice(-telling);
+  if (all.length <= first + last + relevant) return all;
+  const [head, tail] = [all.slice(0, first), all.slice(-last)];
+  const middle = all.slice(first, -last);
+  const isRelevant = relevanceFilter(entries, failureText ?? '');
+  const relevantIndexes = middle.filter((position) => isRelevant(entries[position] as DiagramEntry)).slice(-relevant);
   // When there are not enough of them, the room is for how it ended.
-  const isChosen = new Set(subject);
-  const others = between.filter((place) => !isChosen.has(place));
-  const filling = others.slice(others.length - (telling - subject.length));
-  return withoutSmallHoles([...begin, ...[...subject, ...filling].sort((a, b) => a - b), ...end]);
+  const selected = new Set(relevantIndexes);
+  const others = middle.filter((position) => !selected.has(position));
+  const padding = others.slice(others.length - (relevant - relevantIndexes.length));
+  return fillSingleGaps([...head, ...[...relevantIndexes, ...padding].sort((a, b) => a - b), ...tail]);
 }
 
 /** Instead of "1 more" there is room for that one. */
-function withoutSmallHoles(places: readonly number[]): number[] {
-  return places.flatMap((place, index) => {
-    const before = places[index - 1];
-    return before !== undefined && place === before + 2 ? [place - 1, place] : [place];
+function fillSingleGaps(positions: readonly number[]): number[] {
+  return positions.flatMap((position, index) => {
+    const previous = positions[index - 1];
+    return previous !== undefined && position === previous + 2 ? [position - 1, position] : [position];
   });
 }
 
 /** By the paths that are named; without any, by the clients. What the check itself did tells always. */
-function tellingOf(entries: readonly DiagramEntry[], said: string): (entry: DiagramEntry) => boolean {
-  const paths = [...new Set(said.match(/\/[\w/-]*\w/g) ?? [])];
+function relevanceFilter(entries: readonly DiagramEntry[], failureText: string): (entry: DiagramEntry) => boolean {
+  const paths = [...new Set(failureText.match(/\/[\w/-]*\w/g) ?? [])];
   if (paths.length > 0) return ({ kind, text }) => kind === 'note' || paths.some((path) => mentions(text, path));
   const machines = new Set(entries.flatMap(({ from, to }) => [from, to]).filter((name) => name !== ''));
-  const names = [...machines].filter((name) => name !== SERVER && mentions(said, name));
+  const names = [...machines].filter((name) => name !== SERVER && mentions(failureText, name));
   if (names.length === 0) return ({ kind }) => kind === 'note';
   return ({ kind, from, to, text }) =>
     kind === 'note' || names.some((name) => name === from || name === to || mentions(text, name));

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { markdownLines } from './markdown.js';
-import { Paint } from './theme.js';
+import { renderMarkdown } from './markdown.js';
+import { Theme } from './theme.js';
 
-const paint = (hasColor: boolean) => new Paint({ width: 60, hasColor, hasUnicode: true });
+const paint = (hasColor: boolean) => new Theme({ width: 60, hasColor, hasUnicode: true });
 
 const TEXT = `# Lab 11, solved
 
@@ -19,7 +19,7 @@ see [chapter 11](../../index.mdx): the most frequent thing that a server does.
 `;
 
 test('text is as wide as the terminal, and lists, code and tables stay what they are', () => {
-  expect(markdownLines(TEXT, paint(false)).join('\n')).toBe(`Lab 11, solved
+  expect(renderMarkdown(TEXT, paint(false)).join('\n')).toBe(`Lab 11, solved
 
 One bucket for an interval. A timer for each session
 would be set anew at each request, see chapter 11: the most
@@ -37,7 +37,7 @@ frequent thing that a server does.
 
 test('what is bold is bold, on whatever lines it stands', () => {
   const long = `**${'word '.repeat(15).trim()}** end`;
-  const lines = markdownLines(long, paint(true));
+  const lines = renderMarkdown(long, paint(true));
   expect(lines).toHaveLength(2);
   for (const line of lines) expect(line).toContain('\x1b[1m');
   expect(lines.join(' ')).not.toContain('**');

@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult, Failure, GradeResult } from '../grading/result.js';
-import { type ReportContext, report, reportBeginning, typesReport } from './report.js';
-import { Paint } from './theme.js';
+import { formatReport, formatReportHead, formatTypesReport, type ReportContext } from './report.js';
+import { Theme } from './theme.js';
 
-const plain = new Paint({ width: 80, hasColor: false, hasUnicode: true });
+const plain = new Theme({ width: 80, hasColor: false, hasUnicode: true });
 
 const CONTEXT: ReportContext = {
   title: 'Session buckets',
@@ -66,16 +66,16 @@ const FAILED = result({
 test('what was looked at, when it is not what was sent last', () => {
   const failure = { ...FAILURE, subject: 'the data of /n0' };
   const failed = result({ checks: [check('u2', { state: 'failed', failure })] });
-  expect(report(failed, CONTEXT, plain)).toContain(`
+  expect(formatReport(failed, CONTEXT, plain)).toContain(`
   Looked at     the data of /n0
   Expected      []
   Got           [ 1 ]
 `);
-  expect(report(FAILED, CONTEXT, plain)).not.toContain('Looked at');
+  expect(formatReport(FAILED, CONTEXT, plain)).not.toContain('Looked at');
 });
 
 test('the first failure, with all that is needed to mend it', () => {
-  expect(report(FAILED, CONTEXT, plain)).toBe(`
+  expect(formatReport(FAILED, CONTEXT, plain)).toBe(`
 Lab 11  Session buckets
 
   ✗ unit checks       1 of 2 points
@@ -106,12 +106,12 @@ Lab 11  Session buckets
 test('what comes after a pass: a server with the file in it, if one can have it', () => {
   const layers = { ...FAILED.layers, unit: 'passed', simulation: 'passed', benchmark: 'none' } as const;
   const passed = result({ state: 'passed', checks: [check('u1'), check('s1')], layers });
-  expect(report(passed, CONTEXT, plain)).toContain('npm run lab 11 serve ');
-  const ofClient = report(passed, { ...CONTEXT, isOfClient: true, hasPicture: true }, plain);
+  expect(formatReport(passed, CONTEXT, plain)).toContain('npm run lab 11 serve ');
+  const ofClient = formatReport(passed, { ...CONTEXT, isClientSide: true, hasDemo: true }, plain);
   expect(ofClient).toContain('npm run lab 11 picture ');
   expect(ofClient).not.toContain('lab 11 serve');
   expect(ofClient).not.toContain('not run yet');
-  expect(report(passed, { ...CONTEXT, isOfClient: true }, plain)).not.toContain('lab 11 picture');
+  expect(formatReport(passed, { ...CONTEXT, isClientSide: true }, plain)).not.toContain('lab 11 picture');
 });
 
 describe('a report that is told as it comes to be known', () => {
@@ -120,16 +120,16 @@ describe('a report that is told as it comes to be known', () => {
 
   test('goes on as it has begun, with or without the types', () => {
     const done = { ...layers, types: 'passed', simulation: 'passed' } as const;
-    const whole = report(result({ checks: passed, layers: done }), CONTEXT, plain);
+    const whole = formatReport(result({ checks: passed, layers: done }), CONTEXT, plain);
     for (const types of ['not run', 'passed'] as const) {
-      const beginning = reportBeginning(result({ checks: passed, layers: { ...layers, types } }), CONTEXT, plain);
+      const beginning = formatReportHead(result({ checks: passed, layers: { ...layers, types } }), CONTEXT, plain);
       expect(beginning).toContain('✓ unit checks       1 of 1 points\n');
       expect(whole.startsWith(beginning)).toBe(true);
     }
   });
 
   test('says the types behind a failure, and what is wrong with them', () => {
-    expect(typesReport(FAILED, CONTEXT, plain)).toBe('\n  ✓ types\n');
+    expect(formatTypesReport(FAILED, CONTEXT, plain)).toBe('\n  ✓ types\n');
     const obstacle = {
       layer: 'types',
       why: 'types',
@@ -138,14 +138,14 @@ describe('a report that is told as it comes to be known', () => {
       summary: '',
     } as const;
     const wrong = result({ ...FAILED, obstacle, layers: { ...layers, types: 'failed' } });
-    expect(typesReport(wrong, CONTEXT, plain)).toMatch(/^\n {2}✗ types\n\n── It does not fit ─+\n\n {2}here\n$/);
+    expect(formatTypesReport(wrong, CONTEXT, plain)).toMatch(/^\n {2}✗ types\n\n── It does not fit ─+\n\n {2}here\n$/);
   });
 });
 
 test('a simulated run is shown as a picture, with its seed', () => {
   const diagram = [{ atMs: 1, kind: 'packet', from: 'alice', to: 'server', text: 'ping', isLost: false }] as const;
   const failure = { ...FAILURE, seed: 2001, diagram };
-  const text = report(result({ checks: [check('s1', { state: 'failed', failure })] }), CONTEXT, plain);
+  const text = formatReport(result({ checks: [check('s1', { state: 'failed', failure })] }), CONTEXT, plain);
   expect(text).toContain('The run with seed 2001');
   expect(text).toContain('│─ ping ─');
   expect(text).toContain('npm run lab 11 -- --check s1 --seed 2001');
@@ -162,17 +162,17 @@ describe('a long run', () => {
   const linesOf = (text: string): number => text.split('\n').filter((line) => line.includes('│─')).length;
 
   test('is cut, but not where what is wrong is named', () => {
-    const text = report(failed, CONTEXT, plain);
+    const text = formatReport(failed, CONTEXT, plain);
     expect(linesOf(text)).toBe(17);
     expect(text).toContain('create /n0');
   });
 
   test('is longer when it was asked for, and whole when all of it was', () => {
     const replay = { ...failed, state: 'partial run' } as const;
-    const text = report(replay, CONTEXT, plain);
+    const text = formatReport(replay, CONTEXT, plain);
     expect(linesOf(text)).toBe(200);
     expect(text).toContain('200 of 1000 lines of the run are shown; all of them with --whole.');
-    const whole = report(replay, { ...CONTEXT, isWhole: true }, plain);
+    const whole = formatReport(replay, { ...CONTEXT, showsFullRun: true }, plain);
     expect(linesOf(whole)).toBe(1000);
     expect(whole).not.toContain('--whole');
   });
@@ -184,7 +184,7 @@ test("a teacher's seeds are not told", () => {
     seed: 2001,
     diagram: [{ atMs: 1, kind: 'note', from: '', to: '', text: 'a note', isLost: false } as const],
   };
-  const text = report(
+  const text = formatReport(
     result({ checks: [check('s1', { state: 'failed', failure })] }),
     { ...CONTEXT, hidesSeeds: true },
     plain,
@@ -201,7 +201,7 @@ test('an error is shown in the file, and so is what was printed', () => {
     place: { line: 3, column: 1 },
     printed: 'hello\n',
   } as const;
-  const text = report(result({ checks: [check('u1', { state: 'failed', failure })] }), CONTEXT, plain);
+  const text = formatReport(result({ checks: [check('u1', { state: 'failed', failure })] }), CONTEXT, plain);
   expect(text).toContain('labs/11-session-buckets/expiry-queue.ts:3\n');
   expect(text).toContain('>    3 | three');
   expect(text).toContain('Printed       hello');
@@ -213,7 +213,7 @@ test('an untouched starter is an expected start', () => {
     kind: 'unwritten',
     unwritten: { id: '11.2', symbol: 'ExpiryQueue.update' },
   } as const;
-  const text = report(
+  const text = formatReport(
     result({ points: 0, state: 'expected start', checks: [check('u1', { state: 'unwritten', failure })] }),
     CONTEXT,
     plain,
@@ -238,7 +238,7 @@ test('what stands in the way of all checks comes instead of them', () => {
     comparison: 'not run',
     benchmark: 'not run',
   } as const;
-  const text = report(result({ points: 0, obstacle, layers }), CONTEXT, plain);
+  const text = formatReport(result({ points: 0, obstacle, layers }), CONTEXT, plain);
   expect(text).toContain('✗ types');
   expect(text).toContain('── Your file does not compile ──');
   expect(text).toContain('    1 | x');
@@ -246,7 +246,7 @@ test('what stands in the way of all checks comes instead of them', () => {
 
 test('a layer that the lab does not have is not named', () => {
   const layers = { ...FAILED.layers, benchmark: 'none' } as const;
-  expect(report({ ...FAILED, layers }, CONTEXT, plain)).not.toContain('benchmark');
+  expect(formatReport({ ...FAILED, layers }, CONTEXT, plain)).not.toContain('benchmark');
 });
 
 test('full marks say which file ran', () => {
@@ -257,7 +257,7 @@ test('full marks say which file ran', () => {
     comparison: 'not run',
     benchmark: 'passed',
   } as const;
-  const text = report(
+  const text = formatReport(
     result({ points: 4, state: 'passed', layers, checks: [check('u1'), check('b1', { measured: 'as fast' })] }),
     CONTEXT,
     plain,
@@ -269,13 +269,13 @@ test('full marks say which file ran', () => {
 
 describe('in every terminal', () => {
   test('colour changes nothing but the colour', () => {
-    const colored = report(FAILED, CONTEXT, new Paint({ width: 80, hasColor: true, hasUnicode: true }));
+    const colored = formatReport(FAILED, CONTEXT, new Theme({ width: 80, hasColor: true, hasUnicode: true }));
     expect(colored).toContain('\x1b[');
-    expect(stripVTControlCharacters(colored)).toBe(report(FAILED, CONTEXT, plain));
+    expect(stripVTControlCharacters(colored)).toBe(formatReport(FAILED, CONTEXT, plain));
   });
 
   test('ASCII is enough', () => {
-    expect(report(FAILED, CONTEXT, new Paint({ width: 80, hasColor: false, hasUnicode: false }))).toMatch(
+    expect(formatReport(FAILED, CONTEXT, new Theme({ width: 80, hasColor: false, hasUnicode: false }))).toMatch(
       /^[\x20-\x7e\n]*$/,
     );
   });
@@ -283,7 +283,7 @@ describe('in every terminal', () => {
   test('a line of a source keeps its indentation, and a sign its place', () => {
     const details = ['a.ts:1:80', `     1 |     ${'x'.repeat(100)}`, `       |     ${' '.repeat(20)}^^^`];
     const obstacle = { layer: 'types', why: 'types', title: 'no', details, summary: '' } as const;
-    const lines = report(result({ obstacle }), CONTEXT, plain).split('\n');
+    const lines = formatReport(result({ obstacle }), CONTEXT, plain).split('\n');
     expect(lines).toContain(`       1 |     ${'x'.repeat(64)}…`);
     expect(lines).toContain(`         |     ${' '.repeat(20)}^^^`);
   });
@@ -292,7 +292,9 @@ describe('in every terminal', () => {
     const long = 'a long text '.repeat(30);
     const failure = { ...FAILURE, expected: long, got: 'x'.repeat(200), sent: [long] };
     const failed = result({ checks: [check('u1', { name: long, invariant: long, state: 'failed', failure })] });
-    for (const line of report(failed, CONTEXT, new Paint({ width, hasColor: false, hasUnicode: true })).split('\n')) {
+    for (const line of formatReport(failed, CONTEXT, new Theme({ width, hasColor: false, hasUnicode: true })).split(
+      '\n',
+    )) {
       expect(line.length, line).toBeLessThanOrEqual(width);
     }
   });

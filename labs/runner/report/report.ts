@@ -5,20 +5,20 @@
 
 import {
   type CheckResult,
-  comparisonOf,
   type Failure,
+  failedComparison,
   firstFailure,
   type GradeResult,
   LAYERS,
   type Layer,
-  suspectOf,
+  suspectedGap,
   type Trace,
 } from '../grading/result.js';
-import type { Unwritten } from '../grading/unwritten.js';
-import { chosenPlaces } from './diagram-selection.js';
-import { fewOf } from './format-value.js';
-import { sequenceDiagram } from './sequence-diagram.js';
-import { cut, type Paint, wrap } from './theme.js';
+import type { UnwrittenGap } from '../grading/unwritten.js';
+import { selectEntries } from './diagram-selection.js';
+import { elideMiddle } from './format-value.js';
+import { formatSequenceDiagram } from './sequence-diagram.js';
+import { type Theme, truncate, wrap } from './theme.js';
 
 export interface ReportContext {
   /** `Session buckets`. */
@@ -30,9 +30,9 @@ export interface ReportContext {
   /** The learner's file, for the lines around a place. */
   readonly source: string;
   /** No server has the file in it. */
-  readonly isOfClient?: boolean | undefined;
+  readonly isClientSide?: boolean | undefined;
   /** Real servers can show what the file does. */
-  readonly hasPicture?: boolean;
+  readonly hasDemo?: boolean;
   /** Titles of the gaps, by their ids. */
   readonly gapTitles: ReadonlyMap<string, string>;
   /** Hints for the gap of the first failure: how many were shown, and how many there are. */
@@ -42,51 +42,55 @@ export interface ReportContext {
   /** Nobody is to mend it: what to do next is left out. */
   readonly isDemonstration?: boolean;
   /** A run that was asked for is shown from beginning to end, however long it is. */
-  readonly isWhole?: boolean;
+  readonly showsFullRun?: boolean;
 }
 
 const INDENT = 13;
 
 /** So much of a run is shown with a failure, */
-const SHORT_RUN = { first: 3, last: 4, telling: 10 };
+const SHORT_DIAGRAM_LIMITS = { first: 3, last: 4, relevant: 10 };
 /** and so much when it was asked for. */
-const LONG_RUN = { first: 40, last: 60, telling: 100 };
+const LONG_DIAGRAM_LIMITS = { first: 40, last: 60, relevant: 100 };
 
-export function report(result: GradeResult, context: ReportContext, paint: Paint): string {
-  return textOf([
+export function formatReport(result: GradeResult, context: ReportContext, theme: Theme): string {
+  return joinLines([
     '',
-    heading(context, paint),
+    heading(context, theme),
     '',
-    ...table(result, paint),
-    ...(result.state === 'partial run' ? [] : ['', ...verdict(result, context, paint)]),
-    ...problem(result, context, paint),
+    ...formatTable(result, theme),
+    ...(result.state === 'partial run' ? [] : ['', ...formatVerdict(result, context, theme)]),
+    ...formatProblem(result, context, theme),
   ]);
 }
 
 /** How the report begins, when the unit checks have passed and the simulation begins. */
-export function reportBeginning(result: GradeResult, context: ReportContext, paint: Paint): string {
-  return textOf([
+export function formatReportHead(result: GradeResult, context: ReportContext, theme: Theme): string {
+  return joinLines([
     '',
-    heading(context, paint),
+    heading(context, theme),
     '',
-    ...layerLines('unit', result, paint),
-    ...layerLines('types', result, paint),
+    ...formatLayer('unit', result, theme),
+    ...formatLayer('types', result, theme),
   ]);
 }
 
 /** What follows a report that was shown before the types were known. */
-export function typesReport(result: GradeResult, context: ReportContext, paint: Paint): string {
+export function formatTypesReport(result: GradeResult, context: ReportContext, theme: Theme): string {
   const isObstacle = result.layers.types === 'failed';
-  return textOf(['', ...layerLines('types', result, paint), ...(isObstacle ? problem(result, context, paint) : [])]);
+  return joinLines([
+    '',
+    ...formatLayer('types', result, theme),
+    ...(isObstacle ? formatProblem(result, context, theme) : []),
+  ]);
 }
 
-const textOf = (lines: readonly string[]): string => lines.map((line) => `${line.trimEnd()}\n`).join('');
+const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line.trimEnd()}\n`).join('');
 
-const heading = ({ number, title }: ReportContext, paint: Paint): string => paint.bold(`Lab ${number}  ${title}`);
+const heading = ({ number, title }: ReportContext, theme: Theme): string => theme.bold(`Lab ${number}  ${title}`);
 
 // -------------------------------------------------------------------------------------------------- table
 
-const LAYER_TEXTS: Record<Layer, string> = {
+const LAYER_LABELS: Record<Layer, string> = {
   types: 'types',
   unit: 'unit checks',
   simulation: 'simulated server',
@@ -95,179 +99,181 @@ const LAYER_TEXTS: Record<Layer, string> = {
 };
 
 /** A layer that passed is one line; what fails, and what was measured, is shown check by check. */
-const table = (result: GradeResult, paint: Paint): string[] =>
-  LAYERS.flatMap((layer) => layerLines(layer, result, paint));
+const formatTable = (result: GradeResult, theme: Theme): string[] =>
+  LAYERS.flatMap((layer) => formatLayer(layer, result, theme));
 
-function layerLines(layer: Layer, result: GradeResult, paint: Paint): string[] {
+function formatLayer(layer: Layer, result: GradeResult, theme: Theme): string[] {
   const state = result.layers[layer];
   const isPartial = result.state === 'partial run';
   const checks = result.checks.filter((check) => check.layer === layer && !(isPartial && check.state === 'not run'));
   const isOptional = isPartial || layer === 'comparison';
   if (state === 'none' || (isOptional && checks.length === 0) || (layer === 'types' && state === 'not run')) return [];
-  const sign = {
-    passed: paint.good(paint.signs.passed),
-    failed: paint.bad(paint.signs.failed),
-    'not run': paint.dim(paint.signs.open),
+  const symbol = {
+    passed: theme.good(theme.symbols.passed),
+    failed: theme.bad(theme.symbols.failed),
+    'not run': theme.dim(theme.symbols.open),
   }[state];
-  const heading = `  ${sign} ${LAYER_TEXTS[layer].padEnd(18)}`;
+  const heading = `  ${symbol} ${LAYER_LABELS[layer].padEnd(18)}`;
   if (checks.length === 0 || checks.every((check) => check.state === 'not run')) {
-    return [layer === 'types' ? heading : `${heading}${paint.dim('not run yet')}`];
+    return [layer === 'types' ? heading : `${heading}${theme.dim('not run yet')}`];
   }
-  const sum = (of: readonly CheckResult[]): number => of.reduce((total, { points }) => total + points, 0);
+  const sum = (results: readonly CheckResult[]): number => results.reduce((total, { points }) => total + points, 0);
   const score = `${sum(checks.filter((check) => check.state === 'passed'))} of ${sum(checks)} points`;
-  const isOpen = state !== 'passed' || layer === 'benchmark' || isPartial;
-  return [`${heading}${score}`, ...(isOpen ? checks.flatMap((check) => checkLines(check, paint)) : [])];
+  const isExpanded = state !== 'passed' || layer === 'benchmark' || isPartial;
+  return [`${heading}${score}`, ...(isExpanded ? checks.flatMap((check) => formatCheck(check, theme)) : [])];
 }
 
-function checkLines(check: CheckResult, paint: Paint): string[] {
+function formatCheck(check: CheckResult, theme: Theme): string[] {
   const { id, gap, name, points, state, measured } = check;
-  const { signs, terminal } = paint;
-  const sign = {
-    passed: paint.good(signs.passed),
-    failed: paint.bad(signs.failed),
-    unwritten: paint.warn(signs.open),
-    'not run': paint.dim(signs.open),
+  const { symbols, terminal } = theme;
+  const symbol = {
+    passed: theme.good(symbols.passed),
+    failed: theme.bad(symbols.failed),
+    unwritten: theme.warn(symbols.open),
+    'not run': theme.dim(symbols.open),
   }[state];
   const score = `${state === 'passed' ? points : 0}/${points}`;
-  const left = `      ${sign} ${paint.dim(id.padEnd(3))} ${gap}  `;
-  const room = terminal.width - 6 - signs.open.length - 12 - score.length - 1;
-  const lines = wrap(name, room);
-  const first = `${left}${(lines[0] ?? '').padEnd(room)} ${state === 'passed' ? score : paint.dim(score)}`;
-  const rest = [...lines.slice(1), ...(measured ? wrap(measured, room) : []).map(paint.dim)];
+  const left = `      ${symbol} ${theme.dim(id.padEnd(3))} ${gap}  `;
+  const availableWidth = terminal.width - 6 - symbols.open.length - 12 - score.length - 1;
+  const lines = wrap(name, availableWidth);
+  const first = `${left}${(lines[0] ?? '').padEnd(availableWidth)} ${state === 'passed' ? score : theme.dim(score)}`;
+  const rest = [...lines.slice(1), ...(measured ? wrap(measured, availableWidth) : []).map(theme.dim)];
   return [first, ...rest.map((line) => `${' '.repeat(18)}${line}`)];
 }
 
 // ------------------------------------------------------------------------------------------------ verdict
 
-function verdict(result: GradeResult, context: ReportContext, paint: Paint): string[] {
+function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme): string[] {
   const sum = `${result.points} of ${result.of} points`;
   const { path } = context;
   switch (result.state) {
     case 'passed':
       return [
-        `  ${paint.good(paint.bold(sum))}. All of it ran on ${path}.`,
-        ...(context.isDemonstration ? [] : ['', ...labelled('Next', afterPass(context), paint)]),
+        `  ${theme.good(theme.bold(sum))}. All of it ran on ${path}.`,
+        ...(context.isDemonstration ? [] : ['', ...formatLabeled('Next', nextStepsAfterPass(context), theme)]),
       ];
     case 'expected start': {
       const gaps = new Set(result.checks.map(({ gap }) => gap)).size;
       return [
-        `  ${paint.bold(sum)}, the expected start: ${gaps} ${gaps === 1 ? 'gap is' : 'gaps are'} waiting for you in`,
-        `  ${paint.name(path)}`,
+        `  ${theme.bold(sum)}, the expected start: ${gaps} ${gaps === 1 ? 'gap is' : 'gaps are'} waiting for you in`,
+        `  ${theme.name(path)}`,
       ];
     }
     case 'refused':
-      return [`  ${paint.bad(paint.bold('0 points'))}: the file was refused.`];
+      return [`  ${theme.bad(theme.bold('0 points'))}: the file was refused.`];
     case 'partial run':
       return [];
     default:
-      return [`  ${paint.bold(sum)}`];
+      return [`  ${theme.bold(sum)}`];
   }
 }
 
-const afterPass = ({ number, isOfClient, hasPicture }: ReportContext): string[] => [
+const nextStepsAfterPass = ({ number, isClientSide, hasDemo }: ReportContext): string[] => [
   `npm run lab ${number} solution   how we did it, and why`,
-  ...(isOfClient ? [] : [`npm run lab ${number} serve      a real server on your file`]),
-  ...(isOfClient && hasPicture ? [`npm run lab ${number} picture    your client with a real server`] : []),
+  ...(isClientSide ? [] : [`npm run lab ${number} serve      a real server on your file`]),
+  ...(isClientSide && hasDemo ? [`npm run lab ${number} picture    your client with a real server`] : []),
   `npm run lab ${'finale'.padEnd(number.length + ' solution'.length)}   three servers on all your files`,
   `npm run lab ${' '.repeat(number.length + ' solution'.length)}   the next lab`,
 ];
 
 // ------------------------------------------------------------------------------------------------ problem
 
-function problem(result: GradeResult, context: ReportContext, paint: Paint): string[] {
+function formatProblem(result: GradeResult, context: ReportContext, theme: Theme): string[] {
   const { obstacle } = result;
   if (obstacle !== null) {
     return [
       '',
-      rule(obstacle.title, paint),
+      formatRule(obstacle.title, theme),
       '',
-      ...obstacle.details.flatMap((line) => detailLines(line, paint)).map((line) => `  ${line}`),
+      ...obstacle.details.flatMap((line) => formatDetail(line, theme)).map((line) => `  ${line}`),
     ];
   }
   const check = firstFailure(result);
-  if (check?.failure?.unwritten) return unwritten(check, check.failure.unwritten, result, context, paint);
-  if (check?.failure) return explain(result, check, check.failure, context, paint);
+  if (check?.failure?.unwritten) return unwritten(check, check.failure.unwritten, result, context, theme);
+  if (check?.failure) return formatFailure(result, check, check.failure, context, theme);
   const traced = result.checks.find(({ trace }) => trace !== undefined);
-  return traced?.trace ? shown(traced, traced.trace, context, paint) : [];
+  return traced?.trace ? shown(traced, traced.trace, context, theme) : [];
 }
 
 /** A line of a source is cut rather than broken, so that a sign under it stays under its place. */
-const detailLines = (line: string, { terminal }: Paint): string[] =>
-  line.startsWith(' ') ? [cut(line, terminal.width - 2)] : wrap(line, terminal.width - 2);
+const formatDetail = (line: string, { terminal }: Theme): string[] =>
+  line.startsWith(' ') ? [truncate(line, terminal.width - 2)] : wrap(line, terminal.width - 2);
 
 /** By the function that was reached: of a gap with several, some may be written. */
 function unwritten(
   { name, id }: CheckResult,
-  { id: gap, symbol }: Unwritten,
+  { id: gap, symbol }: UnwrittenGap,
   { state }: GradeResult,
   context: ReportContext,
-  paint: Paint,
+  theme: Theme,
 ): string[] {
   const { number, path, gapTitles } = context;
-  const what = `Gap ${gap}, ${(gapTitles.get(gap) ?? '').toLowerCase()}: ${symbol} is not written yet.`;
-  const where = `Search for "${gap}" in ${path}; the comment above it says what it has to do.`;
-  const begin = state === 'expected start' ? 'Begin with' : 'Next';
+  const description = `Gap ${gap}, ${(gapTitles.get(gap) ?? '').toLowerCase()}: ${symbol} is not written yet.`;
+  const directions = `Search for "${gap}" in ${path}; the comment above it says what it has to do.`;
+  const label = state === 'expected start' ? 'Begin with' : 'Next';
   return [
     '',
-    ...labelled(begin, [`${what} ${where}`], paint),
-    ...labelled('It passes', [`when ${name} (${id})`], paint),
-    ...labelled('On every save', [`npm run lab ${number} watch`], paint),
-    ...hintLines(context, paint),
+    ...formatLabeled(label, [`${description} ${directions}`], theme),
+    ...formatLabeled('It passes', [`when ${name} (${id})`], theme),
+    ...formatLabeled('On every save', [`npm run lab ${number} watch`], theme),
+    ...formatHints(context, theme),
   ];
 }
 
-function explain(
+function formatFailure(
   result: GradeResult,
   check: CheckResult,
   failure: Failure,
   context: ReportContext,
-  paint: Paint,
+  theme: Theme,
 ): string[] {
   const { id, layer, name, invariant } = check;
   const { subject, expected, got, printed } = failure;
   // The run was asked for.
   const isReplay = result.state === 'partial run';
-  const suspect = suspectOf(result);
+  const suspect = suspectedGap(result);
   return [
     '',
-    rule(`${id}  ${suspect?.isGuess ? 'perhaps ' : ''}gap ${suspect?.gap}`, paint),
+    formatRule(`${id}  ${suspect?.isGuess ? 'perhaps ' : ''}gap ${suspect?.gap}`, theme),
     '',
-    ...labelled('Check', [name], paint),
-    ...labelled('Must hold', [invariant], paint),
-    ...(failure.diagram.length === 0 && failure.sent.length > 0 ? ['', ...doneBefore(check, failure, paint)] : []),
+    ...formatLabeled('Check', [name], theme),
+    ...formatLabeled('Must hold', [invariant], theme),
+    ...(failure.diagram.length === 0 && failure.sent.length > 0 ? ['', ...formatCalls(check, failure, theme)] : []),
     ...(failure.diagram.length > 0
-      ? ['', ...run(failure, [subject, expected, got].join(' '), context, paint, isReplay)]
+      ? ['', ...formatRun(failure, [subject, expected, got].join(' '), context, theme, isReplay)]
       : []),
-    ...expectedAndGot(failure, paint),
-    ...(layer === 'simulation' ? inShort(result, paint) : []),
-    ...place(failure, context, paint),
-    ...(printed === '' ? [] : ['', ...labelled('Printed', fewOf(printed.trimEnd().split('\n'), 6, 4), paint)]),
+    ...formatExpectedAndGot(failure, theme),
+    ...(layer === 'simulation' ? formatMinimalRepro(result, theme) : []),
+    ...place(failure, context, theme),
+    ...(printed === ''
+      ? []
+      : ['', ...formatLabeled('Printed', elideMiddle(printed.trimEnd().split('\n'), 6, 4), theme)]),
     ...(context.isDemonstration
       ? []
-      : ['', ...labelled('Run it again', [replayCommand(check, failure, context)], paint)]),
-    ...(context.isDemonstration ? [] : hintLines(context, paint)),
+      : ['', ...formatLabeled('Run it again', [replayCommand(check, failure, context)], theme)]),
+    ...(context.isDemonstration ? [] : formatHints(context, theme)),
   ];
 }
 
-function expectedAndGot({ subject, expected, got }: Failure, paint: Paint): string[] {
+function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme): string[] {
   return [
-    ...(subject === null ? [] : ['', ...labelled('Looked at', [subject], paint)]),
+    ...(subject === null ? [] : ['', ...formatLabeled('Looked at', [subject], theme)]),
     ...(expected === null
       ? []
-      : [...(subject === null ? [''] : []), ...labelled('Expected', [expected], paint, paint.good)]),
-    ...(got === null ? [] : [...(expected === null ? [''] : []), ...labelled('Got', [got], paint, paint.bad)]),
+      : [...(subject === null ? [''] : []), ...formatLabeled('Expected', [expected], theme, theme.good)]),
+    ...(got === null ? [] : [...(expected === null ? [''] : []), ...formatLabeled('Got', [got], theme, theme.bad)]),
   ];
 }
 
 /** The calls by which the same mistake shows, most likely, without a server around it. */
-function inShort(result: GradeResult, paint: Paint): string[] {
-  const compared = comparisonOf(result);
+function formatMinimalRepro(result: GradeResult, theme: Theme): string[] {
+  const compared = failedComparison(result);
   if (compared?.failure == null) return [];
   const { failure } = compared;
-  return ['', ...labelled('In short', failure.sent, paint), ...expectedAndGot(failure, paint)];
+  return ['', ...formatLabeled('In short', failure.sent, theme), ...formatExpectedAndGot(failure, theme)];
 }
 
-const DONE_LABELS = {
+const TRACE_LABELS = {
   types: '',
   unit: 'Called',
   simulation: 'Done',
@@ -275,57 +281,62 @@ const DONE_LABELS = {
   benchmark: 'Measured',
 } as const;
 
-const doneBefore = ({ layer }: CheckResult, { sent }: Trace, paint: Paint): string[] =>
-  labelled(DONE_LABELS[layer], sent, paint);
+const formatCalls = ({ layer }: CheckResult, { sent }: Trace, theme: Theme): string[] =>
+  formatLabeled(TRACE_LABELS[layer], sent, theme);
 
 /** A check that passed, and that somebody wants to see. */
-function shown(check: CheckResult, trace: Trace, context: ReportContext, paint: Paint): string[] {
+function shown(check: CheckResult, trace: Trace, context: ReportContext, theme: Theme): string[] {
   return [
     '',
-    rule(`${check.id}  gap ${check.gap}`, paint),
+    formatRule(`${check.id}  gap ${check.gap}`, theme),
     '',
-    ...labelled('Check', [check.name], paint),
-    ...labelled('Must hold', [check.invariant], paint),
+    ...formatLabeled('Check', [check.name], theme),
+    ...formatLabeled('Must hold', [check.invariant], theme),
     ...(trace.diagram.length > 0
-      ? ['', ...run(trace, null, context, paint, true)]
-      : ['', ...doneBefore(check, trace, paint)]),
-    ...(trace.printed === '' ? [] : ['', ...labelled('Printed', trace.printed.trimEnd().split('\n'), paint)]),
+      ? ['', ...formatRun(trace, null, context, theme, true)]
+      : ['', ...formatCalls(check, trace, theme)]),
+    ...(trace.printed === '' ? [] : ['', ...formatLabeled('Printed', trace.printed.trimEnd().split('\n'), theme)]),
     '',
-    `  ${paint.good('It passes.')}`,
+    `  ${theme.good('It passes.')}`,
   ];
 }
 
-/** @param said what is said about the failure; null when there is none */
-function run(
+/** @param failureText what is said about the failure; null when there is none */
+function formatRun(
   { diagram, seed }: Trace,
-  said: string | null,
-  { hidesSeeds, isWhole }: ReportContext,
-  paint: Paint,
+  failureText: string | null,
+  { hidesSeeds, showsFullRun }: ReportContext,
+  theme: Theme,
   isReplay: boolean,
 ): string[] {
   const title = hidesSeeds || seed === null ? 'The run' : `The run with seed ${seed}`;
-  const limits = isReplay ? LONG_RUN : SHORT_RUN;
-  const places = isWhole ? [...diagram.keys()] : chosenPlaces(diagram, said, limits);
+  const limits = isReplay ? LONG_DIAGRAM_LIMITS : SHORT_DIAGRAM_LIMITS;
+  const indexes = showsFullRun ? [...diagram.keys()] : selectEntries(diagram, failureText, limits);
   const note =
-    isReplay && places.length < diagram.length
-      ? ['', `  ${places.length} of ${diagram.length} lines of the run are shown; all of them with --whole.`]
+    isReplay && indexes.length < diagram.length
+      ? ['', `  ${indexes.length} of ${diagram.length} lines of the run are shown; all of them with --whole.`]
       : [];
-  return [`  ${paint.bold(title)}`, '', ...sequenceDiagram(diagram, paint, places), ...note];
+  return [`  ${theme.bold(title)}`, '', ...formatSequenceDiagram(diagram, theme, indexes), ...note];
 }
 
-function place({ place }: Failure, { source, path }: ReportContext, paint: Paint): string[] {
+function place({ place }: Failure, { source, path }: ReportContext, theme: Theme): string[] {
   if (place === null) return [];
   const all = source.split('\n');
   const from = Math.max(0, place.line - 3);
   const lines = all.slice(from, place.line + 2).map((text, index) => {
     const number = from + index + 1;
-    const line = cut(
+    const line = truncate(
       `${number === place.line ? '>' : ' '} ${String(number).padStart(4)} | ${text}`,
-      paint.terminal.width - 4,
+      theme.terminal.width - 4,
     );
-    return number === place.line ? paint.bold(line) : paint.dim(line);
+    return number === place.line ? theme.bold(line) : theme.dim(line);
   });
-  return ['', ...labelled('In your file', [`${path}:${place.line}`], paint), '', ...lines.map((line) => `    ${line}`)];
+  return [
+    '',
+    ...formatLabeled('In your file', [`${path}:${place.line}`], theme),
+    '',
+    ...lines.map((line) => `    ${line}`),
+  ];
 }
 
 function replayCommand({ id }: CheckResult, { seed }: Failure, { number, hidesSeeds }: ReportContext): string {
@@ -333,31 +344,31 @@ function replayCommand({ id }: CheckResult, { seed }: Failure, { number, hidesSe
   return `npm run lab ${number} -- ${flags}`;
 }
 
-function hintLines({ number, hints }: ReportContext, paint: Paint): string[] {
+function formatHints({ number, hints }: ReportContext, theme: Theme): string[] {
   const { shown, total } = hints;
   if (total === 0) return [];
   const next =
     shown < total
       ? `npm run lab ${number} hint   (hint ${shown + 1} of ${total} for this gap)`
       : `you have seen all ${total} hints for this gap`;
-  return labelled('Next hint', [next], paint);
+  return formatLabeled('Next hint', [next], theme);
 }
 
-function labelled(
+function formatLabeled(
   label: string,
   texts: readonly string[],
-  paint: Paint,
+  theme: Theme,
   style: (text: string) => string = (text) => text,
 ): string[] {
-  const width = paint.terminal.width - INDENT - 3;
+  const width = theme.terminal.width - INDENT - 3;
   const lines = texts.flatMap((text) => wrap(text, width));
   return lines.map(
-    (line, index) => `  ${index === 0 ? paint.bold(label.padEnd(INDENT)) : ' '.repeat(INDENT)} ${style(line)}`,
+    (line, index) => `  ${index === 0 ? theme.bold(label.padEnd(INDENT)) : ' '.repeat(INDENT)} ${style(line)}`,
   );
 }
 
-function rule(title: string, paint: Paint): string {
-  const { signs, terminal } = paint;
-  const text = ` ${cut(title, terminal.width - 8)} `;
-  return `${signs.rule.repeat(2)}${paint.bold(text)}${signs.rule.repeat(Math.max(2, terminal.width - text.length - 2))}`;
+function formatRule(title: string, theme: Theme): string {
+  const { symbols, terminal } = theme;
+  const text = ` ${truncate(title, terminal.width - 8)} `;
+  return `${symbols.rule.repeat(2)}${theme.bold(text)}${symbols.rule.repeat(Math.max(2, terminal.width - text.length - 2))}`;
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { DiagramEntry } from '../grading/result.js';
-import { sequenceDiagram } from './sequence-diagram.js';
-import { Paint } from './theme.js';
+import { formatSequenceDiagram } from './sequence-diagram.js';
+import { Theme } from './theme.js';
 
-const plain = (hasUnicode: boolean, width = 80) => new Paint({ width, hasColor: false, hasUnicode });
+const plain = (hasUnicode: boolean, width = 80) => new Theme({ width, hasColor: false, hasUnicode });
 
 const packet = (atMs: number, from: string, to: string, text: string, isLost = false): DiagramEntry => {
   return { atMs, kind: 'packet', from, to, text, isLost };
@@ -29,7 +29,7 @@ const RUN = [
 ];
 
 test('two machines', () => {
-  expect(`\n${sequenceDiagram(RUN, plain(true)).join('\n')}\n`).toBe(`
+  expect(`\n${formatSequenceDiagram(RUN, plain(true)).join('\n')}\n`).toBe(`
         ms   alice                                        server
        4.5     │─ connect timeout 3000 session 0x0 ─────────▶│
        4.6     │◀──────────────────────────────── connected ─│
@@ -41,7 +41,7 @@ test('two machines', () => {
 });
 
 test('without signs beyond ASCII', () => {
-  const lines = sequenceDiagram(RUN, plain(false)).join('\n');
+  const lines = formatSequenceDiagram(RUN, plain(false)).join('\n');
   expect(lines).toMatch(/^[\x20-\x7e\n]*$/);
   expect(lines).toContain('|- connect timeout 3000 session 0x0 --------->|');
 });
@@ -52,7 +52,7 @@ test('whoever talks to most is between the others, and long texts stand above th
     packet(2, 'bob', 'server', 'ping'),
     packet(3, 'server', 'carol', 'event nodeDeleted /a/path/that/is/long'),
   ];
-  expect(`\n${sequenceDiagram(run, plain(true)).join('\n')}\n`).toBe(`
+  expect(`\n${formatSequenceDiagram(run, plain(true)).join('\n')}\n`).toBe(`
         ms   alice             server               bob               carol
        1.0     │ create /a/path/that/is/long "" ephemeral               │
                │─────────────────▶│                  │                  │
@@ -72,7 +72,8 @@ test('no line is longer than the terminal is wide', () => {
     note(5, long),
   ]);
   for (const width of [60, 80, 100]) {
-    for (const line of sequenceDiagram(run, plain(true, width))) expect(line.length, line).toBeLessThanOrEqual(width);
+    for (const line of formatSequenceDiagram(run, plain(true, width)))
+      expect(line.length, line).toBeLessThanOrEqual(width);
   }
 });
 
@@ -80,7 +81,7 @@ test('of a long run some entries are shown, and how many are between', () => {
   const run = Array.from({ length: 30 }, (_, index) =>
     packet(index, index === 15 ? 'bob' : 'alice', 'server', `request ${index}`),
   );
-  const lines = sequenceDiagram(run, plain(true), [0, 1, 27, 28, 29]);
+  const lines = formatSequenceDiagram(run, plain(true), [0, 1, 27, 28, 29]);
   expect(lines).toHaveLength(1 + 2 + 1 + 3);
   expect(lines[0]).not.toContain('bob');
   expect(lines[3]).toContain('… 25 more …');
@@ -89,12 +90,12 @@ test('of a long run some entries are shown, and how many are between', () => {
 
 test('a long note goes on in the next line', () => {
   const text = 'peer sends a getData that lacks its last byte, and then the rest of the request with a second one';
-  expect(sequenceDiagram([packet(1, 'peer', 'server', 'ping'), note(8.4, text)], plain(true)).slice(2)).toEqual([
+  expect(formatSequenceDiagram([packet(1, 'peer', 'server', 'ping'), note(8.4, text)], plain(true)).slice(2)).toEqual([
     '       8.4  ── peer sends a getData that lacks its last byte, and then the',
     '               rest of the request with a second one ──',
   ]);
 });
 
 test('nothing happened', () => {
-  expect(sequenceDiagram([], plain(true))).toEqual([]);
+  expect(formatSequenceDiagram([], plain(true))).toEqual([]);
 });

@@ -1,36 +1,36 @@
 /** What the terminal can show: colours, signs, and how wide it is. */
-import { Paint, type Terminal } from './theme.js';
+import { type Terminal, Theme } from './theme.js';
 
-const NARROWEST = 60;
-const WIDEST = 100;
-const WITHOUT_TERMINAL = 80;
+const MIN_WIDTH = 60;
+const MAX_WIDTH = 100;
+const DEFAULT_WIDTH = 80;
 
 type Stream = Pick<NodeJS.WriteStream, 'columns' | 'isTTY'>;
 
-export function terminalPaint(options: { readonly ascii?: boolean } = {}, stream: Stream = process.stdout): Paint {
-  return new Paint(terminalOf(options, stream));
+export function terminalTheme(options: { readonly ascii?: boolean } = {}, stream: Stream = process.stdout): Theme {
+  return new Theme(detectTerminal(options, stream));
 }
 
 /** When the reader has seen enough, as `head` does, the program ends without a complaint. What it did not finish is no pass. */
-export function endWithReader(): void {
+export function exitOnBrokenPipe(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
     process.exit(1);
   });
 }
 
-function terminalOf({ ascii = false }: { readonly ascii?: boolean }, stream: Stream): Terminal {
+function detectTerminal({ ascii = false }: { readonly ascii?: boolean }, stream: Stream): Terminal {
   const { env } = process;
-  const columns = stream.columns ?? Number(env.COLUMNS ?? WITHOUT_TERMINAL);
+  const columns = stream.columns ?? Number(env.COLUMNS ?? DEFAULT_WIDTH);
   const width = Math.min(
-    WIDEST,
-    Math.max(NARROWEST, Number.isFinite(columns) && columns > 0 ? columns : WITHOUT_TERMINAL),
+    MAX_WIDTH,
+    Math.max(MIN_WIDTH, Number.isFinite(columns) && columns > 0 ? columns : DEFAULT_WIDTH),
   );
-  const isForced = env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== '0';
+  const isColorForced = env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== '0';
   // npm takes --no-color for itself, and says so this way.
-  const isRefused =
+  const isColorDisabled =
     (env.NO_COLOR ?? '') !== '' || env.npm_config_color === 'false' || process.argv.includes('--no-color');
-  const hasColor = !isRefused && (isForced || (stream.isTTY === true && env.TERM !== 'dumb'));
+  const hasColor = !isColorDisabled && (isColorForced || (stream.isTTY === true && env.TERM !== 'dumb'));
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || '';
   // No locale at all is how programs run in containers: those show UTF-8, too.
   const hasUnicode = !ascii && env.TERM !== 'linux' && (locale === '' || /utf-?8/i.test(locale));

@@ -8,15 +8,15 @@ export interface Terminal {
   readonly hasUnicode: boolean;
 }
 
-type Style = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan';
+type TextStyle = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan';
 
-export class Paint {
+export class Theme {
   readonly terminal: Terminal;
-  readonly signs: Signs;
+  readonly symbols: Symbols;
 
   constructor(terminal: Terminal) {
     this.terminal = terminal;
-    this.signs = terminal.hasUnicode ? UNICODE : ASCII;
+    this.symbols = terminal.hasUnicode ? UNICODE : ASCII;
   }
 
   bold = (text: string): string => this.style('bold', text);
@@ -26,13 +26,13 @@ export class Paint {
   warn = (text: string): string => this.style('yellow', text);
   name = (text: string): string => this.style('cyan', text);
 
-  private style(style: Style, text: string): string {
+  private style(style: TextStyle, text: string): string {
     // Whether there is colour has been decided already.
     return this.terminal.hasColor ? styleText(style, text, { validateStream: false }) : text;
   }
 }
 
-export interface Signs {
+export interface Symbols {
   readonly passed: string;
   readonly failed: string;
   readonly open: string;
@@ -45,7 +45,7 @@ export interface Signs {
   readonly rule: string;
 }
 
-const UNICODE: Signs = {
+const UNICODE: Symbols = {
   passed: '✓',
   failed: '✗',
   open: '·',
@@ -58,7 +58,7 @@ const UNICODE: Signs = {
   rule: '─',
 };
 
-const ASCII: Signs = {
+const ASCII: Symbols = {
   passed: 'ok',
   failed: 'x',
   open: '.',
@@ -78,8 +78,8 @@ const ASCII: Signs = {
 export function wrap(text: string, width: number, breaksWords = true): string[] {
   return text.split('\n').flatMap((line) => {
     const indent = /^ */.exec(line)?.[0] ?? '';
-    const room = Math.max(10, width - indent.length);
-    return wrapLine(line.slice(indent.length), room, breaksWords).map((part) => indent + part);
+    const availableWidth = Math.max(10, width - indent.length);
+    return wrapLine(line.slice(indent.length), availableWidth, breaksWords).map((part) => indent + part);
   });
 }
 
@@ -101,5 +101,5 @@ function wrapLine(text: string, width: number, breaksWords: boolean): string[] {
 }
 
 /** Cut to a width, with a sign that it was. */
-export const cut = (text: string, width: number): string =>
+export const truncate = (text: string, width: number): string =>
   text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1))}…`;

@@ -2,12 +2,12 @@
 import { pathToFileURL } from 'node:url';
 import type { SlopeCheck } from '../checks/bench-checks.js';
 
-export interface BenchQuestion {
+export interface BenchRequest {
   readonly index: number;
   readonly size: number;
 }
 
-export type BenchAnswer =
+export type BenchResponse =
   /** The checks, without what can't be sent; and which file the lab's name stands for. */
   | { readonly kind: 'ready'; readonly checks: readonly Omit<SlopeCheck, 'prepare'>[]; readonly module: string }
   | { readonly kind: 'time'; readonly ms: number }
@@ -18,25 +18,25 @@ const [benchFile = '', specifier = ''] = process.argv.slice(2);
 /** How often the same work is measured; the shortest time counts, since whatever disturbs only adds to it. */
 const REPEATS = 3;
 /** Work that takes this long is not repeated: a garbage collection or a compilation hardly changes its time. */
-const LONG_MS = 1000;
+const NO_REPEAT_THRESHOLD_MS = 1000;
 
-const answer = (message: BenchAnswer): void => void process.send?.(message);
+const respond = (message: BenchResponse): void => void process.send?.(message);
 const fail = (error: unknown): void => {
   const { message, stack } = error instanceof Error ? error : new Error(String(error));
-  answer({ kind: 'error', message, stack: stack ?? '' });
+  respond({ kind: 'error', message, stack: stack ?? '' });
 };
 
 try {
   const { default: checks } = (await import(pathToFileURL(benchFile).href)) as { default: readonly SlopeCheck[] };
-  process.on('message', ({ index, size }: BenchQuestion) => {
+  process.on('message', ({ index, size }: BenchRequest) => {
     try {
       const { prepare } = checks[index] as SlopeCheck;
-      answer({ kind: 'time', ms: timeOf(() => prepare(size)) });
+      respond({ kind: 'time', ms: measureBestMs(() => prepare(size)) });
     } catch (error) {
       fail(error);
     }
   });
-  answer({
+  respond({
     kind: 'ready',
     checks: checks.map(({ prepare: _, ...check }) => check),
     module: import.meta.resolve(specifier),
@@ -45,7 +45,7 @@ try {
   fail(error);
 }
 
-function timeOf(prepare: () => () => void): number {
+function measureBestMs(prepare: () => () => void): number {
   let bestMs = Number.POSITIVE_INFINITY;
   for (let i = 0; i < REPEATS; i++) {
     const work = prepare();
@@ -57,7 +57,7 @@ function timeOf(prepare: () => () => void): number {
     // The clock runs on while other programs have the processor, and processor time has that of the compiler's threads:
     // the work took no longer than either says. Where processor time comes in large steps, it may be none.
     bestMs = Math.min(bestMs, wallMs, (user + system) / 1000 || wallMs);
-    if (bestMs > LONG_MS) break;
+    if (bestMs > NO_REPEAT_THRESHOLD_MS) break;
   }
   return bestMs;
 }

@@ -5,32 +5,32 @@
 import { Session } from 'node:inspector';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { runChecks } from '../checks/checks.node.js';
-import { placeIn } from '../grading/failure.js';
-import { showError } from '../report/format-value.js';
-import { begin, leave, tell } from './events.node.js';
-import { tryMutants } from './mutant-checks.node.js';
+import { locateInStack } from '../grading/failure.js';
+import { formatError } from '../report/format-value.js';
+import { emitEvent, exitProcess, initRun } from './events.node.js';
+import { runMutants } from './mutant-checks.node.js';
 import type { RunRequest } from './protocol.js';
-import { isForComparison } from './reference.node.js';
+import { isReferenceUrl } from './reference.node.js';
 
 process.once('message', (request: RunRequest) => void run(request));
 
 async function run(request: RunRequest): Promise<void> {
-  begin(request);
+  initRun(request);
   // Nothing is left that could settle what the learner's file waits for.
   process.once('beforeExit', () => {
-    tell({ event: 'stuck', place: null, story: null });
-    leave();
+    emitEvent({ event: 'stuck', place: null, diagnostics: null });
+    exitProcess();
   });
   try {
     const load = (): Promise<unknown> => import(pathToFileURL(request.gradeFile).href);
-    await (request.mutants === null ? load().then(runChecks) : tryMutants(request.mutants, load));
+    await (request.mutants === null ? load().then(runChecks) : runMutants(request.mutants, load));
   } catch (error) {
-    tell({ event: 'unloadable', summary: showError(error), place: placeIn(error, request.learnerFile) });
+    emitEvent({ event: 'unloadable', summary: formatError(error), place: locateInStack(error, request.learnerFile) });
   }
   // A promise that nobody waits for is known to have failed only now.
   await new Promise((resolve) => setImmediate(resolve));
-  tell({ event: 'modules', paths: loadedFiles() });
-  leave();
+  emitEvent({ event: 'modules', paths: loadedFiles() });
+  exitProcess();
 }
 
 /** V8 itself says what runs here: no import can pass it by. */
@@ -41,5 +41,5 @@ function loadedFiles(): string[] {
   session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
   session.post('Debugger.enable');
   session.disconnect();
-  return urls.filter((url) => url.startsWith('file:') && !isForComparison(url)).map((url) => fileURLToPath(url));
+  return urls.filter((url) => url.startsWith('file:') && !isReferenceUrl(url)).map((url) => fileURLToPath(url));
 }

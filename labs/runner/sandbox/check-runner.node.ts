@@ -6,18 +6,18 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CheckResult, Obstacle, Place } from '../grading/result.js';
+import type { BlockingError, CheckResult, SourceLocation } from '../grading/result.js';
 import type { Lab, Workspace } from '../project.node.js';
 import { type CheckProgram, programFromSources } from './check-program.node.js';
-import type { MutantFate, RunEvent, RunRequest, StuckEvent, StuckStory } from './protocol.js';
-import { TypesProcess } from './types-process.node.js';
-import { MEMORY_LIMIT_MB, type Reason, Watchdog } from './watchdog.node.js';
+import type { HangDiagnostics, HangEvent, MutantStatus, RunEvent, RunRequest } from './protocol.js';
+import { TypeCheckProcess } from './types-process.node.js';
+import { MEMORY_LIMIT_MB, type TerminationReason, Watchdog } from './watchdog.node.js';
 
 export interface RunnerOptions {
   /** Default: the sources. */
   readonly program?: CheckProgram;
   /** Checks the types of the learner's file. Default: a process of the runner's own does. */
-  readonly checkTypes?: () => Promise<Obstacle | null>;
+  readonly checkTypes?: () => Promise<BlockingError | null>;
 }
 
 export interface RunOptions {
@@ -26,7 +26,7 @@ export interface RunOptions {
   readonly seeds?: readonly number[] | null;
   readonly isReplay?: boolean;
   /** Simulated checks run though unit checks fail. */
-  readonly goesOn?: boolean;
+  readonly keepGoing?: boolean;
   /** Called when a check has ended. */
   readonly onCheck?: (check: CheckResult) => void;
   /** Called with all checks when the first simulated one begins. */
@@ -40,9 +40,9 @@ export interface CheckRun {
   readonly modules: readonly string[];
   /** Why the checks could not be loaded. */
   readonly loadFailure: {
-    readonly why: Reason | 'error';
+    readonly reason: TerminationReason | 'error';
     readonly summary: string;
-    readonly place: Place | null;
+    readonly place: SourceLocation | null;
   } | null;
   /** Errors that belong to no check: a promise that nobody waits for. */
   readonly strayErrors: readonly string[];
@@ -50,30 +50,30 @@ export interface CheckRun {
 
 export interface MutantRun {
   /** Of those that were tried, in their order. One that has only `begun` had to be ended. */
-  readonly fates: ReadonlyMap<string, MutantFate>;
+  readonly statuses: ReadonlyMap<string, MutantStatus>;
   /** Why it says nothing: the answer itself fails. */
-  readonly trouble: string | null;
+  readonly baselineError: string | null;
   /** As those of a `CheckRun`. */
   readonly modules: readonly string[];
 }
 
 /** Of the limit, when a process that has ended by itself is taken to have reached it. */
-const NEARLY_FULL = 0.75;
+const NEAR_LIMIT_RATIO = 0.75;
 /** Of the limit: more than a heap can be, so that one that was taken to hang was only slow at filling its memory. */
-const MORE_THAN_FULL = 1.5;
+const OVER_LIMIT_RATIO = 1.5;
 
 /** Runs the checks of one lab in one workspace, each time in a new process. */
 export class CheckRunner {
   private readonly workspace: Workspace;
   private readonly lab: Lab;
   private readonly conditions: readonly string[];
-  private readonly folder = mkdtempSync(join(tmpdir(), 'zoowalk-run-'));
-  private ready: CheckProcess | null = null;
+  private readonly tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-run-'));
+  private standby: CheckProcess | null = null;
   private running: CheckProcess | null = null;
-  private runs = 0;
+  private runCount = 0;
   private readonly program: CheckProgram;
   private readonly options: RunnerOptions;
-  private types: TypesProcess | null = null;
+  private typeChecker: TypeCheckProcess | null = null;
 
   /** @param conditions of other labs whose learner's files run as well */
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[], options: RunnerOptions = {}) {
@@ -86,54 +86,57 @@ export class CheckRunner {
 
   /** Starts the process for the next run, so that it begins at once. */
   prepare(): void {
-    this.ready ??= new CheckProcess(this.workspace, this.program);
+    this.standby ??= new CheckProcess(this.workspace, this.program);
   }
 
   /** To be called while the checks run, or before. @returns null when everything is in order */
-  checkTypes(): Promise<Obstacle | null> {
+  checkTypes(): Promise<BlockingError | null> {
     if (this.options.checkTypes) return this.options.checkTypes();
-    this.types ??= new TypesProcess(this.workspace, this.lab, this.conditions);
-    return this.types.check();
+    this.typeChecker ??= new TypeCheckProcess(this.workspace, this.lab, this.conditions);
+    return this.typeChecker.check();
   }
 
   /** Ends the run that goes on, if there is one. */
-  endRun(): void {
-    this.running?.end();
+  abortRun(): void {
+    this.running?.kill();
   }
 
   async run(options: RunOptions): Promise<CheckRun> {
-    const story = new Story();
+    const collector = new RunCollector();
     const reason = await this.runProcess(options, (event) => {
-      if (event.event === 'start' && event.id === 's1') options.onSimulation?.([...story.checks.values()]);
-      story.add(event);
+      if (event.event === 'start' && event.id === 's1') options.onSimulation?.([...collector.checks.values()]);
+      collector.add(event);
       if (event.event === 'end') options.onCheck?.(event.check);
     });
-    return story.end(reason);
+    return collector.finish(reason);
   }
 
   /** Tries mutants that are in the learner's file, up to the first that has to be ended. */
-  async tryMutants(mutants: readonly string[], simulations: RunRequest['simulations']): Promise<MutantRun> {
-    const fates = new Map<string, MutantFate>();
-    let trouble: string | null = null;
+  async runMutants(mutants: readonly string[], simulations: RunRequest['simulations']): Promise<MutantRun> {
+    const statuses = new Map<string, MutantStatus>();
+    let baselineError: string | null = null;
     let modules: readonly string[] = [];
     let current = '';
     await this.runProcess({ mutants, simulations }, (event) => {
-      if (event.event === 'unloadable') trouble = event.summary;
+      if (event.event === 'unloadable') baselineError = event.summary;
       if (event.event === 'modules') modules = event.paths;
       if (event.event === 'mutant') current = event.id;
-      if (event.event === 'mutant' && fates.get(current) !== 'noticed') fates.set(current, event.fate);
-      if (event.event === 'stray' && current !== '') fates.set(current, 'noticed');
+      if (event.event === 'mutant' && statuses.get(current) !== 'noticed') statuses.set(current, event.status);
+      if (event.event === 'stray' && current !== '') statuses.set(current, 'noticed');
     });
-    return { fates, trouble, modules };
+    return { statuses, baselineError, modules };
   }
 
   /** Settles when the process has ended. @returns why it had to be ended; null when it has ended by itself */
-  private async runProcess(options: Partial<RunRequest>, onEvent: (event: RunEvent) => void): Promise<Reason | null> {
+  private async runProcess(
+    options: Partial<RunRequest>,
+    onEvent: (event: RunEvent) => void,
+  ): Promise<TerminationReason | null> {
     this.prepare();
-    const process = this.ready as CheckProcess;
-    this.ready = null;
+    const process = this.standby as CheckProcess;
+    this.standby = null;
     this.running = process;
-    const request = this.newRequest(options);
+    const request = this.createRequest(options);
     const watchdog = new Watchdog(process.pid, request, (event) =>
       onEvent(event.event === 'modules' ? { ...event, paths: this.program.sourcesOf(event.paths) } : event),
     );
@@ -141,24 +144,32 @@ export class CheckRunner {
     await process.run(request);
     watchdog.stop();
     // Node says so when it ends, if there is time for it to be heard.
-    const isFull = /heap out of memory/.test(process.lastWords) || watchdog.peakMb > MEMORY_LIMIT_MB * NEARLY_FULL;
-    const isFlooded = watchdog.peakMb > MEMORY_LIMIT_MB * MORE_THAN_FULL;
-    const isMemory = isFlooded || (isFull && watchdog.reason !== 'hang');
-    return isMemory ? 'memory' : watchdog.reason;
+    const isHeapFull =
+      /heap out of memory/.test(process.stderrTail) || watchdog.peakMb > MEMORY_LIMIT_MB * NEAR_LIMIT_RATIO;
+    const isOverLimit = watchdog.peakMb > MEMORY_LIMIT_MB * OVER_LIMIT_RATIO;
+    const isOutOfMemory = isOverLimit || (isHeapFull && watchdog.reason !== 'hang');
+    return isOutOfMemory ? 'memory' : watchdog.reason;
   }
 
   close(): void {
-    this.endRun();
-    this.ready?.end();
-    this.types?.end();
-    rmSync(this.folder, { recursive: true, force: true });
+    this.abortRun();
+    this.standby?.kill();
+    this.typeChecker?.kill();
+    rmSync(this.tempDir, { recursive: true, force: true });
   }
 
-  private newRequest(options: Partial<RunRequest>): RunRequest {
-    const { only = null, simulations = null, seeds = null, isReplay = false, goesOn = false, mutants = null } = options;
-    this.runs++;
-    const eventsFile = join(this.folder, `events-${this.runs}.jsonl`);
-    const stuckFile = join(this.folder, `stuck-${this.runs}`);
+  private createRequest(options: Partial<RunRequest>): RunRequest {
+    const {
+      only = null,
+      simulations = null,
+      seeds = null,
+      isReplay = false,
+      keepGoing = false,
+      mutants = null,
+    } = options;
+    this.runCount++;
+    const eventsFile = join(this.tempDir, `events-${this.runCount}.jsonl`);
+    const stuckFile = join(this.tempDir, `stuck-${this.runCount}`);
     writeFileSync(eventsFile, '');
     return {
       ...this.program.currentFiles(),
@@ -168,20 +179,20 @@ export class CheckRunner {
       simulations,
       seeds,
       isReplay,
-      goesOn,
+      keepGoing,
       mutants,
     };
   }
 }
 
-const MOST_LAST_WORDS = 20_000;
+const MAX_STDERR_CHARS = 20_000;
 
 /** check-child.node.ts, waiting for what it has to do. */
 class CheckProcess {
   /** The end of what Node itself has printed. */
-  lastWords = '';
+  stderrTail = '';
   private readonly child: ChildProcess;
-  private readonly ended: Promise<void>;
+  private readonly exited: Promise<void>;
 
   constructor(workspace: Workspace, { entryPoint, execArgv }: CheckProgram) {
     this.child = fork(entryPoint, {
@@ -189,12 +200,12 @@ class CheckProcess {
       execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`, ...execArgv],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
-    this.ended = new Promise((resolve, reject) => {
+    this.exited = new Promise((resolve, reject) => {
       this.child.once('error', reject);
       this.child.once('close', () => resolve());
     });
     this.child.stderr?.on('data', (chunk: Buffer) => {
-      this.lastWords = (this.lastWords + chunk.toString()).slice(-MOST_LAST_WORDS);
+      this.stderrTail = (this.stderrTail + chunk.toString()).slice(-MAX_STDERR_CHARS);
     });
   }
 
@@ -205,20 +216,20 @@ class CheckProcess {
   /** Settles when the process has ended. */
   run(request: RunRequest): Promise<void> {
     this.child.send(request);
-    return this.ended;
+    return this.exited;
   }
 
-  end(): void {
+  kill(): void {
     this.child.kill('SIGKILL');
   }
 }
 
 /** What is known of a run by its events. */
-class Story {
+class RunCollector {
   readonly checks = new Map<string, CheckResult>();
-  private running: Running | null = null;
-  private stuck: StuckEvent | null = null;
-  private unloadable: CheckRun['loadFailure'] = null;
+  private running: RunningCheck | null = null;
+  private stuck: HangEvent | null = null;
+  private loadError: CheckRun['loadFailure'] = null;
   private modules: readonly string[] = [];
   private readonly strayErrors: string[] = [];
 
@@ -244,7 +255,7 @@ class Story {
         this.stuck = event;
         break;
       case 'unloadable':
-        this.unloadable = { why: 'error', summary: event.summary, place: event.place };
+        this.loadError = { reason: 'error', summary: event.summary, place: event.place };
         break;
       case 'stray':
         this.strayErrors.push(event.error);
@@ -255,47 +266,56 @@ class Story {
   }
 
   /** @param reason why the process was ended; null when it has ended by itself */
-  end(reason: Reason | null): CheckRun {
+  finish(killReason: TerminationReason | null): CheckRun {
     const { checks, running, stuck, modules } = this;
-    const why = reason ?? (stuck === null ? 'crash' : 'hang');
+    const reason = killReason ?? (stuck === null ? 'crash' : 'hang');
     if (running !== null) {
       const check = checks.get(running.id) as CheckResult;
-      checks.set(running.id, { ...check, state: 'failed', failure: failureOfEnded(why, running, stuck) });
+      checks.set(running.id, { ...check, state: 'failed', failure: terminationFailure(reason, running, stuck) });
     }
     const loadFailure =
-      checks.size > 0 ? null : (this.unloadable ?? { why, summary: REASONS[why], place: stuck?.place ?? null });
+      checks.size > 0
+        ? null
+        : (this.loadError ?? { reason, summary: TERMINATION_MESSAGES[reason], place: stuck?.place ?? null });
     const strayErrors = running === null ? this.strayErrors : [];
     return { checks: [...checks.values()], modules, loadFailure, strayErrors };
   }
 }
 
 /** A check that has no end yet. */
-interface Running {
+interface RunningCheck {
   readonly id: string;
   readonly sent: string[];
   seed: number | null;
 }
 
-const REASONS: Record<Reason, string> = {
+const TERMINATION_MESSAGES: Record<TerminationReason, string> = {
   hang: 'it does not come back: something in your file goes on for ever',
   memory: `it needs more than ${MEMORY_LIMIT_MB} MB of memory`,
   crash: 'its process has ended before it was done',
 };
 
-function failureOfEnded(reason: Reason, { sent, seed }: Running, stuck: StuckEvent | null): CheckResult['failure'] {
-  const story = JSON.parse(stuck?.story ?? 'null') as StuckStory | null;
-  const last = sent.at(-1)?.trim();
-  const what = last === undefined || seed !== null ? REASONS[reason] : `${last}: ${REASONS[reason]}`;
+function terminationFailure(
+  reason: TerminationReason,
+  { sent, seed }: RunningCheck,
+  stuck: HangEvent | null,
+): CheckResult['failure'] {
+  const diagnostics = JSON.parse(stuck?.diagnostics ?? 'null') as HangDiagnostics | null;
+  const lastCall = sent.at(-1)?.trim();
+  const summary =
+    lastCall === undefined || seed !== null
+      ? TERMINATION_MESSAGES[reason]
+      : `${lastCall}: ${TERMINATION_MESSAGES[reason]}`;
   return {
     kind: reason,
-    summary: what,
+    summary,
     sent: sent.slice(-16),
     subject: null,
     expected: 'it comes back',
-    got: REASONS[reason],
+    got: TERMINATION_MESSAGES[reason],
     place: stuck?.place ?? null,
     seed,
-    diagram: story?.diagram ?? [],
-    printed: story?.printed ?? '',
+    diagram: diagnostics?.diagram ?? [],
+    printed: diagnostics?.printed ?? '',
   };
 }

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { grade } from '../grading/grade.node.js';
 import { firstFailure, type GradeResult } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
-import { allLabs, copyWorkspace, type Lab, labNamed, type Workspace } from '../project.node.js';
+import { copyWorkspace, findLab, type Lab, loadLabs, type Workspace } from '../project.node.js';
 import { CheckRunner } from './check-runner.node.js';
 
 // Each test grades, some a class of files; what watches a learner's file may take minutes until it speaks.
@@ -16,8 +16,8 @@ let runner: CheckRunner;
 let answer: string;
 
 beforeAll(async () => {
-  const labs = await allLabs();
-  lab = labNamed(labs, '11');
+  const labs = await loadLabs();
+  lab = findLab(labs, '11');
   workspace = copyWorkspace(labs);
   runner = new CheckRunner(workspace, lab, []);
   answer = readFileSync(workspace.referenceFile(lab), 'utf8');
@@ -192,14 +192,14 @@ test('an export that is used elsewhere has to stay as it is', async () => {
 });
 
 test('so has one that only the checks use', async () => {
-  const quorums = labNamed(await allLabs(), '14');
+  const quorums = findLab(await loadLabs(), '14');
   const whole = readFileSync(workspace.referenceFile(quorums), 'utf8');
   const check = (text: string): string | undefined => {
     writeFileSync(workspace.learnerFile(quorums), text);
     return checkTypes(workspace, quorums, [])?.summary;
   };
   expect(check(whole)).toBeUndefined();
-  expect(check(whole.replace('export function isGroupWon', 'function isGroupWon'))).toContain('isGroupWon');
+  expect(check(whole.replace('export function hasGroupQuorum', 'function hasGroupQuorum'))).toContain('hasGroupQuorum');
 });
 
 test.each([

@@ -5,53 +5,53 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import type { DiagramEntry } from '../grading/result.js';
-import { startWitness, tellWhenStuck } from './hang-locator.node.js';
-import { Printed } from './output-capture.node.js';
-import type { RunEvent, RunRequest, StuckStory } from './protocol.js';
+import { setHangDiagnostics, startHangLocator } from './hang-locator.node.js';
+import { OutputCapture } from './output-capture.node.js';
+import type { HangDiagnostics, RunEvent, RunRequest } from './protocol.js';
 
 /** Null when nobody has asked for a run, and the checks are run by themselves. */
 export let request: RunRequest | null = null;
 
 /** What the learner's file prints. */
-export let printed: Printed | null = null;
+export let printed: OutputCapture | null = null;
 
 /** With which the address of our answer ends, where it is loaded beside the learner's file. Nobody else knows it. */
-export const COMPARED_ADDRESS_END = `?${randomUUID()}`;
+export const REFERENCE_URL_SUFFIX = `?${randomUUID()}`;
 
 /** Ends this process. */
-export const leave: () => never = process.exit.bind(process, 0);
+export const exitProcess: () => never = process.exit.bind(process, 0);
 
 /** The learner's file may be deep in a simulation. */
-const STACK_FRAMES = 100;
+const STACK_TRACE_LIMIT = 100;
 
-export function begin(asked: RunRequest): void {
-  request = asked;
-  printed = Printed.start();
-  Error.stackTraceLimit = STACK_FRAMES;
+export function initRun(runRequest: RunRequest): void {
+  request = runRequest;
+  printed = OutputCapture.start();
+  Error.stackTraceLimit = STACK_TRACE_LIMIT;
   process.exit = (code) => {
     const error = new Error('it would end the whole process, the server and everybody in it');
     throw Object.assign(error, { name: `process.exit(${code ?? ''})` });
   };
-  process.on('uncaughtException', tellStray);
-  process.on('unhandledRejection', tellStray);
-  watched(() => []);
-  startWitness(asked, COMPARED_ADDRESS_END);
+  process.on('uncaughtException', reportStrayError);
+  process.on('unhandledRejection', reportStrayError);
+  setDiagramSource(() => []);
+  startHangLocator(runRequest, REFERENCE_URL_SUFFIX);
 }
 
-export function tell(event: RunEvent): void {
+export function emitEvent(event: RunEvent): void {
   if (request !== null) appendFileSync(request.eventsFile, `${JSON.stringify(event)}\n`);
 }
 
 /** @param diagram what happened so far in the check that runs now */
-export function watched(diagram: () => readonly DiagramEntry[]): void {
-  if (request !== null) tellWhenStuck(() => JSON.stringify(storyOf(diagram)));
+export function setDiagramSource(diagram: () => readonly DiagramEntry[]): void {
+  if (request !== null) setHangDiagnostics(() => JSON.stringify(collectDiagnostics(diagram)));
 }
 
-const storyOf = (diagram: () => readonly DiagramEntry[]): StuckStory => {
-  return { diagram: diagram(), printed: printed?.take() ?? '' };
+const collectDiagnostics = (diagram: () => readonly DiagramEntry[]): HangDiagnostics => {
+  return { diagram: diagram(), printed: printed?.drain() ?? '' };
 };
 
-function tellStray(thrown: unknown): void {
+function reportStrayError(thrown: unknown): void {
   const { name, message } = thrown instanceof Error ? thrown : { name: 'Error', message: String(thrown) };
-  tell({ event: 'stray', error: `${name}: ${message.split('\n')[0]}` });
+  emitEvent({ event: 'stray', error: `${name}: ${message.split('\n')[0]}` });
 }

@@ -3,14 +3,14 @@
  * is switched on. Only the checks that reach its place are run, until one notices it.
  */
 import { type Check, selectedChecks } from '../checks/checks.node.js';
-import { tell } from './events.node.js';
-import type { MutantFate } from './protocol.js';
+import { emitEvent } from './events.node.js';
+import type { MutantStatus } from './protocol.js';
 
 /** How often the place of each mutant was reached. */
 type Hits = Readonly<Record<string, number>>;
 
 /** What Stryker's code looks at, and writes to. */
-interface Switchboard {
+interface StrykerState {
   activeMutant?: string;
   currentTestId?: string;
   hitCount?: number;
@@ -19,70 +19,70 @@ interface Switchboard {
   readonly mutantCoverage?: { readonly static: Hits; readonly perTest: Readonly<Record<string, Hits>> };
 }
 
-const board: Switchboard = {};
-Object.assign(globalThis, { __stryker__: board });
+const stryker: StrykerState = {};
+Object.assign(globalThis, { __stryker__: stryker });
 
 /** Of what the answer itself does: a mutant that goes round more often has no end. */
-const MOST_HITS_FACTOR = 100;
+const HIT_LIMIT_FACTOR = 100;
 
 /**
  * @param ids those to try; a single one is on while the file is loaded, too
  * @param load loads the checks, and the answer with them
  * @throws {Error} the answer itself fails
  */
-export async function tryMutants(ids: readonly string[], load: () => Promise<unknown>): Promise<void> {
+export async function runMutants(ids: readonly string[], load: () => Promise<unknown>): Promise<void> {
   const [first] = ids;
-  if (first !== undefined && ids.length === 1) return tryAlone(first, load);
+  if (first !== undefined && ids.length === 1) return runSingleMutant(first, load);
   await load();
   const checks = selectedChecks();
-  const atLoad = new Set(Object.keys(board.mutantCoverage?.static ?? {}));
+  const staticMutants = new Set(Object.keys(stryker.mutantCoverage?.static ?? {}));
   for (const check of checks) {
-    board.currentTestId = check.text.id;
+    stryker.currentTestId = check.text.id;
     await expectToPass(check);
   }
-  delete board.currentTestId;
-  let isAnyNoticed = false;
+  delete stryker.currentTestId;
+  let isAnyKilled = false;
   for (const id of ids) {
-    if (atLoad.has(id)) {
-      tell({ event: 'mutant', id, fate: 'at load' });
+    if (staticMutants.has(id)) {
+      emitEvent({ event: 'mutant', id, status: 'at load' });
       continue;
     }
-    tell({ event: 'mutant', id, fate: 'begun' });
-    const noticed = await isNoticed(id, checks);
-    isAnyNoticed ||= noticed;
-    tell({ event: 'mutant', id, fate: noticed ? 'noticed' : 'survived' });
+    emitEvent({ event: 'mutant', id, status: 'begun' });
+    const killed = await isKilled(id, checks);
+    isAnyKilled ||= killed;
+    emitEvent({ event: 'mutant', id, status: killed ? 'noticed' : 'survived' });
   }
   // One that has spoilt something for those after it would make them look noticed.
-  if (isAnyNoticed) for (const check of checks) await expectToPass(check);
+  if (isAnyKilled) for (const check of checks) await expectToPass(check);
 }
 
-async function tryAlone(id: string, load: () => Promise<unknown>): Promise<void> {
-  tell({ event: 'mutant', id, fate: 'begun' });
-  board.activeMutant = id;
-  let fate: MutantFate = 'survived';
+async function runSingleMutant(id: string, load: () => Promise<unknown>): Promise<void> {
+  emitEvent({ event: 'mutant', id, status: 'begun' });
+  stryker.activeMutant = id;
+  let status: MutantStatus = 'survived';
   try {
     await load();
     for (const check of selectedChecks()) await expectToPass(check);
   } catch {
-    fate = 'noticed';
+    status = 'noticed';
   }
-  tell({ event: 'mutant', id, fate });
+  emitEvent({ event: 'mutant', id, status });
 }
 
-async function isNoticed(id: string, checks: readonly Check[]): Promise<boolean> {
-  board.activeMutant = id;
+async function isKilled(id: string, checks: readonly Check[]): Promise<boolean> {
+  stryker.activeMutant = id;
   try {
     for (const check of checks) {
-      const hits = board.mutantCoverage?.perTest[check.text.id]?.[id] ?? 0;
+      const hits = stryker.mutantCoverage?.perTest[check.text.id]?.[id] ?? 0;
       if (hits === 0) continue;
-      Object.assign(board, { hitCount: 0, hitLimit: hits * MOST_HITS_FACTOR });
+      Object.assign(stryker, { hitCount: 0, hitLimit: hits * HIT_LIMIT_FACTOR });
       if ((await check.run()).error !== null) return true;
     }
     // A promise that nobody waits for is known to have failed only now.
     await new Promise((resolve) => setImmediate(resolve));
     return false;
   } finally {
-    delete board.activeMutant;
+    delete stryker.activeMutant;
   }
 }
 

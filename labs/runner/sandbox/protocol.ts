@@ -1,5 +1,5 @@
 /** What the grader tells the process in which the learner's file runs, and what that process tells back. */
-import type { CheckResult, Place, Trace } from '../grading/result.js';
+import type { CheckResult, SourceLocation, Trace } from '../grading/result.js';
 
 export interface RunRequest {
   /** Lines of JSON go there, as things happen: they are there even when the process is not any more. */
@@ -21,7 +21,7 @@ export interface RunRequest {
   /** Show the run whether it passes or not, and signs of life too. */
   readonly isReplay: boolean;
   /** Simulated checks run though unit checks fail. */
-  readonly goesOn: boolean;
+  readonly keepGoing: boolean;
   /** Instead of one run of the checks, one for each of these mutants, which are in the learner's file. */
   readonly mutants: readonly string[] | null;
 }
@@ -29,32 +29,32 @@ export interface RunRequest {
 export type RunEvent =
   | { readonly event: 'check'; readonly check: CheckResult }
   /** The checks, or what they import, can't be loaded. */
-  | { readonly event: 'unloadable'; readonly summary: string; readonly place: Place | null }
+  | { readonly event: 'unloadable'; readonly summary: string; readonly place: SourceLocation | null }
   | { readonly event: 'start'; readonly id: string }
   /** Something is done to the learner's code: with it, a check that hangs can be explained. */
   | { readonly event: 'sent'; readonly call: string }
   | { readonly event: 'seed'; readonly seed: number }
   /** A comparison begins one more of its sequences: a sign of life, since all of them together take seconds. */
   | { readonly event: 'sequence' }
-  | StuckEvent
+  | HangEvent
   | { readonly event: 'end'; readonly check: CheckResult }
   /** An error that belongs to no check: a promise that nobody waits for. */
   | { readonly event: 'stray'; readonly error: string }
-  | { readonly event: 'mutant'; readonly id: string; readonly fate: MutantFate }
+  | { readonly event: 'mutant'; readonly id: string; readonly status: MutantStatus }
   /** Files that were loaded, by absolute path. */
   | { readonly event: 'modules'; readonly paths: readonly string[] };
 
 /** One that is reached while the file is loaded says `at load`, and has to be tried alone. */
-export type MutantFate = 'begun' | 'noticed' | 'survived' | 'at load';
+export type MutantStatus = 'begun' | 'noticed' | 'survived' | 'at load';
 
 /** The code does not come back, and was stopped to see where it is. */
-export interface StuckEvent {
+export interface HangEvent {
   readonly event: 'stuck';
   /** Null when it is not in the learner's file. */
-  readonly place: Place | null;
-  /** A `StuckStory` as JSON; null when there is none to be had. */
-  readonly story: string | null;
+  readonly place: SourceLocation | null;
+  /** A `HangDiagnostics` as JSON; null when there is none to be had. */
+  readonly diagnostics: string | null;
 }
 
 /** What is known of the check that does not come back. */
-export type StuckStory = Pick<Trace, 'diagram' | 'printed'>;
+export type HangDiagnostics = Pick<Trace, 'diagram' | 'printed'>;

@@ -3,17 +3,20 @@
  * an address that nobody else knows.
  */
 import { pathToFileURL } from 'node:url';
-import { COMPARED_ADDRESS_END, request } from './events.node.js';
+import { REFERENCE_URL_SUFFIX, request } from './events.node.js';
 
 /** @typeParam Module of both files */
-export async function bothModules<Module>(): Promise<{ readonly learners: Module; readonly ours: Module }> {
+export async function loadBothModules<Module>(): Promise<{
+  readonly learnerModule: Module;
+  readonly referenceModule: Module;
+}> {
   if (request === null) throw new Error('only a run of the grader says which files are to be compared');
   const { learnerFile, referenceFile } = request;
-  const [learners, ours] = await Promise.all([
+  const [learnerModule, referenceModule] = await Promise.all([
     import(pathToFileURL(learnerFile).href),
-    import(pathToFileURL(referenceFile).href + COMPARED_ADDRESS_END),
+    import(pathToFileURL(referenceFile).href + REFERENCE_URL_SUFFIX),
   ]);
-  return { learners, ours };
+  return { learnerModule, referenceModule };
 }
 
-export const isForComparison = (url: string): boolean => url.endsWith(COMPARED_ADDRESS_END);
+export const isReferenceUrl = (url: string): boolean => url.endsWith(REFERENCE_URL_SUFFIX);

@@ -1,18 +1,18 @@
 /** The other end of types-child.node.ts. */
 import { type ChildProcess, fork } from 'node:child_process';
-import type { Obstacle } from '../grading/result.js';
+import type { BlockingError } from '../grading/result.js';
 import { type Lab, LabError, type Workspace } from '../project.node.js';
-import type { TypesAnswer } from './types-child.node.js';
+import type { TypeCheckResponse } from './types-child.node.js';
 
-interface Waiting {
-  readonly resolve: (obstacle: Obstacle | null) => void;
+interface PendingCheck {
+  readonly resolve: (obstacle: BlockingError | null) => void;
   readonly reject: (error: Error) => void;
 }
 
-export class TypesProcess {
+export class TypeCheckProcess {
   private readonly child: ChildProcess;
   /** It answers one after the other. */
-  private readonly waiting: Waiting[] = [];
+  private readonly pending: PendingCheck[] = [];
 
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
     const program = workspace.path('labs', 'runner', 'sandbox', 'types-child.node.ts');
@@ -20,19 +20,19 @@ export class TypesProcess {
       cwd: workspace.root,
       execArgv: ['--import', 'tsx'],
     });
-    this.child.on('message', ({ obstacle }: TypesAnswer) => this.waiting.shift()?.resolve(obstacle));
+    this.child.on('message', ({ obstacle }: TypeCheckResponse) => this.pending.shift()?.resolve(obstacle));
     this.child.once('exit', (code) => {
-      for (const { reject } of this.waiting) reject(new LabError(`the types could not be checked: exit code ${code}`));
+      for (const { reject } of this.pending) reject(new LabError(`the types could not be checked: exit code ${code}`));
     });
   }
 
   /** @returns null when everything is in order */
-  check(): Promise<Obstacle | null> {
+  check(): Promise<BlockingError | null> {
     this.child.send('check');
-    return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
+    return new Promise((resolve, reject) => this.pending.push({ resolve, reject }));
   }
 
-  end(): void {
+  kill(): void {
     this.child.kill('SIGKILL');
   }
 }

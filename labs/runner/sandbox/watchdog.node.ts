@@ -6,14 +6,14 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import type { RunEvent, RunRequest } from './protocol.js';
 
-export type Reason = 'hang' | 'memory' | 'crash';
+export type TerminationReason = 'hang' | 'memory' | 'crash';
 
 export const MEMORY_LIMIT_MB = 512;
 /** With what Node and the tools take outside of the heap. */
 const RESIDENT_LIMIT_MB = 1500;
 
 /** How long something may go on without an event: processor time, and time on the clock for what only waits. */
-interface Limit {
+interface TimeLimit {
   readonly cpuMs: number;
   readonly wallMs: number;
 }
@@ -22,18 +22,18 @@ interface Limit {
  * Far more than a unit check takes, or one sequence of a comparison. A machine that is busy with others uses up its clock,
  * but not our processor time.
  */
-const CHECK_LIMIT: Limit = { cpuMs: 5000, wallMs: 60_000 };
-const RUN_LIMIT: Limit = { cpuMs: 20_000, wallMs: 120_000 };
-const LOAD_LIMIT: Limit = { cpuMs: 8000, wallMs: 120_000 };
+const CHECK_LIMIT: TimeLimit = { cpuMs: 5000, wallMs: 60_000 };
+const RUN_LIMIT: TimeLimit = { cpuMs: 20_000, wallMs: 120_000 };
+const LOAD_LIMIT: TimeLimit = { cpuMs: 8000, wallMs: 120_000 };
 
 /** How long the answer to where it is may take: the code is stopped a dozen times for it, which a busy machine draws out. */
-const STUCK_LIMIT_MS = 60_000;
+const HANG_REPORT_TIMEOUT_MS = 60_000;
 
-const LOOK_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 export class Watchdog {
   /** Why the process was ended; null when it was not. */
-  reason: Reason | null = null;
+  reason: TerminationReason | null = null;
   /** The most memory that it was seen to have. */
   peakMb = 0;
   private readonly pid: number;
@@ -44,8 +44,8 @@ export class Watchdog {
   private limit = LOAD_LIMIT;
   private lastEventMs = 0;
   private lastEventCpuMs = 0;
-  private askedMs: number | null = null;
-  private hasAnswered = false;
+  private hangReportRequestedMs: number | null = null;
+  private hasHangReport = false;
 
   /** @param request with the file of the events, and the one that asks where the code is */
   constructor(pid: number, request: Watchdog['request'], onEvent: (event: RunEvent) => void) {
@@ -55,8 +55,8 @@ export class Watchdog {
   }
 
   start(): void {
-    this.noteLife();
-    this.timer = setInterval(() => this.look(), LOOK_EVERY_MS);
+    this.recordActivity();
+    this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS);
   }
 
   /** To be called when the process has ended. */
@@ -65,19 +65,20 @@ export class Watchdog {
     this.readEvents();
   }
 
-  private look(): void {
+  private poll(): void {
     this.readEvents();
     this.peakMb = Math.max(this.peakMb, residentMb(this.pid) ?? 0);
-    if (this.peakMb > RESIDENT_LIMIT_MB) this.end('memory');
-    else if (this.askedMs !== null) {
-      if (this.hasAnswered || performance.now() - this.askedMs > STUCK_LIMIT_MS) this.end('hang');
-    } else if (this.isSilentForTooLong()) {
-      this.askedMs = performance.now();
+    if (this.peakMb > RESIDENT_LIMIT_MB) this.kill('memory');
+    else if (this.hangReportRequestedMs !== null) {
+      if (this.hasHangReport || performance.now() - this.hangReportRequestedMs > HANG_REPORT_TIMEOUT_MS)
+        this.kill('hang');
+    } else if (this.isUnresponsive()) {
+      this.hangReportRequestedMs = performance.now();
       writeFileSync(this.request.stuckFile, '');
     }
   }
 
-  private isSilentForTooLong(): boolean {
+  private isUnresponsive(): boolean {
     const wallMs = performance.now() - this.lastEventMs;
     const cpuMs = cpuMsOf(this.pid);
     // Where nobody tells the processor time, the clock has to do.
@@ -86,32 +87,32 @@ export class Watchdog {
   }
 
   private readEvents(): void {
-    for (const line of this.newLines()) {
+    for (const line of this.readNewLines()) {
       const event = JSON.parse(line) as RunEvent;
       this.limit = event.event === 'seed' ? RUN_LIMIT : CHECK_LIMIT;
-      if (event.event === 'stuck') this.hasAnswered = true;
-      this.noteLife();
+      if (event.event === 'stuck') this.hasHangReport = true;
+      this.recordActivity();
       this.onEvent(event);
     }
   }
 
-  private newLines(): string[] {
+  private readNewLines(): string[] {
     const file = openSync(this.request.eventsFile, 'r');
     const bytes = Buffer.alloc(fstatSync(file).size - this.offset);
     readSync(file, bytes, 0, bytes.length, this.offset);
     closeSync(file);
     // The last line may be torn.
-    const end = bytes.lastIndexOf('\n') + 1;
-    this.offset += end;
-    return bytes.toString('utf8', 0, end).split('\n').slice(0, -1);
+    const completeBytes = bytes.lastIndexOf('\n') + 1;
+    this.offset += completeBytes;
+    return bytes.toString('utf8', 0, completeBytes).split('\n').slice(0, -1);
   }
 
-  private noteLife(): void {
+  private recordActivity(): void {
     this.lastEventMs = performance.now();
     this.lastEventCpuMs = cpuMsOf(this.pid) ?? 0;
   }
 
-  private end(reason: Reason): void {
+  private kill(reason: TerminationReason): void {
     clearInterval(this.timer ?? undefined);
     this.reason = reason;
     process.kill(this.pid, 'SIGKILL');

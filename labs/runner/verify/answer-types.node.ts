@@ -4,7 +4,7 @@
  * as the reference does, so it only has to compile.
  */
 import ts from 'typescript';
-import { diagnosticsOf, optionsOf, refusedImports, rememberingHost } from '../grading/types-layer.node.js';
+import { checkImports, compilerOptionsOf, createCachingHost, diagnosticsOf } from '../grading/types-layer.node.js';
 import { type Lab, readText, type Workspace } from '../project.node.js';
 
 /** @returns the answers that are certain to pass `checkTypes`; the others may pass or fail */
@@ -15,8 +15,8 @@ export function dropInAnswers(workspace: Workspace, lab: Lab, answers: readonly 
   const answerTexts = new Map(answers.map((text, index) => [pathOf(`answer-${index}.ts`), text]));
   const texts = new Map([...answerTexts, [referencePath, readText(workspace.referenceFile(lab))]]);
 
-  const options = { ...optionsOf(workspace), noEmit: false, declaration: true, removeComments: true };
-  const host = rememberingHost(options);
+  const options = { ...compilerOptionsOf(workspace), noEmit: false, declaration: true, removeComments: true };
+  const host = createCachingHost(options);
   const program = ts.createProgram([...texts.keys()], options, {
     ...host,
     getSourceFile: (path, version, ...rest) => {
@@ -27,7 +27,7 @@ export function dropInAnswers(workspace: Workspace, lab: Lab, answers: readonly 
 
   const expected = publicDeclarations(program, referencePath);
   const isDropIn = ([path, text]: [string, string]): boolean =>
-    refusedImports(workspace, lab, text) === null &&
+    checkImports(workspace, lab, text) === null &&
     diagnosticsOf(program, path).length === 0 &&
     publicDeclarations(program, path) === expected;
   return new Set([...answerTexts].filter(isDropIn).map(([, text]) => text));

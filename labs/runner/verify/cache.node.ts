@@ -5,24 +5,25 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { makeFolder, project, readText } from '../project.node.js';
+import { ensureDir, projectRoot, readText } from '../project.node.js';
 
-interface Entry {
+interface CacheEntry {
   /** Hashes of files, by their path in the project. */
   readonly files: Readonly<Record<string, string>>;
   readonly value: unknown;
 }
 
 export class VerifyCache {
-  private readonly path = join(project, '.scratch', 'labs-verify.json');
-  private readonly entries: Record<string, Entry>;
+  private readonly path = join(projectRoot, '.scratch', 'labs-verify.json');
+  private readonly entries: Record<string, CacheEntry>;
   private readonly hashes = new Map<string, string>();
-  private readonly tools: string;
+  private readonly toolchainHash: string;
 
-  /** @param isRead false to find everything out anew */
-  constructor(isRead: boolean) {
-    this.entries = isRead && existsSync(this.path) ? (JSON.parse(readText(this.path)) as Record<string, Entry>) : {};
-    this.tools = this.hashOfTools();
+  /** @param loadExisting false to find everything out anew */
+  constructor(loadExisting: boolean) {
+    this.entries =
+      loadExisting && existsSync(this.path) ? (JSON.parse(readText(this.path)) as Record<string, CacheEntry>) : {};
+    this.toolchainHash = this.hashToolchain();
   }
 
   /** @param text what is verified: another one is another case */
@@ -40,18 +41,18 @@ export class VerifyCache {
   }
 
   save(): void {
-    makeFolder(dirname(this.path));
+    ensureDir(dirname(this.path));
     writeFileSync(this.path, JSON.stringify(this.entries));
   }
 
   private key(name: string, text: string): string {
-    return `${name} ${hashOf(text + this.tools)}`;
+    return `${name} ${hashOf(text + this.toolchainHash)}`;
   }
 
   private hashOfFile(path: string): string {
     let hash = this.hashes.get(path);
     if (hash === undefined) {
-      const file = join(project, path);
+      const file = join(projectRoot, path);
       hash = existsSync(file) ? hashOf(readText(file)) : 'missing';
       this.hashes.set(path, hash);
     }
@@ -59,8 +60,8 @@ export class VerifyCache {
   }
 
   /** The runner is part of every result, and so is what it stands on. */
-  private hashOfTools(): string {
-    const runner = (readdirSync(join(project, 'labs/runner'), { recursive: true }) as string[]).filter(
+  private hashToolchain(): string {
+    const runner = (readdirSync(join(projectRoot, 'labs/runner'), { recursive: true }) as string[]).filter(
       (name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !name.startsWith('commands'),
     );
     const paths = [...runner.map((name) => `labs/runner/${name}`), 'package-lock.json', 'tsconfig.json'].sort();

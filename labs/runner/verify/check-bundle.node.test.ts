@@ -1,15 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { allLabs, copyWorkspace, labNamed, ownWorkspace, readText } from '../project.node.js';
+import { copyWorkspace, findLab, loadLabs, projectWorkspace, readText } from '../project.node.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import { bundleChecks } from './check-bundle.node.js';
-import { wrongAnswers } from './known-answers.node.js';
+import { readWrongAnswers } from './known-answers.node.js';
 
 test('a bundle runs the current answer inside the simulated server, and reports the sources that ran', async () => {
-  const labs = await allLabs();
-  const lab = labNamed(labs, '11');
+  const labs = await loadLabs();
+  const lab = findLab(labs, '11');
   using workspace = copyWorkspace(labs);
-  const wrong = wrongAnswers(ownWorkspace, lab).find(({ caughtBy }) => caughtBy === 's2')?.text as string;
+  const wrong = readWrongAnswers(projectWorkspace, lab).find(({ caughtBy }) => caughtBy === 's2')?.text as string;
   const runner = new CheckRunner(workspace, lab, [], { program: await bundleChecks(workspace, lab, [wrong]) });
   onTestFinished(() => runner.close());
   const run = async (answer: string) => {

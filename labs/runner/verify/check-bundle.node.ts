@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { build } from 'rolldown';
 import { transformSync } from 'rolldown/utils';
-import { type Lab, LabError, makeFolder, readText, type Workspace } from '../project.node.js';
+import { ensureDir, type Lab, LabError, readText, type Workspace } from '../project.node.js';
 import type { CheckProgram } from '../sandbox/check-program.node.js';
 
 const TARGET = 'node20';
@@ -17,7 +17,7 @@ const TARGET = 'node20';
  */
 export async function bundleChecks(workspace: Workspace, lab: Lab, answers: readonly string[]): Promise<CheckProgram> {
   // As deep as labs/NN-name, so that a check finds its data files relative to `import.meta.dirname`.
-  const folder = workspace.path('bundles', lab.folder);
+  const dir = workspace.path('bundles', lab.folder);
   const reference = readText(workspace.referenceFile(lab));
   const imported = [reference, ...answers].flatMap((text) => [...text.matchAll(/ from '#([^']+)\.js'/g)]);
   const sources: string[] = [];
@@ -34,20 +34,20 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
     // The output would omit the modules that were inlined.
     plugins: [{ name: 'sources', moduleParsed: ({ id }) => void (isAbsolute(id) && sources.push(resolve(id))) }],
     logLevel: 'silent',
-    output: { dir: folder, format: 'esm' },
+    output: { dir, format: 'esm' },
   });
   // `#01-data-model/paths.js` now resolves to that chapter's entry point, and the lab's specifier to the answer.
-  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type: 'module', imports: { '#*': './*' } }));
+  writeFileSync(join(dir, 'package.json'), JSON.stringify({ type: 'module', imports: { '#*': './*' } }));
   const files = {
-    gradeFile: join(folder, 'grade.js'),
-    learnerFile: join(folder, lab.specifier.slice(1)),
-    referenceFile: join(folder, 'reference.js'),
+    gradeFile: join(dir, 'grade.js'),
+    learnerFile: join(dir, lab.specifier.slice(1)),
+    referenceFile: join(dir, 'reference.js'),
   };
-  makeFolder(dirname(files.learnerFile));
+  ensureDir(dirname(files.learnerFile));
   compile(workspace.referenceFile(lab), files.referenceFile);
 
   return {
-    entryPoint: join(folder, 'child.js'),
+    entryPoint: join(dir, 'child.js'),
     // In runs this short, inlining costs V8 more time than it saves.
     execArgv: ['--no-turbo-inlining'],
     currentFiles: () => {

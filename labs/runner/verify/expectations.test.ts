@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CheckResult, Failure, GradeResult } from '../grading/result.js';
-import { complaint } from './expectations.js';
+import { checkExpectation } from './expectations.js';
 
 const failure = (summary: string): Failure => ({
   kind: 'wrong',
@@ -41,28 +41,32 @@ const result = (state: GradeResult['state'], checks: readonly CheckResult[], poi
 
 test('a starter fails as one', () => {
   const unwritten = check('u1', '11.1', 'unwritten', 'gap 11.1 is not written yet');
-  expect(complaint({ kind: 'starter' }, result('expected start', [unwritten]))).toBeNull();
-  expect(complaint({ kind: 'starter' }, result('failed', [unwritten]))).toBe('the result is "failed"');
-  expect(complaint({ kind: 'starter' }, result('expected start', [check('u1', '11.1', 'passed')]))).toContain('u1');
+  expect(checkExpectation({ kind: 'starter' }, result('expected start', [unwritten]))).toBeNull();
+  expect(checkExpectation({ kind: 'starter' }, result('failed', [unwritten]))).toBe('the result is "failed"');
+  expect(checkExpectation({ kind: 'starter' }, result('expected start', [check('u1', '11.1', 'passed')]))).toContain(
+    'u1',
+  );
 });
 
 test('on the way, what is written passes and what is not is noticed', () => {
   const expectation = { kind: 'on the way', upTo: '11.1' } as const;
   const good = [check('u1', '11.1', 'passed'), check('u2', '11.2', 'unwritten')];
-  expect(complaint(expectation, result('failed', good))).toBeNull();
-  expect(complaint(expectation, result('failed', [check('u1', '11.1', 'unwritten')]))).toContain('needs a later gap');
+  expect(checkExpectation(expectation, result('failed', good))).toBeNull();
+  expect(checkExpectation(expectation, result('failed', [check('u1', '11.1', 'unwritten')]))).toContain(
+    'needs a later gap',
+  );
   expect(
-    complaint(expectation, result('failed', [check('u1', '11.1', 'passed'), check('u2', '11.2', 'passed')])),
+    checkExpectation(expectation, result('failed', [check('u1', '11.1', 'passed'), check('u2', '11.2', 'passed')])),
   ).toContain('does not notice');
 });
 
 test('full marks are all points, and those of the manifest', () => {
   const checks = [check('u1', '11.1', 'passed'), check('s1', '11.1', 'passed')];
-  expect(complaint({ kind: 'full marks' }, result('passed', checks, 4))).toBeNull();
-  expect(complaint({ kind: 'full marks' }, result('passed', checks, 4, 5))).toBe(
+  expect(checkExpectation({ kind: 'full marks' }, result('passed', checks, 4))).toBeNull();
+  expect(checkExpectation({ kind: 'full marks' }, result('passed', checks, 4, 5))).toBe(
     'the checks have 4 points, lab.ts says 5',
   );
-  expect(complaint({ kind: 'full marks' }, result('failed', [check('u1', '11.1', 'failed', 'oh')]))).toBe(
+  expect(checkExpectation({ kind: 'full marks' }, result('failed', [check('u1', '11.1', 'failed', 'oh')]))).toBe(
     'check u1 fails: oh',
   );
 });
@@ -70,10 +74,10 @@ test('full marks are all points, and those of the manifest', () => {
 test('a wrong answer is caught by the check that is named, with its words', () => {
   const expectation = { kind: 'caught', by: 's1', message: 'still there', gap: '11.1' } as const;
   const caught = [check('u1', '11.1', 'passed'), check('s1', '11.1', 'failed', 'it is still there')];
-  expect(complaint(expectation, result('failed', caught))).toBeNull();
-  expect(complaint({ ...expectation, by: 'u1' }, result('failed', caught))).toContain('caught by s1');
-  expect(complaint({ ...expectation, message: 'gone' }, result('failed', caught))).toContain('not "gone"');
-  expect(complaint(expectation, result('passed', [check('u1', '11.1', 'passed')], 4))).toContain(
+  expect(checkExpectation(expectation, result('failed', caught))).toBeNull();
+  expect(checkExpectation({ ...expectation, by: 'u1' }, result('failed', caught))).toContain('caught by s1');
+  expect(checkExpectation({ ...expectation, message: 'gone' }, result('failed', caught))).toContain('not "gone"');
+  expect(checkExpectation(expectation, result('passed', [check('u1', '11.1', 'passed')], 4))).toContain(
     's1 does not catch it',
   );
 });
@@ -81,16 +85,16 @@ test('a wrong answer is caught by the check that is named, with its words', () =
 test('a learner is not sent to another gap, unless the checks only guess', () => {
   const expectation = { kind: 'caught', by: 's1', message: 'still there', gap: '11.2' } as const;
   const guess = [check('s1', '11.1', 'failed', 'it is still there')];
-  expect(complaint(expectation, result('failed', guess))).toBeNull();
+  expect(checkExpectation(expectation, result('failed', guess))).toBeNull();
   const known = (gap: string) => [
     ...guess,
     { ...check('c1', gap, 'failed', 'expected 1, got 2'), layer: 'comparison' as const },
   ];
-  expect(complaint(expectation, result('failed', known('11.2')))).toBeNull();
-  expect(complaint(expectation, result('failed', known('11.3')))).toContain('sent to gap 11.3');
+  expect(checkExpectation(expectation, result('failed', known('11.2')))).toBeNull();
+  expect(checkExpectation(expectation, result('failed', known('11.3')))).toContain('sent to gap 11.3');
 });
 
 test('what does not even compile is never in order', () => {
   const obstacle = { layer: 'types', why: 'types', title: 'no', details: ['way'], summary: '' } as const;
-  expect(complaint({ kind: 'starter' }, { ...result('failed', []), obstacle })).toBe('no: way');
+  expect(checkExpectation({ kind: 'starter' }, { ...result('failed', []), obstacle })).toBe('no: way');
 });

@@ -1,7 +1,7 @@
 /** What has to be so for a lab to be in order: each a file of a learner, and what the grader has to say to it. */
-import { firstFailure, type GradeResult, suspectOf } from '../grading/result.js';
+import { firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
 
-export interface Case {
+export interface VerifyCase {
   /** `wrong touch-only-later`. */
   readonly name: string;
   /** The learner's file. */
@@ -27,28 +27,28 @@ export function simulationsFor(expectation: Expectation): readonly string[] | nu
 }
 
 /** @returns what is not so; null when all is */
-export function complaint(expectation: Expectation, result: GradeResult): string | null {
+export function checkExpectation(expectation: Expectation, result: GradeResult): string | null {
   if (result.obstacle !== null) return `${result.obstacle.title}: ${result.obstacle.details.join(' ')}`;
   switch (expectation.kind) {
     case 'starter':
-      return starterComplaint(result);
+      return checkStarter(result);
     case 'on the way':
-      return onTheWayComplaint(expectation.upTo, result);
+      return checkPartialAnswer(expectation.upTo, result);
     case 'full marks':
-      return fullMarksComplaint(result);
+      return checkFullMarks(result);
     case 'caught':
-      return caughtComplaint(expectation, result);
+      return checkCaught(expectation, result);
   }
 }
 
-function starterComplaint({ state, checks }: GradeResult): string | null {
+function checkStarter({ state, checks }: GradeResult): string | null {
   if (state !== 'expected start') return `the result is "${state}"`;
-  const ran = checks.filter((check) => check.state !== 'not run');
-  const silent = ran.find(({ state }) => state !== 'unwritten');
-  return silent ? `check ${silent.id} does not say that its gap is not written` : null;
+  const executed = checks.filter((check) => check.state !== 'not run');
+  const unexpected = executed.find(({ state }) => state !== 'unwritten');
+  return unexpected ? `check ${unexpected.id} does not say that its gap is not written` : null;
 }
 
-function onTheWayComplaint(upTo: string, { checks }: GradeResult): string | null {
+function checkPartialAnswer(upTo: string, { checks }: GradeResult): string | null {
   const units = checks.filter(({ layer }) => layer === 'unit');
   for (const { id, gap, state } of units) {
     const isWritten = gapNumber(gap) <= gapNumber(upTo);
@@ -60,7 +60,7 @@ function onTheWayComplaint(upTo: string, { checks }: GradeResult): string | null
 
 const gapNumber = (gap: string): number => Number(gap.slice(3));
 
-function fullMarksComplaint(result: GradeResult): string | null {
+function checkFullMarks(result: GradeResult): string | null {
   const failed = firstFailure(result);
   if (failed?.failure) return `check ${failed.id} fails: ${failed.failure.summary}`;
   const sum = result.checks.reduce((total, { points }) => total + points, 0);
@@ -68,13 +68,13 @@ function fullMarksComplaint(result: GradeResult): string | null {
   return result.points === result.of && result.state === 'passed' ? null : `${result.points} of ${result.of} points`;
 }
 
-function caughtComplaint({ by, message, gap }: Expectation & { kind: 'caught' }, result: GradeResult): string | null {
+function checkCaught({ by, message, gap }: Expectation & { kind: 'caught' }, result: GradeResult): string | null {
   const failed = firstFailure(result);
   if (failed?.failure == null) return `${by} does not catch it`;
   if (failed.id !== by) return `caught by ${failed.id} (${failed.failure.summary}), and not by ${by}`;
   if (!failed.failure.summary.includes(message))
     return `${by} catches it, but says "${failed.failure.summary}" and not "${message}"`;
-  const suspect = suspectOf(result);
+  const suspect = suspectedGap(result);
   return suspect === null || suspect.isGuess || suspect.gap === gap
     ? null
     : `the learner is sent to gap ${suspect.gap}, and the mistake is in ${gap}`;

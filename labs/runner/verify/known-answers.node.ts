@@ -24,7 +24,7 @@ export interface Answer {
   /** The learner's file with this answer. */
   readonly text: string;
   /** What is said before the code: for a right answer, how it differs from ours. */
-  readonly about: string;
+  readonly description: string;
 }
 
 export interface WrongAnswer extends Answer {
@@ -37,15 +37,15 @@ export interface WrongAnswer extends Answer {
 }
 
 /** @throws {LabError} one of them can't be read, or does not fit the reference */
-export function rightAnswers(workspace: Workspace, lab: Lab): Answer[] {
-  return answersIn(workspace, lab, 'right');
+export function readRightAnswers(workspace: Workspace, lab: Lab): Answer[] {
+  return readAnswers(workspace, lab, 'right');
 }
 
 /** @throws {LabError} */
-export function wrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] {
-  return answersIn(workspace, lab, 'wrong').map((answer) => {
+export function readWrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] {
+  return readAnswers(workspace, lab, 'wrong').map((answer) => {
     const field = (name: string): string => {
-      const value = new RegExp(`^${name}: (.+)$`, 'm').exec(answer.about)?.[1];
+      const value = new RegExp(`^${name}: (.+)$`, 'm').exec(answer.description)?.[1];
       if (value !== undefined) return value.trim();
       throw new LabError(`solutions/${lab.folder}/wrong/${answer.name} has no line "${name}: …" before its code`);
     };
@@ -59,11 +59,11 @@ export function wrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] {
   });
 }
 
-function answersIn(workspace: Workspace, lab: Lab, kind: 'right' | 'wrong'): Answer[] {
-  const folder = join(workspace.solutionFolder(lab), kind);
-  if (!existsSync(folder)) return [];
-  const names = readdirSync(folder).filter((name) => ['.ts', '.patch'].includes(extname(name)));
-  return names.sort().map((name) => readAnswer(workspace, lab, join(folder, name)));
+function readAnswers(workspace: Workspace, lab: Lab, kind: 'right' | 'wrong'): Answer[] {
+  const dir = join(workspace.solutionDir(lab), kind);
+  if (!existsSync(dir)) return [];
+  const names = readdirSync(dir).filter((name) => ['.ts', '.patch'].includes(extname(name)));
+  return names.sort().map((name) => readAnswer(workspace, lab, join(dir, name)));
 }
 
 function readAnswer(workspace: Workspace, lab: Lab, path: string): Answer {
@@ -71,8 +71,8 @@ function readAnswer(workspace: Workspace, lab: Lab, path: string): Answer {
   const extension = extname(path);
   const name = basename(path, extension);
   if (extension === '.ts') {
-    const about = /^\/\*\*?([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
-    return { name, text, about: about.replace(/^ *\* ?/gm, '').trim() };
+    const description = /^\/\*\*?([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
+    return { name, text, description: description.replace(/^ *\* ?/gm, '').trim() };
   }
   const start = text.search(/^--- /m);
   const patched = start < 0 ? false : applyPatch(readText(workspace.referenceFile(lab)), text.slice(start));
@@ -82,5 +82,5 @@ function readAnswer(workspace: Workspace, lab: Lab, path: string): Answer {
         'and write: diff -u REFERENCE COPY',
     );
   }
-  return { name, text: patched, about: text.slice(0, start).trim() };
+  return { name, text: patched, description: text.slice(0, start).trim() };
 }

@@ -8,7 +8,7 @@
 import { availableParallelism } from 'node:os';
 import { Command, CommanderError } from 'commander';
 import { GapError } from '../generate/gaps.js';
-import { allLabs, copyWorkspace, type Lab, LabError, labNamed } from '../project.node.js';
+import { copyWorkspace, findLab, type Lab, LabError, loadLabs } from '../project.node.js';
 import { VerifyCache } from './cache.node.js';
 import { verifyMutants } from './mutants.node.js';
 import { type Verdict, verifyLab } from './verify-lab.node.js';
@@ -23,9 +23,9 @@ const program = new Command('npm run labs:verify --')
 try {
   await program.parseAsync();
   const { cache, mutants } = program.opts<{ cache: boolean; mutants: boolean }>();
-  const labs = await allLabs();
-  const chosen = program.args.length === 0 ? labs : program.args.map((name) => labNamed(labs, name));
-  process.exitCode = (await verify(labs, chosen, cache, mutants)) ? 0 : 1;
+  const labs = await loadLabs();
+  const selected = program.args.length === 0 ? labs : program.args.map((name) => findLab(labs, name));
+  process.exitCode = (await verify(labs, selected, cache, mutants)) ? 0 : 1;
 } catch (error) {
   if (error instanceof LabError || error instanceof GapError) console.error(error.message);
   else if (!(error instanceof CommanderError)) throw error;
@@ -35,41 +35,41 @@ process.exit();
 
 async function verify(
   labs: readonly Lab[],
-  chosen: readonly Lab[],
+  selected: readonly Lab[],
   usesCache: boolean,
   withMutants: boolean,
 ): Promise<boolean> {
   using workspace = copyWorkspace(labs);
   const cache = new VerifyCache(usesCache);
   const all: Verdict[] = [];
-  const bad: string[] = [];
-  const waiting = [...chosen];
+  const failures: string[] = [];
+  const queue = [...selected];
   // Each lab has its own file in the copy, so that they don't get in each other's way.
-  const verifySome = async (): Promise<void> => {
-    for (let lab = waiting.shift(); lab !== undefined; lab = waiting.shift()) {
+  const worker = async (): Promise<void> => {
+    for (let lab = queue.shift(); lab !== undefined; lab = queue.shift()) {
       const { number } = lab;
-      const say = (verdict: Verdict): void => {
+      const onVerdict = (verdict: Verdict): void => {
         all.push(verdict);
-        console.log(lineOf(number, verdict));
-        if (verdict.complaint !== null) bad.push(lineOf(number, verdict));
+        console.log(formatVerdict(number, verdict));
+        if (verdict.problem !== null) failures.push(formatVerdict(number, verdict));
         // Whoever stops this goes on from here the next time.
         cache.save();
       };
-      await verifyLab(workspace, lab, cache, say);
-      if (withMutants) say(await verifyMutants(workspace, lab, cache));
+      await verifyLab(workspace, lab, cache, onVerdict);
+      if (withMutants) onVerdict(await verifyMutants(workspace, lab, cache));
     }
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, verifySome));
-  const known = all.filter(({ isFromCache }) => isFromCache).length;
-  if (bad.length > 0) console.log(`\n${bad.join('\n')}`);
+  await Promise.all(Array.from({ length: availableParallelism() }, worker));
+  const cachedCount = all.filter(({ isFromCache }) => isFromCache).length;
+  if (failures.length > 0) console.log(`\n${failures.join('\n')}`);
   console.log(
-    `\n${all.length - bad.length} passed, ${bad.length} failed${known > 0 ? ` (${known} were known already)` : ''}`,
+    `\n${all.length - failures.length} passed, ${failures.length} failed${cachedCount > 0 ? ` (${cachedCount} were known already)` : ''}`,
   );
-  return bad.length === 0;
+  return failures.length === 0;
 }
 
-function lineOf(lab: string, { name, complaint, isFromCache, seconds }: Verdict): string {
+function formatVerdict(lab: string, { name, problem, isFromCache, seconds }: Verdict): string {
   const time = isFromCache ? 'known' : seconds === 0 ? '' : `${seconds.toFixed(1)} s`;
-  const line = `lab ${lab}  ${complaint === null ? 'ok  ' : 'FAIL'}  ${name.padEnd(60)} ${time}`.trimEnd();
-  return complaint === null ? line : `${line}\n        ${complaint}`;
+  const line = `lab ${lab}  ${problem === null ? 'ok  ' : 'FAIL'}  ${name.padEnd(60)} ${time}`.trimEnd();
+  return problem === null ? line : `${line}\n        ${problem}`;
 }

@@ -7,7 +7,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { findGaps } from '../generate/gaps.js';
-import { type Lab, LabError, ownWorkspace, readText, type Workspace } from '../project.node.js';
+import { type Lab, LabError, projectWorkspace, readText, type Workspace } from '../project.node.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
@@ -31,74 +31,79 @@ type Mutant = Awaited<ReturnType<Instrumenter['instrument']>>['mutants'][number]
 /** @param workspace a copy */
 export async function verifyMutants(workspace: Workspace, lab: Lab, cache: VerifyCache): Promise<Verdict> {
   const startedMs = performance.now();
-  const reference = readText(ownWorkspace.referenceFile(lab));
+  const reference = readText(projectWorkspace.referenceFile(lab));
   const key = `${lab.folder} mutants`;
   let score = cache.get(key, reference) as MutationScore | undefined;
   const isFromCache = score !== undefined;
   if (score === undefined) {
-    const found = await mutate(workspace, lab, reference);
-    score = found.score;
-    cache.set(key, reference, [...sourcesOf(workspace, lab, found.modules), `labs/${lab.folder}/lab.ts`], score);
+    const result = await mutate(workspace, lab, reference);
+    score = result.score;
+    cache.set(key, reference, [...sourcesOf(workspace, lab, result.modules), `labs/${lab.folder}/lab.ts`], score);
   }
-  const reasons = reasonsOf(lab);
-  const unexplained = score.survivors.filter(({ change }) => !reasons.has(change));
-  const stale = [...reasons].filter((change) => !score.survivors.some((survivor) => survivor.change === change));
-  const complaint =
+  const explained = readExplainedMutants(lab);
+  const unexplained = score.survivors.filter(({ change }) => !explained.has(change));
+  const stale = [...explained].filter((change) => !score.survivors.some((survivor) => survivor.change === change));
+  const problem =
     unexplained.length > 0
       ? `nobody notices, and solutions/${lab.folder}/mutants.md does not say why:\n${unexplained.map(({ change }) => `          - \`${change}\``).join('\n')}`
       : stale.length > 0
         ? `these are noticed, so they don't belong in mutants.md: ${stale.join('; ')}`
-        : sayingOf(lab).includes(scoreLine(score))
+        : readMutantsDoc(lab).includes(formatScore(score))
           ? null
-          : `solutions/${lab.folder}/mutants.md does not have the line "${scoreLine(score)}"`;
+          : `solutions/${lab.folder}/mutants.md does not have the line "${formatScore(score)}"`;
   return {
     name: `mutants: ${score.caught} of ${score.all} noticed, ${score.survivors.length} that make no difference`,
-    complaint,
+    problem,
     isFromCache,
     seconds: (performance.now() - startedMs) / 1000,
   };
 }
 
 /** What mutants.md has to say, and the lab's page shows. */
-const scoreLine = ({ caught, all }: MutationScore): string => `Noticed: ${caught} of ${all}.`;
+const formatScore = ({ caught, all }: MutationScore): string => `Noticed: ${caught} of ${all}.`;
 
 async function mutate(
   workspace: Workspace,
   lab: Lab,
   reference: string,
 ): Promise<{ score: MutationScore; modules: readonly string[] }> {
-  const own = workspace.learnerFile(lab);
-  const { text, mutants } = await withMutants(own, reference);
-  writeFileSync(own, text);
+  const learnerFile = workspace.learnerFile(lab);
+  const { text, mutants } = await instrument(learnerFile, reference);
+  writeFileSync(learnerFile, text);
   const program = await bundleChecks(workspace, lab, []);
   const runner = new CheckRunner(workspace, lab, [], { program });
   const loaded = new Set<string>();
 
-  const survivorsOf = async (tried: readonly Mutant[], simulations: readonly string[] | null): Promise<Mutant[]> => {
+  const survivorsOf = async (
+    candidates: readonly Mutant[],
+    simulations: readonly string[] | null,
+  ): Promise<Mutant[]> => {
     const survivors = new Set<string>();
-    const batches = tried.length > 0 ? [tried.map(({ id }) => id)] : [];
+    const batches = candidates.length > 0 ? [candidates.map(({ id }) => id)] : [];
     for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) {
-      const { fates, trouble, modules } = await runner.tryMutants(batch, simulations);
-      if (trouble !== null || fates.size === 0) {
-        throw new LabError(`Lab ${lab.number}: the mutants can't be tried: ${trouble ?? 'the process has ended'}`);
+      const { statuses, baselineError, modules } = await runner.runMutants(batch, simulations);
+      if (baselineError !== null || statuses.size === 0) {
+        throw new LabError(
+          `Lab ${lab.number}: the mutants can't be tried: ${baselineError ?? 'the process has ended'}`,
+        );
       }
       for (const path of modules) loaded.add(path);
-      for (const [id, fate] of fates) {
-        if (fate === 'survived') survivors.add(id);
-        if (fate === 'at load') batches.push([id]);
+      for (const [id, status] of statuses) {
+        if (status === 'survived') survivors.add(id);
+        if (status === 'at load') batches.push([id]);
       }
-      if (fates.size < batch.length) batches.push(batch.slice(fates.size));
+      if (statuses.size < batch.length) batches.push(batch.slice(statuses.size));
     }
-    return tried.filter(({ id }) => survivors.has(id));
+    return candidates.filter(({ id }) => survivors.has(id));
   };
 
   try {
     // Simulations are expensive, so only the mutants that survive the other checks face them.
-    const left = await survivorsOf(await survivorsOf(mutants, []), null);
+    const surviving = await survivorsOf(await survivorsOf(mutants, []), null);
     const score = {
-      caught: mutants.length - left.length,
+      caught: mutants.length - surviving.length,
       all: mutants.length,
-      survivors: left.map((mutant) => ({ change: changeText(reference, mutant) })),
+      survivors: surviving.map((mutant) => ({ change: formatMutation(reference, mutant) })),
     };
     return { score, modules: [...loaded] };
   } finally {
@@ -107,57 +112,60 @@ async function mutate(
 }
 
 /** The reference with all changes in it, each behind a switch: mutant-checks.node.ts. */
-async function withMutants(path: string, reference: string): Promise<{ text: string; mutants: readonly Mutant[] }> {
+async function instrument(path: string, reference: string): Promise<{ text: string; mutants: readonly Mutant[] }> {
   const mutate = findGaps(path, reference).map(({ firstLine, lastLine }) => ({
     start: { line: firstLine - 1, column: 0 },
     end: { line: lastLine, column: 0 },
   }));
-  const { files, mutants } = await new Instrumenter(SILENT).instrument([{ name: path, mutate, content: reference }], {
-    plugins: null,
-    excludedMutations: ['StringLiteral'],
-    ignorers: [],
-  });
+  const { files, mutants } = await new Instrumenter(SILENT_LOGGER).instrument(
+    [{ name: path, mutate, content: reference }],
+    {
+      plugins: null,
+      excludedMutations: ['StringLiteral'],
+      ignorers: [],
+    },
+  );
   // It has a status already when it is one of those that are excluded.
   return { text: files[0]?.content ?? '', mutants: mutants.filter(({ status }) => status === undefined) };
 }
 
 /** In one line, and without a line number, so that it stays the same when something else changes. */
-function changeText(source: string, { location: { start, end }, replacement = '' }: Mutant): string {
+function formatMutation(source: string, { location: { start, end }, replacement = '' }: Mutant): string {
   const lines = source.split('\n').slice(start.line, end.line + 1);
-  const whole = lines.map((line) => line.trim()).join(' ');
+  const original = lines.map((line) => line.trim()).join(' ');
   const changed = [
     (lines[0] as string).slice(0, start.column),
     replacement,
     (lines.at(-1) as string).slice(end.column),
   ].join('');
-  return `${oneLine(whole)} → ${oneLine(changed)}`;
+  return `${oneLine(original)} → ${oneLine(changed)}`;
 }
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ').trim();
 
 /** The changes that mutants.md explains: each in a line of its own that begins with `- ` and has it in backticks. */
-function reasonsOf(lab: Lab): Set<string> {
-  return new Set([...sayingOf(lab).matchAll(/^- `(.+)`/gm)].map(([, change]) => change as string));
+function readExplainedMutants(lab: Lab): Set<string> {
+  return new Set([...readMutantsDoc(lab).matchAll(/^- `(.+)`/gm)].map(([, change]) => change as string));
 }
 
-function sayingOf(lab: Lab): string {
-  const path = join(ownWorkspace.solutionFolder(lab), 'mutants.md');
+function readMutantsDoc(lab: Lab): string {
+  const path = join(projectWorkspace.solutionDir(lab), 'mutants.md');
   return existsSync(path) ? readText(path) : '';
 }
 
-const no = (): boolean => false;
-const nothing = (): void => {};
-const SILENT: ConstructorParameters<typeof Instrumenter>[0] = {
-  isTraceEnabled: no,
-  isDebugEnabled: no,
-  isInfoEnabled: no,
-  isWarnEnabled: no,
-  isErrorEnabled: no,
-  isFatalEnabled: no,
-  trace: nothing,
-  debug: nothing,
-  info: nothing,
-  warn: nothing,
-  error: nothing,
-  fatal: nothing,
+const disabled = (): boolean => false;
+const noop = (): void => {};
+const SILENT_LOGGER: ConstructorParameters<typeof Instrumenter>[0] = {
+  isTraceEnabled: disabled,
+  isDebugEnabled: disabled,
+  isInfoEnabled: disabled,
+  isWarnEnabled: disabled,
+  isErrorEnabled: disabled,
+  isFatalEnabled: disabled,
+  trace: noop,
+  debug: noop,
+  info: noop,
+  warn: noop,
+  error: noop,
+  fatal: noop,
 };

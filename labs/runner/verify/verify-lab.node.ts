@@ -5,27 +5,27 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { applyPatch } from 'diff';
-import { starterOf } from '../generate/gaps.js';
+import { createStarter } from '../generate/gaps.js';
 import { grade } from '../grading/grade.node.js';
-import type { Obstacle } from '../grading/result.js';
+import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
-import { type Lab, ownWorkspace, readText, type Workspace } from '../project.node.js';
+import { type Lab, projectWorkspace, readText, type Workspace } from '../project.node.js';
 import { CheckRunner, type RunnerOptions } from '../sandbox/check-runner.node.js';
 import { dropInAnswers } from './answer-types.node.js';
 import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
-import { type Case, complaint, simulationsFor } from './expectations.js';
-import { rightAnswers, wrongAnswers } from './known-answers.node.js';
+import { checkExpectation, simulationsFor, type VerifyCase } from './expectations.js';
+import { readRightAnswers, readWrongAnswers } from './known-answers.node.js';
 
 export interface Verdict {
   readonly name: string;
   /** Null when all is as it should be. */
-  readonly complaint: string | null;
+  readonly problem: string | null;
   readonly isFromCache: boolean;
   readonly seconds: number;
 }
 
-const OUR_ANSWER = 'answer.patch';
+const REFERENCE_ANSWER = 'answer.patch';
 
 /** @param workspace a copy, in which files come and go */
 export async function verifyLab(
@@ -34,49 +34,54 @@ export async function verifyLab(
   cache: VerifyCache,
   onVerdict: (verdict: Verdict) => void,
 ): Promise<void> {
-  for (const each of standing(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
-  const cases: Case[] = [];
+  for (const each of staticChecks(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
+  const cases: VerifyCase[] = [];
   for (const each of casesOf(lab)) {
     if (cache.get(cacheKey(lab, each), each.text) === undefined) cases.push(each);
-    else onVerdict({ name: each.name, complaint: null, isFromCache: true, seconds: 0 });
+    else onVerdict({ name: each.name, problem: null, isFromCache: true, seconds: 0 });
   }
   if (cases.length === 0) return;
 
   const texts = cases.map(({ text }) => text);
   const program = await bundleChecks(workspace, lab, texts);
   const dropIns = dropInAnswers(workspace, lab, texts);
-  const fullCheck = async (): Promise<Obstacle | null> => checkTypes(workspace, lab, []);
+  const fullCheck = async (): Promise<BlockingError | null> => checkTypes(workspace, lab, []);
   for (const each of cases) {
     // Our answer takes no shortcut: it is graded as a learner's file is.
     const options: RunnerOptions =
-      each.name === OUR_ANSWER
+      each.name === REFERENCE_ANSWER
         ? { checkTypes: fullCheck }
         : { program, checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
     const runner = new CheckRunner(workspace, lab, [], options);
-    onVerdict(await verdictOn(each, workspace, lab, runner, cache).finally(() => runner.close()));
+    onVerdict(await verifyCase(each, workspace, lab, runner, cache).finally(() => runner.close()));
   }
 }
 
-const cacheKey = (lab: Lab, { name, expectation }: Case): string =>
+const cacheKey = (lab: Lab, { name, expectation }: VerifyCase): string =>
   `${lab.folder} ${name} ${JSON.stringify(expectation)}`;
 
-async function verdictOn(
-  each: Case,
+async function verifyCase(
+  testCase: VerifyCase,
   workspace: Workspace,
   lab: Lab,
   runner: CheckRunner,
   cache: VerifyCache,
 ): Promise<Verdict> {
   const startedMs = performance.now();
-  writeFileSync(workspace.learnerFile(lab), each.text);
-  const result = await grade(workspace, lab, { runner, simulations: simulationsFor(each.expectation) });
-  const found = complaint(each.expectation, result);
+  writeFileSync(workspace.learnerFile(lab), testCase.text);
+  const result = await grade(workspace, lab, { runner, simulations: simulationsFor(testCase.expectation) });
+  const problem = checkExpectation(testCase.expectation, result);
   // Without its modules nobody would know what it depends on: they are missing when its process had to be ended.
-  if (found === null && result.modules.length > 0) {
-    const lasting = ['lab.ts', 'grade.test.ts', 'grade.bench.ts'].map((name) => `labs/${lab.folder}/${name}`);
-    cache.set(cacheKey(lab, each), each.text, [...sourcesOf(workspace, lab, result.modules), ...lasting], true);
+  if (problem === null && result.modules.length > 0) {
+    const labFiles = ['lab.ts', 'grade.test.ts', 'grade.bench.ts'].map((name) => `labs/${lab.folder}/${name}`);
+    cache.set(
+      cacheKey(lab, testCase),
+      testCase.text,
+      [...sourcesOf(workspace, lab, result.modules), ...labFiles],
+      true,
+    );
   }
-  return { name: each.name, complaint: found, isFromCache: false, seconds: (performance.now() - startedMs) / 1000 };
+  return { name: testCase.name, problem, isFromCache: false, seconds: (performance.now() - startedMs) / 1000 };
 }
 
 /** @returns the files that something was run with, by their path in the project; the learner's own left out */
@@ -86,68 +91,70 @@ export function sourcesOf(workspace: Workspace, lab: Lab, modules: readonly stri
     .map((path) => relative(workspace.root, path).replaceAll('\\', '/'));
 }
 
-function casesOf(lab: Lab): Case[] {
-  const path = ownWorkspace.referenceFile(lab);
+function casesOf(lab: Lab): VerifyCase[] {
+  const path = projectWorkspace.referenceFile(lab);
   const reference = readText(path);
-  const starter = readText(ownWorkspace.starterFile(lab));
+  const starter = readText(projectWorkspace.starterFile(lab));
   const ids = lab.manifest.gaps.map(({ id }) => id);
-  const answer = applyPatch(starter, readText(`${ownWorkspace.solutionFolder(lab)}/answer.patch`));
+  const answer = applyPatch(starter, readText(`${projectWorkspace.solutionDir(lab)}/answer.patch`));
   const fullMarks = { kind: 'full marks' } as const;
   return [
     { name: 'starter', text: starter, expectation: { kind: 'starter' } },
-    ...ids.slice(0, -1).map((upTo, index): Case => {
-      const text = starterOf(path, reference, (id) => ids.indexOf(id) > index);
+    ...ids.slice(0, -1).map((upTo, index): VerifyCase => {
+      const text = createStarter(path, reference, (id) => ids.indexOf(id) > index);
       return { name: `gaps up to ${upTo}`, text, expectation: { kind: 'on the way', upTo } };
     }),
-    { name: OUR_ANSWER, text: answer === false ? '' : answer, expectation: fullMarks },
-    ...rightAnswers(ownWorkspace, lab).map(
-      ({ name, text }): Case => ({ name: `right ${name}`, text, expectation: fullMarks }),
+    { name: REFERENCE_ANSWER, text: answer === false ? '' : answer, expectation: fullMarks },
+    ...readRightAnswers(projectWorkspace, lab).map(
+      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: fullMarks }),
     ),
-    ...wrongAnswers(ownWorkspace, lab).map(({ name, text, caughtBy: by, message, gap }): Case => {
+    ...readWrongAnswers(projectWorkspace, lab).map(({ name, text, caughtBy: by, message, gap }): VerifyCase => {
       return { name: `wrong ${name}`, text, expectation: { kind: 'caught', by, message, gap } };
     }),
   ];
 }
 
 /** What can be said without running anything. */
-function standing(lab: Lab): { name: string; complaint: string | null }[] {
-  const wrong = wrongAnswers(ownWorkspace, lab);
+function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
+  const wrong = readWrongAnswers(projectWorkspace, lab);
   const covered = new Set(wrong.map(({ gap }) => gap));
-  const bare = lab.manifest.gaps.filter(({ id }) => !covered.has(id)).map(({ id }) => id);
+  const uncovered = lab.manifest.gaps.filter(({ id }) => !covered.has(id)).map(({ id }) => id);
   const subtle = wrong.filter(({ caughtBy }) => !caughtBy.startsWith('u')).length;
-  const removed = readText(`${ownWorkspace.solutionFolder(lab)}/answer.patch`)
+  const linesToWrite = readText(`${projectWorkspace.solutionDir(lab)}/answer.patch`)
     .split('\n')
     .filter((line) => /^\+(?!\+\+)/.test(line)).length;
-  const [fewest, most] = lab.number === FIRST_LAB ? LINES_OF_FIRST_LAB : LINES;
-  const hintless = lab.manifest.gaps.filter(({ hints }) => hints.length < FEWEST_HINTS).map(({ id }) => id);
+  const [minLines, maxLines] = lab.number === FIRST_LAB ? FIRST_LAB_LINE_RANGE : LINE_RANGE;
+  const underHinted = lab.manifest.gaps.filter(({ hints }) => hints.length < MIN_HINTS).map(({ id }) => id);
   return [
     {
       name: 'a right answer beside ours',
-      complaint: rightAnswers(ownWorkspace, lab).length > 0 ? null : 'there is none in right/',
+      problem: readRightAnswers(projectWorkspace, lab).length > 0 ? null : 'there is none in right/',
     },
-    { name: 'a wrong answer for each gap', complaint: bare.length === 0 ? null : `none for ${bare.join(', ')}` },
+    {
+      name: 'a wrong answer for each gap',
+      problem: uncovered.length === 0 ? null : `none for ${uncovered.join(', ')}`,
+    },
     {
       name: 'half of the wrong answers pass the unit checks',
-      complaint: 2 * subtle >= wrong.length ? null : `${subtle} of ${wrong.length}`,
+      problem: 2 * subtle >= wrong.length ? null : `${subtle} of ${wrong.length}`,
     },
     {
-      name: `${fewest} to ${most} lines to write`,
-      complaint: removed >= fewest && removed <= most ? null : `it is ${removed}`,
+      name: `${minLines} to ${maxLines} lines to write`,
+      problem: linesToWrite >= minLines && linesToWrite <= maxLines ? null : `it is ${linesToWrite}`,
     },
     {
       name: '3 to 6 gaps',
-      complaint:
-        lab.manifest.gaps.length >= 3 && lab.manifest.gaps.length <= 6 ? null : String(lab.manifest.gaps.length),
+      problem: lab.manifest.gaps.length >= 3 && lab.manifest.gaps.length <= 6 ? null : String(lab.manifest.gaps.length),
     },
     {
-      name: `${FEWEST_HINTS} hints for each gap`,
-      complaint: hintless.length === 0 ? null : `too few for ${hintless.join(', ')}`,
+      name: `${MIN_HINTS} hints for each gap`,
+      problem: underHinted.length === 0 ? null : `too few for ${underHinted.join(', ')}`,
     },
   ];
 }
 
-const FEWEST_HINTS = 2;
-const LINES = [40, 200] as const;
+const MIN_HINTS = 2;
+const LINE_RANGE = [40, 200] as const;
 /** It shows how a lab goes, to somebody who has ten minutes. */
 const FIRST_LAB = '00';
-const LINES_OF_FIRST_LAB = [5, 15] as const;
+const FIRST_LAB_LINE_RANGE = [5, 15] as const;

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Lab, readText, Workspace } from '../project.node.js';
-import { hasNewStarter, isStarter, reset, startIfNew, update } from './learner-file.node.js';
-import { isProved, saveProgress } from './progress.node.js';
+import { ensureLearnerFile, hasNewStarter, isStarter, reset, update } from './learner-file.node.js';
+import { isCurrentFilePassing, saveProgress } from './progress.node.js';
 
 const lab: Lab = {
   number: '11',
@@ -30,17 +30,17 @@ beforeEach(() => {
 afterEach(() => rmSync(workspace.root, { recursive: true, force: true }));
 
 test('the first time the starter is put in its place, and never again', () => {
-  expect(startIfNew(workspace, lab)).toBe(true);
+  expect(ensureLearnerFile(workspace, lab)).toBe(true);
   expect(own()).toBe(STARTER);
   write('mine');
-  expect(startIfNew(workspace, lab)).toBe(false);
+  expect(ensureLearnerFile(workspace, lab)).toBe(false);
   expect(own()).toBe('mine');
 });
 
 test('a file of another name is not passed over in silence', () => {
   writeFileSync(workspace.labFile(lab, 'lab.ts'), '');
   writeFileSync(workspace.labFile(lab, 'X.ts'), 'mine');
-  expect(() => startIfNew(workspace, lab)).toThrow('There is labs/11-x/X.ts, but this lab reads labs/11-x/x.ts');
+  expect(() => ensureLearnerFile(workspace, lab)).toThrow('There is labs/11-x/X.ts, but this lab reads labs/11-x/x.ts');
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
 });
 
@@ -55,7 +55,7 @@ test('beginning anew keeps what was there, each time', () => {
 });
 
 test('a new starter is merged with what the learner wrote', () => {
-  startIfNew(workspace, lab);
+  ensureLearnerFile(workspace, lab);
   expect([hasNewStarter(workspace, lab), update(workspace, lab).kind]).toEqual([false, 'nothing new']);
   write(STARTER.replace('two', 'TWO'));
   setStarter(STARTER.replace('six', 'SIX'));
@@ -66,7 +66,7 @@ test('a new starter is merged with what the learner wrote', () => {
 });
 
 test('an editor may end lines in its own way', () => {
-  startIfNew(workspace, lab);
+  ensureLearnerFile(workspace, lab);
   const inWindows = (text: string): string => text.replaceAll('\n', '\r\n');
   write(inWindows(STARTER));
   expect(isStarter(workspace, lab)).toBe(true);
@@ -78,7 +78,7 @@ test('an editor may end lines in its own way', () => {
 });
 
 test('where both have changed the same, the learner decides', () => {
-  startIfNew(workspace, lab);
+  ensureLearnerFile(workspace, lab);
   write(STARTER.replace('two', 'mine'));
   setStarter(STARTER.replace('two', 'theirs'));
   expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 1 });
@@ -103,7 +103,7 @@ test.each([
 );
 
 test('a BOM does not conflict with an update to the first line', () => {
-  startIfNew(workspace, lab);
+  ensureLearnerFile(workspace, lab);
   write(fromWindows(STARTER.replace('six', 'mine'), 'utf8'));
   setStarter(STARTER.replace('one', 'new'));
   expect(update(workspace, lab)).toMatchObject({ conflicts: 0 });
@@ -112,11 +112,11 @@ test('a BOM does not conflict with an update to the first line', () => {
 
 test('a UTF-16 file is refused with the fix', () => {
   write(fromWindows(STARTER, 'utf16le'));
-  expect(() => startIfNew(workspace, lab)).toThrow('labs/11-x/x.ts is encoded as UTF-16. Save it as UTF-8');
+  expect(() => ensureLearnerFile(workspace, lab)).toThrow('labs/11-x/x.ts is encoded as UTF-16. Save it as UTF-8');
 });
 
 test('a stored pass of a file with CRLF and a byte order mark still counts', () => {
   write('\uFEFFmine\r\n');
   saveProgress(workspace, lab, { passedFile: '9d168130670a8c3fda470b6a05099a85876aca24d6d7c6d3f89a58e6cfebd36b' });
-  expect(isProved(workspace, lab)).toBe(true);
+  expect(isCurrentFilePassing(workspace, lab)).toBe(true);
 });

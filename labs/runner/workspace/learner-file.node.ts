@@ -2,11 +2,11 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, relative } from 'node:path';
 import { diff3Merge } from 'node-diff3';
-import { encodingOf, type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
-import { readBase, saveBase } from './progress.node.js';
+import { detectEncoding, type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
+import { readMergeBase, saveMergeBase } from './progress.node.js';
 
 /** As people write it: `labs/11-session-buckets/expiry-queue.ts`. */
-export const shownPath = (workspace: Workspace, path: string): string =>
+export const displayPath = (workspace: Workspace, path: string): string =>
   relative(workspace.root, path).replaceAll('\\', '/');
 
 /**
@@ -14,61 +14,61 @@ export const shownPath = (workspace: Workspace, path: string): string =>
  * @returns whether it did
  * @throws {LabError} there is one of another name, which would never be looked at; or the learner's file is UTF-16
  */
-export function startIfNew(workspace: Workspace, lab: Lab): boolean {
+export function ensureLearnerFile(workspace: Workspace, lab: Lab): boolean {
   const path = workspace.learnerFile(lab);
   if (existsSync(path)) {
     requireUtf8(workspace, lab);
-    if (readBase(workspace, lab) === null) saveBase(workspace, lab, readText(workspace.starterFile(lab)));
+    if (readMergeBase(workspace, lab) === null) saveMergeBase(workspace, lab, readText(workspace.starterFile(lab)));
     return false;
   }
-  const stray = strayFile(workspace, lab);
+  const stray = findStrayFile(workspace, lab);
   if (stray !== null) {
     throw new LabError(
-      `There is ${shownPath(workspace, workspace.labFile(lab, stray))}, but this lab reads ${shownPath(workspace, path)}.\n` +
+      `There is ${displayPath(workspace, workspace.labFile(lab, stray))}, but this lab reads ${displayPath(workspace, path)}.\n` +
         'Rename it; or move it away, and run the lab again to get the starter.',
     );
   }
-  start(workspace, lab);
+  installStarter(workspace, lab);
   return true;
 }
 
 /** @throws {LabError} the learner's file is UTF-16, which Node cannot load */
 export function requireUtf8(workspace: Workspace, lab: Lab): void {
   const path = workspace.learnerFile(lab);
-  if (encodingOf(readFileSync(path)) === 'utf-8') return;
-  throw new LabError(`${shownPath(workspace, path)} is encoded as UTF-16. Save it as UTF-8 and try again.`);
+  if (detectEncoding(readFileSync(path)) === 'utf-8') return;
+  throw new LabError(`${displayPath(workspace, path)} is encoded as UTF-16. Save it as UTF-8 and try again.`);
 }
 
 /** Begins anew. @returns where the old file is kept; null when there was none */
 export function reset(workspace: Workspace, lab: Lab): string | null {
   const path = workspace.learnerFile(lab);
-  const backup = existsSync(path) ? keep(workspace, lab) : null;
-  start(workspace, lab);
+  const backup = existsSync(path) ? createBackup(workspace, lab) : null;
+  installStarter(workspace, lab);
   return backup;
 }
 
-export type UpdateOutcome =
+export type UpdateResult =
   | { readonly kind: 'nothing new' }
   /** `conflicts` places have to be decided by hand: they stand between <<<<<<< and >>>>>>>. */
   | { readonly kind: 'merged'; readonly conflicts: number; readonly backup: string };
 
 /** Takes the changes of a starter into the learner's file, which keeps what the learner wrote. */
-export function update(workspace: Workspace, lab: Lab): UpdateOutcome {
+export function update(workspace: Workspace, lab: Lab): UpdateResult {
   const starter = readText(workspace.starterFile(lab));
-  const base = readBase(workspace, lab) ?? starter;
+  const base = readMergeBase(workspace, lab) ?? starter;
   if (base === starter) return { kind: 'nothing new' };
   const path = workspace.learnerFile(lab);
-  const own = readWithLineEndings(path);
+  const learnerSource = readWithLineEndings(path);
   let conflicts = 0;
-  const merged = diff3Merge(linesOf(own), linesOf(base), linesOf(starter)).flatMap((part) => {
+  const merged = diff3Merge(splitLines(learnerSource), splitLines(base), splitLines(starter)).flatMap((part) => {
     if (part.ok) return part.ok;
     if (part.conflict === undefined) return [];
     conflicts++;
     return ['<<<<<<< yours', ...part.conflict.a, '=======', ...part.conflict.b, '>>>>>>> the new starter'];
   });
-  const backup = keep(workspace, lab);
-  writeFileSync(path, merged.join(own.includes('\r\n') ? '\r\n' : '\n'));
-  saveBase(workspace, lab, starter);
+  const backup = createBackup(workspace, lab);
+  writeFileSync(path, merged.join(learnerSource.includes('\r\n') ? '\r\n' : '\n'));
+  saveMergeBase(workspace, lab, starter);
   return { kind: 'merged', conflicts, backup };
 }
 
@@ -77,18 +77,18 @@ export function isStarter(workspace: Workspace, lab: Lab): boolean {
   return readText(workspace.learnerFile(lab)) === readText(workspace.starterFile(lab));
 }
 
-const linesOf = (text: string): string[] => text.split(/\r?\n/);
+const splitLines = (text: string): string[] => text.split(/\r?\n/);
 
 /** Whether the starter is another one than the learner began with. */
 export function hasNewStarter(workspace: Workspace, lab: Lab): boolean {
-  const base = readBase(workspace, lab);
+  const base = readMergeBase(workspace, lab);
   return base !== null && base !== readText(workspace.starterFile(lab));
 }
 
-function start(workspace: Workspace, lab: Lab): void {
+function installStarter(workspace: Workspace, lab: Lab): void {
   const starter = readText(workspace.starterFile(lab));
   writeFileSync(workspace.learnerFile(lab), starter);
-  saveBase(workspace, lab, starter);
+  saveMergeBase(workspace, lab, starter);
   writeFileSync(workspace.labFile(lab, 'tsconfig.json'), editorConfig(lab));
 }
 
@@ -99,20 +99,20 @@ function editorConfig({ condition }: Lab): string {
 }
 
 /** A copy beside the file, under the first name that is free. */
-function keep(workspace: Workspace, lab: Lab): string {
+function createBackup(workspace: Workspace, lab: Lab): string {
   const path = workspace.learnerFile(lab);
   for (let number = 1; ; number++) {
     const backup = `${path}.before-${number}`;
     if (existsSync(backup)) continue;
     copyFileSync(path, backup);
-    return shownPath(workspace, backup);
+    return displayPath(workspace, backup);
   }
 }
 
 const LAB_FILE = /^(?:lab|grade[\w.-]*)\.ts$/;
 
 /** A program in the lab's folder that belongs to nobody: most likely the learner's, under a wrong name. */
-function strayFile(workspace: Workspace, lab: Lab): string | null {
+function findStrayFile(workspace: Workspace, lab: Lab): string | null {
   const names = readdirSync(workspace.labFile(lab, '.'), { withFileTypes: true });
   const stray = names.find(
     (entry) => entry.isFile() && /^\.[cm]?[jt]sx?$/.test(extname(entry.name)) && !LAB_FILE.test(entry.name),

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type Lab, makeFolder, PROGRESS_FOLDER, readText, type Workspace } from '../project.node.js';
+import { ensureDir, type Lab, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
 
 export interface Progress {
   /** The best result so far. */
@@ -20,23 +20,23 @@ export interface Progress {
   readonly hints: Readonly<Record<string, number>>;
 }
 
-const NOTHING: Progress = { points: 0, hasPassed: false, gap: null, hints: {} };
+const INITIAL_PROGRESS: Progress = { points: 0, hasPassed: false, gap: null, hints: {} };
 
 export function readProgress(workspace: Workspace, lab: Pick<Lab, 'folder'>): Progress {
   try {
-    return { ...NOTHING, ...(JSON.parse(readText(progressFile(workspace, lab))) as Partial<Progress>) };
+    return { ...INITIAL_PROGRESS, ...(JSON.parse(readText(progressFile(workspace, lab))) as Partial<Progress>) };
   } catch {
-    return NOTHING;
+    return INITIAL_PROGRESS;
   }
 }
 
 export function saveProgress(workspace: Workspace, lab: Lab, change: Partial<Progress>): void {
   const path = progressFile(workspace, lab);
-  makeFolder(dirname(path));
+  ensureDir(dirname(path));
   writeFileSync(path, `${JSON.stringify({ ...readProgress(workspace, lab), ...change }, null, 2)}\n`);
 }
 
-export function forgetProgress(workspace: Workspace, lab: Lab): void {
+export function clearProgress(workspace: Workspace, lab: Lab): void {
   rmSync(progressFile(workspace, lab), { force: true });
 }
 
@@ -45,7 +45,7 @@ export const hasFailed = (workspace: Workspace, lab: Lab): boolean =>
   existsSync(progressFile(workspace, lab)) && !readProgress(workspace, lab).hasPassed;
 
 /** Whether all checks have passed on the file as it is now. */
-export const isProved = (workspace: Workspace, lab: Lab): boolean =>
+export const isCurrentFilePassing = (workspace: Workspace, lab: Lab): boolean =>
   readProgress(workspace, lab).passedFile === fingerprintOf(workspace, lab);
 
 /** Stored in progress files, so it must not change: line endings and a byte order mark are part of it. */
@@ -56,28 +56,28 @@ export const fingerprintOf = (workspace: Workspace, lab: Lab): string =>
 
 /** The lab that the learner ran last; null before the first one. */
 export function lastLab(workspace: Workspace, labs: readonly Lab[]): Lab | null {
-  const ranMs = (lab: Lab): number => {
+  const lastRunMs = (lab: Lab): number => {
     const path = progressFile(workspace, lab);
     return existsSync(path) ? statSync(path).mtimeMs : 0;
   };
-  const [last] = [...labs].sort((a, b) => ranMs(b) - ranMs(a));
-  return last !== undefined && ranMs(last) > 0 ? last : null;
+  const [last] = [...labs].sort((a, b) => lastRunMs(b) - lastRunMs(a));
+  return last !== undefined && lastRunMs(last) > 0 ? last : null;
 }
 
 /** The starter that the learner's file began as; null when nobody knows. */
-export function readBase(workspace: Workspace, lab: Lab): string | null {
-  const path = baseFile(workspace, lab);
+export function readMergeBase(workspace: Workspace, lab: Lab): string | null {
+  const path = mergeBaseFile(workspace, lab);
   return existsSync(path) ? readText(path) : null;
 }
 
-export function saveBase(workspace: Workspace, lab: Lab, starter: string): void {
-  const path = baseFile(workspace, lab);
-  makeFolder(dirname(path));
+export function saveMergeBase(workspace: Workspace, lab: Lab, starter: string): void {
+  const path = mergeBaseFile(workspace, lab);
+  ensureDir(dirname(path));
   writeFileSync(path, starter);
 }
 
 const progressFile = (workspace: Workspace, { folder }: Pick<Lab, 'folder'>): string =>
-  workspace.path('labs', PROGRESS_FOLDER, `${folder}.json`);
+  workspace.path('labs', PROGRESS_DIR, `${folder}.json`);
 
-const baseFile = (workspace: Workspace, { folder, manifest }: Lab): string =>
-  workspace.path('labs', PROGRESS_FOLDER, folder, `${manifest.file}.starter`);
+const mergeBaseFile = (workspace: Workspace, { folder, manifest }: Lab): string =>
+  workspace.path('labs', PROGRESS_DIR, folder, `${manifest.file}.starter`);

@@ -1,6 +1,6 @@
 import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
-import type { ChapterFootData } from '../../plugins/remark-chapter-footer';
+import type { ChapterFooterData } from '../../plugins/remark-chapter-footer';
 import LongName from './LongName';
 import Table from './Table';
 
@@ -9,8 +9,8 @@ interface Props {
 }
 
 /** The files of a chapter, and where to go on. */
-export default function ChapterFoot({ 'data-foot': json }: Props): ReactNode {
-  const { files, testCount, facts, labs } = JSON.parse(json) as ChapterFootData;
+export default function ChapterFooter({ 'data-foot': json }: Props): ReactNode {
+  const { files, testCount, facts, labs } = JSON.parse(json) as ChapterFooterData;
   const hasCounterparts = files.some(({ apache }) => apache.length > 0);
   return (
     <>
@@ -44,12 +44,12 @@ export default function ChapterFoot({ 'data-foot': json }: Props): ReactNode {
                     <LongName name={name} />
                   </Link>
                 </td>
-                <td>{withCode(summary)}</td>
+                <td>{renderInlineCode(summary)}</td>
                 {hasCounterparts && (
                   <td>
-                    {apache.map((one) => (
-                      <div key={one}>
-                        <LongName name={one} />
+                    {apache.map((apacheName) => (
+                      <div key={apacheName}>
+                        <LongName name={apacheName} />
                       </div>
                     ))}
                   </td>
@@ -64,6 +64,6 @@ export default function ChapterFoot({ 'data-foot': json }: Props): ReactNode {
 }
 
 /** What stands between backticks is code. */
-const withCode = (text: string): ReactNode[] =>
+const renderInlineCode = (text: string): ReactNode[] =>
   // biome-ignore lint/suspicious/noArrayIndexKey: the pieces of one text never change places
   text.split('`').map((piece, index) => (index % 2 === 0 ? piece : <code key={index}>{piece}</code>));

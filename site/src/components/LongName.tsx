@@ -6,11 +6,11 @@ interface Props {
 }
 
 /** Behind a sign that has a word before it, before a word inside a name, and around a flag. ".ts" stays with its name. */
-const ENDS_OF_WORDS = /(?<=\w[.#/:;,|=_])(?!ts$)|(?<=[a-z])(?=[A-Z])|(?<=\s)(?=--\w)|(?<=\s--[\w-]+)(?=\s|$)/;
+const BREAK_POINTS = /(?<=\w[.#/:;,|=_])(?!ts$)|(?<=[a-z])(?=[A-Z])|(?<=\s)(?=--\w)|(?<=\s--[\w-]+)(?=\s|$)/;
 
 /** A long name, or a command, that may go on in a second line, but only where one of its words ends. */
 export default function LongName({ name, className }: Props): ReactNode {
-  const pieces = name.split(ENDS_OF_WORDS);
+  const pieces = name.split(BREAK_POINTS);
   return (
     <code className={className}>
       {pieces.map((piece, index) => (

@@ -14,20 +14,20 @@ interface Props {
 /** Asks before it tells: the reader commits to an answer, and then sees what happens. */
 export default function Predict({ question, options, answer, children }: Props): ReactNode {
   const [choice, setChoice] = useState<number | null>(null);
-  const [words, setWords] = useState('');
+  const [freeText, setFreeText] = useState('');
   const [isAnswered, setAnswered] = useState(false);
   const id = useId();
-  const right = typeof answer === 'number' ? answer : (options?.indexOf(answer) ?? -1);
+  const correctIndex = typeof answer === 'number' ? answer : (options?.indexOf(answer) ?? -1);
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     setAnswered(true);
   };
-  const verdict = verdictOf();
+  const verdict = formatVerdict();
 
-  function verdictOf(): string {
+  function formatVerdict(): string {
     if (options === undefined) return `The answer: ${answer}`;
-    if (choice === null) return `The answer: ${options[right] ?? answer}`;
-    return choice === right ? 'That is what happens.' : `No: ${options[right] ?? answer}`;
+    if (choice === null) return `The answer: ${options[correctIndex] ?? answer}`;
+    return choice === correctIndex ? 'That is what happens.' : `No: ${options[correctIndex] ?? answer}`;
   }
 
   return (
@@ -42,10 +42,10 @@ export default function Predict({ question, options, answer, children }: Props):
             <label htmlFor={`${id}words`}>Your answer</label>
             <input
               id={`${id}words`}
-              value={words}
+              value={freeText}
               disabled={isAnswered}
               autoComplete="off"
-              onChange={(event) => setWords(event.target.value)}
+              onChange={(event) => setFreeText(event.target.value)}
             />
           </div>
         ) : (
@@ -55,15 +55,15 @@ export default function Predict({ question, options, answer, children }: Props):
               <label key={option} data-state={isAnswered ? stateOf(index) : undefined}>
                 <input type="radio" name={id} checked={choice === index} onChange={() => setChoice(index)} />
                 <span>{option}</span>
-                {isAnswered && index === right && <b>right</b>}
-                {isAnswered && index !== right && index === choice && <b>your answer</b>}
+                {isAnswered && index === correctIndex && <b>right</b>}
+                {isAnswered && index !== correctIndex && index === choice && <b>your answer</b>}
               </label>
             ))}
           </fieldset>
         )}
         {!isAnswered && (
           <div className={styles.actions}>
-            <button type="submit" disabled={options === undefined ? words.trim() === '' : choice === null}>
+            <button type="submit" disabled={options === undefined ? freeText.trim() === '' : choice === null}>
               Show what happens
             </button>
             <button type="button" className={styles.skip} onClick={() => setAnswered(true)}>
@@ -86,7 +86,7 @@ export default function Predict({ question, options, answer, children }: Props):
   );
 
   function stateOf(index: number): string | undefined {
-    if (index === right) return 'right';
+    if (index === correctIndex) return 'right';
     return index === choice ? 'wrong' : undefined;
   }
 }

@@ -70,9 +70,9 @@ function Loads({ rows }: { readonly rows: readonly ResultRow[] }): ReactNode {
               {row.name}
               {row.unit !== 'ops/s' && ' (less is better)'}
             </td>
-            <td className={styles.number}>{figure(row.ours, row.unit)}</td>
-            <td className={styles.number}>{row.apache === null ? '–' : figure(row.apache, row.unit)}</td>
-            <td className={styles.number}>{ratioText(row)}</td>
+            <td className={styles.number}>{formatValue(row.ours, row.unit)}</td>
+            <td className={styles.number}>{row.apache === null ? '–' : formatValue(row.apache, row.unit)}</td>
+            <td className={styles.number}>{formatRatio(row)}</td>
           </tr>
         ))}
       </tbody>
@@ -107,9 +107,9 @@ function Lock({ results }: { readonly results: readonly LockResult[] }): ReactNo
   );
 }
 
-const figure = (value: number, unit: string): string => `${Math.round(value).toLocaleString('en')} ${unit}`;
+const formatValue = (value: number, unit: string): string => `${Math.round(value).toLocaleString('en')} ${unit}`;
 
-function ratioText({ ratio }: ResultRow): string {
+function formatRatio({ ratio }: ResultRow): string {
   if (ratio === null) return '–';
   return `${ratio.median.toFixed(2)} (${ratio.least.toFixed(2)} to ${ratio.most.toFixed(2)})`;
 }
@@ -147,7 +147,7 @@ function Coverage({ coverage }: { readonly coverage: ProofsData['coverage'] }): 
               </td>
               <td className={styles.number}>{rows}</td>
               <td>
-                <Bar part={provedHere / rows} />
+                <Bar fraction={provedHere / rows} />
                 {provedHere}
               </td>
               <td className={styles.number}>{provedAgainstApache}</td>
@@ -157,7 +157,7 @@ function Coverage({ coverage }: { readonly coverage: ProofsData['coverage'] }): 
             <th scope="row">All</th>
             <td className={styles.number}>{sum(({ rows }) => rows)}</td>
             <td>
-              <Bar part={sum(({ provedHere }) => provedHere) / sum(({ rows }) => rows)} />
+              <Bar fraction={sum(({ provedHere }) => provedHere) / sum(({ rows }) => rows)} />
               {sum(({ provedHere }) => provedHere)}
             </td>
             <td className={styles.number}>{sum(({ provedAgainstApache }) => provedAgainstApache)}</td>
@@ -168,6 +168,6 @@ function Coverage({ coverage }: { readonly coverage: ProofsData['coverage'] }): 
   );
 }
 
-const Bar = ({ part }: { readonly part: number }): ReactNode => (
-  <span className={styles.bar} style={{ '--part': `${(part * 100).toFixed(1)}%` } as CSSProperties} />
+const Bar = ({ fraction }: { readonly fraction: number }): ReactNode => (
+  <span className={styles.bar} style={{ '--part': `${(fraction * 100).toFixed(1)}%` } as CSSProperties} />
 );

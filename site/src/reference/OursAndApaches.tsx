@@ -8,8 +8,8 @@ import styles from './reference.module.css';
 
 export default function OursAndApaches({ data }: { readonly data: readonly CounterpartRow[] }): ReactNode {
   const [filter, setFilter] = useState('');
-  const wanted = filter.trim().toLowerCase();
-  const rows = data.filter(({ apache, ours }) => `${apache} ${ours}`.toLowerCase().includes(wanted));
+  const query = filter.trim().toLowerCase();
+  const rows = data.filter(({ apache, ours }) => `${apache} ${ours}`.toLowerCase().includes(query));
   return (
     <Layout title="Ours and Apache's" description="Which class of Apache ZooKeeper is which file of this book">
       <main className={styles.page}>

@@ -16,15 +16,15 @@ interface Result {
 }
 
 /** So many are put in order. */
-const CANDIDATES = 200;
+const MAX_CANDIDATES = 200;
 /** The book takes no more of a short list than this part, if there is something else. */
-const SHARE_OF_BOOK = 0.6;
+const MAX_BOOK_SHARE = 0.6;
 
 /** Lower is sooner. */
-const ranksOfPages = siteConfig.customFields?.searchRanks as Readonly<Record<string, number>>;
-const RANK_OF_OTHERS = 2;
+const pageRanks = siteConfig.customFields?.searchRanks as Readonly<Record<string, number>>;
+const DEFAULT_RANK = 2;
 /** More than any page has. */
-const RANK_OF_TYPOS = 3;
+const TYPO_PENALTY = 3;
 
 interface SearchWorker {
   fetchIndexes(baseUrl: string, context: string): Promise<void>;
@@ -34,7 +34,7 @@ interface SearchWorker {
 let worker: Promise<Remote<SearchWorker>> | undefined;
 
 /** Null while the site is being written: there is no index then. */
-async function startedWorker(): Promise<Remote<SearchWorker> | null> {
+async function getWorker(): Promise<Remote<SearchWorker> | null> {
   if (process.env.NODE_ENV !== 'production') return null;
   if (worker === undefined) {
     const Search = wrap<new () => SearchWorker>(new Worker(new URL('./worker.ts', import.meta.url)));
@@ -44,7 +44,7 @@ async function startedWorker(): Promise<Remote<SearchWorker> | null> {
 }
 
 export async function fetchIndexesByWorker(baseUrl: string, context: string): Promise<void> {
-  await (await startedWorker())?.fetchIndexes(baseUrl, context);
+  await (await getWorker())?.fetchIndexes(baseUrl, context);
 }
 
 export async function searchByWorker(
@@ -53,27 +53,27 @@ export async function searchByWorker(
   input: string,
   limit: number,
 ): Promise<Result[]> {
-  const found = (await (await startedWorker())?.search(baseUrl, context, input, CANDIDATES)) ?? [];
+  const results = (await (await getWorker())?.search(baseUrl, context, input, MAX_CANDIDATES)) ?? [];
   const ranks = new Map<string, number>();
-  for (const result of found) {
+  for (const result of results) {
     const { u: url } = result.document;
     ranks.set(url, Math.min(rankOf(result, url.slice(baseUrl.length - 1)), ranks.get(url) ?? Number.POSITIVE_INFINITY));
   }
   const rank = ({ document }: Result): number => ranks.get(document.u) ?? 0;
-  const ordered = found.sort((one, other) => rank(one) - rank(other));
+  const ordered = results.sort((a, b) => rank(a) - rank(b));
   const others = ordered.filter((result) => rank(result) > 0);
-  const room = Math.max(limit - others.length, Math.ceil(limit * SHARE_OF_BOOK));
-  const book = ordered.filter((result) => rank(result) === 0).slice(0, room);
-  const shown = [...book, ...others]
+  const bookLimit = Math.max(limit - others.length, Math.ceil(limit * MAX_BOOK_SHARE));
+  const book = ordered.filter((result) => rank(result) === 0).slice(0, bookLimit);
+  const visible = [...book, ...others]
     .slice(0, limit)
     .map((result) => ({ ...result, isInterOfTree: false, isLastOfTree: false }));
-  joinResultsOfPages(shown);
-  return shown;
+  joinResultsOfPages(visible);
+  return visible;
 }
 
 function rankOf({ metadata, tokens }: Result, path: string): number {
-  const rank = ranksOfPages[path] ?? RANK_OF_OTHERS;
+  const rank = pageRanks[path] ?? DEFAULT_RANK;
   const terms = Object.keys(metadata);
-  const isTyped = tokens.every((token) => terms.some((term) => term.startsWith(token.toLowerCase())));
-  return isTyped ? rank : rank + RANK_OF_TYPOS;
+  const isPrefixMatch = tokens.every((token) => terms.some((term) => term.startsWith(token.toLowerCase())));
+  return isPrefixMatch ? rank : rank + TYPO_PENALTY;
 }

@@ -58,12 +58,12 @@ export class ExpiryQueue<E> {
     return due;
   }
 
-  expireDue(nowMs: number, expired: (element: E) => void): void {
+  expireDue(nowMs: number, onExpired: (element: E) => void): void {
     while (this.waitMs(nowMs) === 0) {
       this.expiring = new Set(this.poll(nowMs));
       for (const element of this.expiring) {
         this.expiring.delete(element);
-        expired(element);
+        onExpired(element);
       }
     }
   }

@@ -12,9 +12,9 @@ import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type TxnBody } from '#06-network-protocol/txn.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
-import { unreadableTransaction } from '#20-data-files/txn-log-error.js';
+import { toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { entriesOf, type LogEntry, unreadRest } from '#commands/files/repair/raw-log-entries.js';
+import { describeUnreadTail, type RawLogEntry, readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { printable } from '#runtime/printable.js';
 
 /**
@@ -31,55 +31,59 @@ export function* apacheLogLines(
   const { dbid, version } = FileHeader.read(new SourceInputArchive(source));
   yield `ZooKeeper Transactional Log File with dbid ${dbid} txnlog format version ${version}`;
   let count = 0;
-  let last: Pick<LogEntry, 'endBytes' | 'zxid'> | null = null;
-  for (const entry of entriesOf(source)) {
-    const line = entryLine(source, entry, formatTime);
-    if (!entry.isSound) yield `CRC ERROR - ${line}`;
+  let last: Pick<RawLogEntry, 'endBytes' | 'zxid'> | null = null;
+  for (const entry of readRawEntries(source)) {
+    const line = formatEntry(source, entry, formatTime);
+    if (!entry.hasValidChecksum) yield `CRC ERROR - ${line}`;
     yield line;
     count++;
     last = { endBytes: entry.endBytes, zxid: entry.zxid };
   }
   yield `EOF reached after ${count} txns.`;
-  return unreadRest(source, last);
+  return describeUnreadTail(source, last);
 }
 
-function entryLine({ path }: ByteSource, { body, startBytes }: LogEntry, formatTime: (ms: number) => string): string {
+function formatEntry(
+  { path }: ByteSource,
+  { body, startBytes }: RawLogEntry,
+  formatTime: (ms: number) => string,
+): string {
   try {
     const { header, body: txn } = decodeTransaction(body);
     const ids = `session 0x${hex(header.clientId)} cxid 0x${hex(BigInt(header.cxid))} zxid 0x${hex(header.zxid)}`;
-    return `${formatTime(header.time)} ${ids} ${nameOf(txn)} ${txnText(txn)}`;
+    return `${formatTime(header.time)} ${ids} ${nameOf(txn)} ${formatTxn(txn)}`;
   } catch (error) {
-    throw unreadableTransaction(error, path, startBytes);
+    throw toUnreadableTxnError(error, path, startBytes);
   }
 }
 
 const nameOf = ({ type }: TxnBody): string => (type === OpCode.createTTL ? 'createTtl' : opCodeName(type));
 
-function txnText(txn: TxnBody): string {
+function formatTxn(txn: TxnBody): string {
   const { type, record } = txn;
   if (record === null) return '';
   switch (type) {
     case OpCode.create:
     case OpCode.create2:
-      return `${nodeText(record)},${aclText(record.acl)},${record.ephemeral},${record.parentCVersion}`;
+      return `${formatNode(record)},${formatAcl(record.acl)},${record.ephemeral},${record.parentCVersion}`;
     case OpCode.createContainer:
-      return `${nodeText(record)},${aclText(record.acl)},${record.parentCVersion}`;
+      return `${formatNode(record)},${formatAcl(record.acl)},${record.parentCVersion}`;
     case OpCode.createTTL:
-      return `${nodeText(record)},${aclText(record.acl)},${record.parentCVersion},${record.ttl}`;
+      return `${formatNode(record)},${formatAcl(record.acl)},${record.parentCVersion},${record.ttl}`;
     case OpCode.setData:
     case OpCode.reconfig:
-      return `${nodeText(record)},${record.version}`;
+      return `${formatNode(record)},${record.version}`;
     case OpCode.setACL:
-      return `${csvText(record.path)},${csvVector(record.acl, (acl) => `s{${csvAcl(acl)}}`)},${record.version}`;
+      return `${csvString(record.path)},${csvVector(record.acl, (acl) => `s{${csvAcl(acl)}}`)},${record.version}`;
     case OpCode.closeSession:
-      return csvVector(record.paths2Delete, csvText);
+      return csvVector(record.paths2Delete, csvString);
     case OpCode.multi:
-      return record.steps.map((step) => `${nameOf(step)}:${txnText(step)}`).join(';');
+      return record.steps.map((step) => `${nameOf(step)}:${formatTxn(step)}`).join(';');
     case OpCode.check:
-      return `${csvText(record.path)},${record.version}`;
+      return `${csvString(record.path)},${record.version}`;
     case OpCode.delete:
     case OpCode.deleteContainer:
-      return csvText(record.path);
+      return csvString(record.path);
     case OpCode.createSession:
       return `${record.timeOut}`;
     case OpCode.error:
@@ -87,24 +91,24 @@ function txnText(txn: TxnBody): string {
   }
 }
 
-const nodeText = ({ path, data }: { readonly path: string | null; readonly data: Buffer | null }): string =>
+const formatNode = ({ path, data }: { readonly path: string | null; readonly data: Buffer | null }): string =>
   printable(`${path},${data ?? ''}`);
 
 /** Java ends a record with a line, also in the middle of one. */
-const aclText = (acl: readonly ACL[] | null): string =>
+const formatAcl = (acl: readonly ACL[] | null): string =>
   acl === null ? 'null' : `[${acl.map((entry) => `${csvAcl(entry)}\n`).join(', ')}]`;
 
 // ------------------------------------------------------------------------------ records as Jute's CSV has them
 
-const csvAcl = ({ perms, id }: ACL): string => `${perms},s{${csvText(id.scheme)},${csvText(id.id)}}`;
+const csvAcl = ({ perms, id }: ACL): string => `${perms},s{${csvString(id.scheme)},${csvString(id.id)}}`;
 
-const csvVector = <T>(values: readonly T[] | null, textOf: (value: T) => string): string =>
-  `v{${(values ?? []).map(textOf).join(',')}}`;
+const csvVector = <T>(values: readonly T[] | null, format: (value: T) => string): string =>
+  `v{${(values ?? []).map(format).join(',')}}`;
 
 const CSV_ESCAPES: Readonly<Record<string, string>> = {
   ...{ '\0': '%00', '\n': '%0A', '\r': '%0D' },
   ...{ ',': '%2C', '}': '%7D', '%': '%25' },
 };
 
-const csvText = (text: string | null): string =>
+const csvString = (text: string | null): string =>
   text === null ? '' : printable(`'${text.replace(/[\0\n\r,}%]/g, (character) => CSV_ESCAPES[character] ?? '')}`);

@@ -6,7 +6,7 @@
 import type { Buffer } from 'node:buffer';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
-import { hexText } from '#20-data-files/dump/format-record.js';
+import { formatHex } from '#20-data-files/dump/format-record.js';
 import { parseSnapshotName } from '#20-data-files/file-names.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
@@ -25,7 +25,7 @@ export interface ApacheSnapshotOptions {
  * @param print gets one line after the other
  * @throws {SnapshotError}
  */
-export function apacheSnapshotText(
+export function printApacheSnapshot(
   open: <T>(use: (source: ByteSource) => T) => T,
   options: ApacheSnapshotOptions,
   print: (line: string) => void,
@@ -55,7 +55,7 @@ function printNodesAndSessions(
       session: (id, timeoutMs) => sessions.set(id, { timeoutMs, ephemerals: 0 }),
       acl() {},
       node(path, data, _aclId, stat) {
-        print(`----\n${printable(path)}\n${statText(stat, formatTime)}\n  ${dataText(data, withData)}`);
+        print(`----\n${printable(path)}\n${formatStat(stat, formatTime)}\n  ${formatData(data, withData)}`);
         const session = sessions.get(stat.ephemeralOwner);
         if (session !== undefined) session.ephemerals++;
         for (const id of [stat.mzxid, stat.pzxid]) if (id > last) last = id;
@@ -65,10 +65,10 @@ function printNodesAndSessions(
   );
   print('----\nSession Details (sid, timeout, ephemeralCount):');
   for (const [id, { timeoutMs, ephemerals }] of sessions) print(`${paddedHex(id)}, ${timeoutMs}, ${ephemerals}`);
-  print(`----\nLast zxid: ${hexText(last)}`);
+  print(`----\nLast zxid: ${formatHex(last)}`);
 }
 
-function statText(stat: StatPersisted, formatTime: (ms: number) => string): string {
+function formatStat(stat: StatPersisted, formatTime: (ms: number) => string): string {
   const fields = {
     cZxid: paddedHex(stat.czxid),
     ctime: formatTime(stat.ctime),
@@ -85,8 +85,8 @@ function statText(stat: StatPersisted, formatTime: (ms: number) => string): stri
     .join('\n');
 }
 
-const dataText = (data: Buffer | null, withData: boolean): string =>
+const formatData = (data: Buffer | null, withData: boolean): string =>
   withData ? `data = ${data?.toString('base64') ?? ''}` : `dataLength = ${data?.length ?? 0}`;
 
 /** Sixteen characters with the `0x`. */
-const paddedHex = (value: bigint): string => `0x${hexText(value).slice(2).padStart(14, '0')}`;
+const paddedHex = (value: bigint): string => `0x${formatHex(value).slice(2).padStart(14, '0')}`;

@@ -2,33 +2,37 @@
 import { Buffer } from 'node:buffer';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
-import { hexText, isoTime } from '#20-data-files/dump/format-record.js';
+import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
-import { unreadableTransaction } from '#20-data-files/txn-log-error.js';
+import { toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 
 /** @throws {TxnLogError} after the lines before the damage */
-export function* logAsJson(source: ByteSource): Generator<string, void, undefined> {
+export function* logJsonLines(source: ByteSource): Generator<string, void, undefined> {
   for (const { transaction, startBytes } of readTxnLog(source, { maxEntryBytes: MAX_STORED_BYTES })) {
     const { header, body, digest } = transaction;
     const { zxid, time, clientId: session, cxid } = header;
-    const about = { offset: startBytes, zxid, time: isoTime(time), session, cxid };
-    yield asJson({ ...about, ...stepsOf(body, source.path, startBytes), digest: digest?.treeDigest ?? null });
+    const metadata = { offset: startBytes, zxid, time: formatIsoTime(time), session, cxid };
+    yield toJson({
+      ...metadata,
+      ...bodyToObjectOrThrow(body, source.path, startBytes),
+      digest: digest?.treeDigest ?? null,
+    });
   }
 }
 
-function stepsOf(body: TxnBody, path: string, startBytes: number): object {
+function bodyToObjectOrThrow(body: TxnBody, path: string, startBytes: number): object {
   try {
-    return asObject(body);
+    return bodyToObject(body);
   } catch (error) {
-    throw unreadableTransaction(error, path, startBytes);
+    throw toUnreadableTxnError(error, path, startBytes);
   }
 }
 
-function asObject({ type, record }: TxnBody): object {
-  const steps = record !== null && 'steps' in record ? { steps: record.steps.map(asObject) } : record;
+function bodyToObject({ type, record }: TxnBody): object {
+  const steps = record !== null && 'steps' in record ? { steps: record.steps.map(bodyToObject) } : record;
   return { type: opCodeName(type), ...steps };
 }
 
@@ -36,26 +40,26 @@ function asObject({ type, record }: TxnBody): object {
  * @param print gets one line after the other
  * @throws {SnapshotError} after the lines before the damage
  */
-export function snapshotAsJson(source: ByteSource, print: (line: string) => void): void {
+export function printSnapshotJson(source: ByteSource, print: (line: string) => void): void {
   const sections = readSnapshot(
     source,
     {
-      session: (session, timeoutMs) => print(asJson({ session, timeoutMs })),
-      acl: (aclId, acl) => print(asJson({ aclId, acl })),
-      node: (path, data, aclId, stat) => print(asJson({ path, data, aclId, ...stat })),
+      session: (session, timeoutMs) => print(toJson({ session, timeoutMs })),
+      acl: (aclId, acl) => print(toJson({ aclId, acl })),
+      node: (path, data, aclId, stat) => print(toJson({ path, data, aclId, ...stat })),
     },
     { maxElementBytes: MAX_STORED_BYTES },
   );
-  print(asJson(sections));
+  print(toJson(sections));
 }
 
-const asJson = (value: object): string => JSON.stringify(plain(value));
+const toJson = (value: object): string => JSON.stringify(toJsonValue(value));
 
 /** JSON knows no numbers of 64 bits, and would make an object of a buffer. */
-function plain(value: unknown): unknown {
-  if (typeof value === 'bigint') return hexText(value);
+function toJsonValue(value: unknown): unknown {
+  if (typeof value === 'bigint') return formatHex(value);
   if (Buffer.isBuffer(value)) return value.toString('base64');
-  if (Array.isArray(value)) return value.map(plain);
+  if (Array.isArray(value)) return value.map(toJsonValue);
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plain(field)]));
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, toJsonValue(field)]));
 }

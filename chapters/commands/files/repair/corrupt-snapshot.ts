@@ -30,9 +30,9 @@ export function findReadableNodes(source: ByteSource): ReadableNodes | null {
   let [endBytes, latestZxid] = [0, NO_ZXID];
   try {
     if (FileHeader.read(archive).magic !== SNAPSHOT_MAGIC) return null;
-    const node = (path: string, _data: Buffer | null, _aclId: bigint, { mzxid, pzxid }: Times): void => {
-      const isInPlace = path === '/' ? paths.size === 0 : path.startsWith('/') && paths.has(parentPath(path));
-      if (!isInPlace || paths.has(path)) throw new ContentError('bad-content', 'a node stands in a wrong place');
+    const node = (path: string, _data: Buffer | null, _aclId: bigint, { mzxid, pzxid }: NodeZxids): void => {
+      const isInOrder = path === '/' ? paths.size === 0 : path.startsWith('/') && paths.has(parentPath(path));
+      if (!isInOrder || paths.has(path)) throw new ContentError('bad-content', 'a node stands in a wrong place');
       paths.add(path);
       endBytes = archive.offsetBytes;
       for (const id of [mzxid, pzxid]) if (id > latestZxid) latestZxid = id;
@@ -44,7 +44,7 @@ export function findReadableNodes(source: ByteSource): ReadableNodes | null {
   return paths.size === 0 ? null : { count: paths.size, endBytes, latestZxid };
 }
 
-interface Times {
+interface NodeZxids {
   readonly mzxid: Zxid;
   readonly pzxid: Zxid;
 }
@@ -54,21 +54,21 @@ export function writeReadableNodes(source: ByteSource, endBytes: number, disk: D
   const file = disk.open(path, 'create');
   try {
     const adler = new Adler32();
-    const piece = new Uint8Array(0x4_0000);
+    const chunk = new Uint8Array(0x4_0000);
     let at = 0;
     while (at < endBytes) {
-      const read = source.read(piece.subarray(0, endBytes - at), at);
+      const read = source.read(chunk.subarray(0, endBytes - at), at);
       if (read === 0) break;
-      adler.update(piece, 0, read);
-      file.writeNow(piece.subarray(0, read), at);
+      adler.update(chunk, 0, read);
+      file.writeNow(chunk.subarray(0, read), at);
       at += read;
     }
-    const end = new BinaryOutputArchive();
-    end.writeString(TERMINATOR);
-    adler.update(end.bytes(), 0, end.position);
-    end.writeLong(BigInt(adler.value));
-    end.writeString(TERMINATOR);
-    file.writeNow(end.bytes(), at);
+    const trailer = new BinaryOutputArchive();
+    trailer.writeString(TERMINATOR);
+    adler.update(trailer.bytes(), 0, trailer.position);
+    trailer.writeLong(BigInt(adler.value));
+    trailer.writeString(TERMINATOR);
+    file.writeNow(trailer.bytes(), at);
     file.syncNow();
   } finally {
     file.close();

@@ -7,8 +7,8 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { readTouchedTree } from '#commands/files/repair/partial-tree.js';
-import { applyAll, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { readPartialTree } from '#commands/files/repair/partial-tree.js';
+import { applyAll, DataDirFixture } from '#testing/fixtures/data-dir-fixture.js';
 
 const log = bufferSource('log.1', readFileSync(new URL('../../../20-data-files/golden/log.1', import.meta.url)));
 const LOGGED = [...readTxnLog(log)].map(({ transaction }) => transaction);
@@ -26,16 +26,17 @@ test.each([
   let leftOut = 0;
   for (let taken = 0; taken < all.length; taken++) {
     const whole = applyAll(DataTree.fresh({ extendedTypes: true }), all.slice(0, taken));
-    const stored = new StoredData();
+    const stored = new DataDirFixture();
     const bytes = stored.disk.readFile(await stored.writeSnapshot(whole));
     for (const later of [all.slice(taken, taken + 1), all.slice(taken)]) {
       const open = <T>(use: (source: typeof log) => T): T => use(bufferSource('snapshot', bytes));
-      const { tree, restDigest } = readTouchedTree(open, whole.lastProcessedZxid, later);
+      const { tree, omittedDigest } = readPartialTree(open, whole.lastProcessedZxid, later);
       leftOut += whole.nodeCount - tree.nodeCount;
       for (const { header, body, digest } of later) {
         applyTxn(tree, header, body);
         // A request that has failed has none.
-        if (digest) expect((tree.digest?.value ?? 0n) + restDigest, `${taken}, ${header.zxid}`).toBe(digest.treeDigest);
+        if (digest)
+          expect((tree.digest?.value ?? 0n) + omittedDigest, `${taken}, ${header.zxid}`).toBe(digest.treeDigest);
       }
     }
   }

@@ -16,11 +16,11 @@ import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { readSnapshot, type SnapshotVisitor } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 
-export interface TouchedTree {
+export interface PartialTree {
   /** Without its lists of permissions, which are in no digest. */
   readonly tree: DataTree;
   /** What the nodes that are not in it add to the digest. */
-  readonly restDigest: bigint;
+  readonly omittedDigest: bigint;
   /** What the snapshot says of itself. */
   readonly digest: ZxidDigest | null;
 }
@@ -30,11 +30,11 @@ export interface TouchedTree {
  * @param zxid that in the name of the snapshot
  * @throws {SnapshotError}
  */
-export function readTouchedTree(
+export function readPartialTree(
   withSnapshot: <T>(use: (source: ByteSource) => T) => T,
   zxid: Zxid,
   transactions: Iterable<Transaction>,
-): TouchedTree {
+): PartialTree {
   const read = (node: SnapshotVisitor['node']) =>
     withSnapshot((source) =>
       readSnapshot(source, { session() {}, acl() {}, node }, { maxElementBytes: MAX_STORED_BYTES }),
@@ -46,18 +46,18 @@ export function readTouchedTree(
     if (body.type === OpCode.closeSession) touched.add(String(header.clientId));
   }
   read((path, _data, _aclId, { ephemeralOwner }) => {
-    if (ephemeralOwner !== NO_SESSION && touched.mayHave(String(ephemeralOwner))) touched.add(path);
+    if (ephemeralOwner !== NO_SESSION && touched.mightContain(String(ephemeralOwner))) touched.add(path);
   });
   const tree = new DataTree({ extendedTypes: true });
-  const rest = new AdHash();
+  const omitted = new AdHash();
   const { digest } = read((path, data, _aclId, stat) => {
-    const isKept = (path === '/' || (touched.mayHave(path) && tree.get(parentPath(path)))) && !tree.get(path);
-    if (isKept) tree.restoreNode(path, new DataNode(data, OPEN_UNSAFE_ACL_ID, stat));
-    else rest.add(nodeDigest(path, data, stat));
+    const isNeeded = (path === '/' || (touched.mightContain(path) && tree.get(parentPath(path)))) && !tree.get(path);
+    if (isNeeded) tree.restoreNode(path, new DataNode(data, OPEN_UNSAFE_ACL_ID, stat));
+    else omitted.add(nodeDigest(path, data, stat));
   });
   tree.createReservedNodes();
   tree.lastProcessedZxid = zxid;
-  return { tree, restDigest: rest.value, digest };
+  return { tree, omittedDigest: omitted.value, digest };
 }
 
 function pathsOf(body: TxnBody): readonly string[] {
@@ -74,21 +74,21 @@ class PathFilter {
 
   /** With those above it. */
   add(path: string): void {
-    let hash = FIRST_HASH;
+    let hash = FNV_OFFSET_BASIS;
     for (let i = 0; i <= path.length; i++) {
-      if (i === path.length || path[i] === '/') (this.bits[byteOf(hash)] as number) |= 1 << (hash & 7);
-      hash = nextHash(hash, path.charCodeAt(i));
+      if (i === path.length || path[i] === '/') (this.bits[byteIndexOf(hash)] as number) |= 1 << (hash & 7);
+      hash = fnvStep(hash, path.charCodeAt(i));
     }
   }
 
-  mayHave(path: string): boolean {
-    let hash = FIRST_HASH;
-    for (let i = 0; i < path.length; i++) hash = nextHash(hash, path.charCodeAt(i));
-    return ((this.bits[byteOf(hash)] as number) & (1 << (hash & 7))) !== 0;
+  mightContain(path: string): boolean {
+    let hash = FNV_OFFSET_BASIS;
+    for (let i = 0; i < path.length; i++) hash = fnvStep(hash, path.charCodeAt(i));
+    return ((this.bits[byteIndexOf(hash)] as number) & (1 << (hash & 7))) !== 0;
   }
 }
 
 /** FNV-1a: the hash of a parent is met on the way to that of its child. */
-const FIRST_HASH = 0x811c_9dc5;
-const nextHash = (hash: number, code: number): number => Math.imul(hash ^ code, 0x0100_0193);
-const byteOf = (hash: number): number => (hash & (FILTER_BITS - 1)) >>> 3;
+const FNV_OFFSET_BASIS = 0x811c_9dc5;
+const fnvStep = (hash: number, code: number): number => Math.imul(hash ^ code, 0x0100_0193);
+const byteIndexOf = (hash: number): number => (hash & (FILTER_BITS - 1)) >>> 3;

@@ -6,7 +6,7 @@ import type { Buffer } from 'node:buffer';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
-import { judgeTail } from '#20-data-files/torn-tail.js';
+import { classifyTail } from '#20-data-files/torn-tail.js';
 import {
   END_OF_ENTRY,
   ENTRY_OVERHEAD_BYTES,
@@ -16,22 +16,22 @@ import {
   MIN_BODY_BYTES,
 } from '#20-data-files/txn-log-format.js';
 
-export interface LogEntry {
+export interface RawLogEntry {
   readonly startBytes: number;
   readonly endBytes: number;
   readonly zxid: Zxid;
   /** Whether the checksum is that of the body. */
-  readonly isSound: boolean;
+  readonly hasValidChecksum: boolean;
   /** All of it, and the transaction in it in serialized form; good until the next entry is asked for. */
   readonly bytes: Buffer;
   readonly body: Buffer;
 }
 
 /** Ends where no entry begins, whatever its checksum would be. */
-export function* entriesOf(
+export function* readRawEntries(
   source: ByteSource,
   fromBytes: number = FILE_HEADER_BYTES,
-): Generator<LogEntry, void, undefined> {
+): Generator<RawLogEntry, void, undefined> {
   const window = new ByteWindow(source);
   for (let startBytes = fromBytes; ; ) {
     if (window.ensure(startBytes, ENTRY_PREFIX_BYTES) < ENTRY_PREFIX_BYTES) return;
@@ -48,7 +48,7 @@ export function* entriesOf(
       endBytes: startBytes + entryBytes,
       zxid: zxid(body.readBigInt64BE(12)),
       bytes: window.memory.subarray(at, bodyEnd + 1),
-      isSound: window.memory.readBigUInt64BE(at) === BigInt(adler32(body)),
+      hasValidChecksum: window.memory.readBigUInt64BE(at) === BigInt(adler32(body)),
       body,
     };
     startBytes += entryBytes;
@@ -60,9 +60,12 @@ export function* entriesOf(
  * @param last the last entry that was read; null when there was none
  * @returns what comes behind it, and that is more than zeros; null when it is not
  */
-export function unreadRest(source: ByteSource, last: Pick<LogEntry, 'endBytes' | 'zxid'> | null): string | null {
+export function describeUnreadTail(
+  source: ByteSource,
+  last: Pick<RawLogEntry, 'endBytes' | 'zxid'> | null,
+): string | null {
   const { endBytes, zxid: lastZxid } = last ?? { endBytes: FILE_HEADER_BYTES, zxid: NO_ZXID };
-  const tail = judgeTail(source, endBytes, MAX_STORED_BYTES, lastZxid);
+  const tail = classifyTail(source, endBytes, MAX_STORED_BYTES, lastZxid);
   switch (tail.kind) {
     case 'clean':
       return null;

@@ -5,140 +5,140 @@
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
-import { dueZxid } from '#20-data-files/next-zxid.js';
+import { expectedNextZxid } from '#20-data-files/next-zxid.js';
 import type { EpochChange } from '#commands/files/repair/epoch-changes.js';
-import { remainsOf } from '#commands/files/repair/log-scanner.js';
+import { scanLog } from '#commands/files/repair/log-scanner.js';
 
 /** Transactions that are nowhere. */
-export interface Missing {
+export interface MissingRange {
   readonly from: Zxid;
   /** Null when nobody knows how many there were. */
   readonly to: Zxid | null;
-  readonly because: string;
+  readonly reason: string;
 }
 
 /** Whole transactions, one behind the other in a file. */
-export interface LogPiece {
+export interface LogSegment {
   readonly path: string;
   readonly startBytes: number;
   endBytes: number;
   readonly firstZxid: Zxid;
 }
 
-export interface Beyond {
+export interface TxnsAfterGap {
   transactions: number;
   readonly firstZxid: Zxid;
   lastZxid: Zxid;
 }
 
 export class RecoverableLog {
-  readonly pieces: LogPiece[] = [];
+  readonly segments: LogSegment[] = [];
   transactions = 0;
-  readonly missing: Missing[] = [];
+  readonly missing: MissingRange[] = [];
   /** Those before the first transaction that is missing. */
   readonly epochChanges: EpochChange[] = [];
   /** Whole transactions behind the first that is missing; null when there are none. */
-  beyond: Beyond | null = null;
+  afterGap: TxnsAfterGap | null = null;
   /** Nothing is missing up to here. */
   completeZxid: Zxid;
   /** The last transaction that was found. */
   lastZxid: Zxid;
-  readonly takesBeyond: boolean;
+  readonly includesAfterGap: boolean;
   private readonly knownGap: EpochChange | null;
   /** What has no transaction any more since the last one that was found. */
-  private damage: string | null = null;
+  private corruption: string | null = null;
 
   /**
    * @param snapshotZxid what comes up to here is in the snapshot
-   * @param takesBeyond whether transactions behind missing ones are taken, too
+   * @param includesAfterGap whether transactions behind missing ones are taken, too
    * @param knownGap where the digests tell that something is missing
    */
-  constructor(snapshotZxid: Zxid, takesBeyond: boolean, knownGap: EpochChange | null = null) {
+  constructor(snapshotZxid: Zxid, includesAfterGap: boolean, knownGap: EpochChange | null = null) {
     this.completeZxid = snapshotZxid;
     this.lastZxid = snapshotZxid;
-    this.takesBeyond = takesBeyond;
+    this.includesAfterGap = includesAfterGap;
     this.knownGap = knownGap;
   }
 
   /** The last transaction that is taken. */
-  get takenZxid(): Zxid {
-    return this.takesBeyond ? this.lastZxid : this.completeZxid;
+  get lastIncludedZxid(): Zxid {
+    return this.includesAfterGap ? this.lastZxid : this.completeZxid;
   }
 
   /** How the last log ended: null when well. A write that a power cut has stopped looks like damage. */
-  get tornEnd(): string | null {
-    return this.damage;
+  get tornTail(): string | null {
+    return this.corruption;
   }
 
   /** The logs come in their order. */
   add(source: ByteSource): void {
     const { path } = source;
-    let isInside = false;
-    for (const part of remainsOf(source)) {
-      if (part.kind === 'damage') {
-        const { startBytes, endBytes } = part;
-        isInside = endBytes !== null;
-        this.damage = `${path} is damaged from offset ${startBytes} ${isInside ? `to ${endBytes}` : 'on'}`;
+    let isMidFile = false;
+    for (const region of scanLog(source)) {
+      if (region.kind === 'damage') {
+        const { startBytes, endBytes } = region;
+        isMidFile = endBytes !== null;
+        this.corruption = `${path} is damaged from offset ${startBytes} ${isMidFile ? `to ${endBytes}` : 'on'}`;
         continue;
       }
-      if (part.zxid > this.lastZxid) {
-        this.lookForGap(part.zxid, isInside, path);
-        this.take(part, path);
+      if (region.zxid > this.lastZxid) {
+        this.detectGap(region.zxid, isMidFile, path);
+        this.addTxn(region, path);
       }
-      this.damage = null;
-      isInside = false;
+      this.corruption = null;
+      isMidFile = false;
     }
   }
 
   /**
    * Something else tells that there were transactions up to here.
-   * @param because what
+   * @param reason what
    */
-  noteExistence(last: Zxid, because: string): void {
-    if (last <= this.lastZxid || isBeginOfEpoch(last)) return;
-    this.missing.push({ from: zxid(this.lastZxid + 1n), to: last, because });
+  expectThrough(last: Zxid, reason: string): void {
+    if (last <= this.lastZxid || isEpochStart(last)) return;
+    this.missing.push({ from: zxid(this.lastZxid + 1n), to: last, reason });
   }
 
-  /** @param isBehindDamage in the same log: at the end of one there may be a write that nobody was told of */
-  private lookForGap(next: Zxid, isBehindDamage: boolean, path: string): void {
+  /** @param followsCorruption in the same log: at the end of one there may be a write that nobody was told of */
+  private detectGap(next: Zxid, followsCorruption: boolean, path: string): void {
     const last = this.lastZxid;
     if (next === last + 1n) return;
-    const because = this.damage ?? `${path} goes on with 0x${next.toString(16)}`;
-    const due = dueZxid(last, next);
-    const isNewEpoch = due > last + 1n;
-    if (isNewEpoch && isBehindDamage) this.missing.push({ from: zxid(last + 1n), to: null, because });
-    if (next > due) this.missing.push({ from: due, to: zxid(next - 1n), because });
+    const reason = this.corruption ?? `${path} goes on with 0x${next.toString(16)}`;
+    const expected = expectedNextZxid(last, next);
+    const isNewEpoch = expected > last + 1n;
+    if (isNewEpoch && followsCorruption) this.missing.push({ from: zxid(last + 1n), to: null, reason });
+    if (next > expected) this.missing.push({ from: expected, to: zxid(next - 1n), reason });
     if (next === this.knownGap?.next) {
       this.missing.push({
         from: zxid(last + 1n),
         to: null,
-        because: `${because}, and the digests after that are of another tree`,
+        reason: `${reason}, and the digests after that are of another tree`,
       });
     }
     if (this.missing.length === 0) this.epochChanges.push({ last, next });
   }
 
-  private take({ zxid: id, startBytes, endBytes }: Taken, path: string): void {
+  private addTxn({ zxid: id, startBytes, endBytes }: TxnLocation, path: string): void {
     this.lastZxid = id;
     if (this.missing.length === 0) this.completeZxid = id;
     else {
-      this.beyond ??= { transactions: 0, firstZxid: id, lastZxid: id };
-      this.beyond.transactions++;
-      this.beyond.lastZxid = id;
-      if (!this.takesBeyond) return;
+      this.afterGap ??= { transactions: 0, firstZxid: id, lastZxid: id };
+      this.afterGap.transactions++;
+      this.afterGap.lastZxid = id;
+      if (!this.includesAfterGap) return;
     }
     this.transactions++;
-    const piece = this.pieces.at(-1);
-    if (piece?.path === path && piece.endBytes === startBytes) piece.endBytes = endBytes;
-    else this.pieces.push({ path, startBytes, endBytes, firstZxid: id });
+    const segment = this.segments.at(-1);
+    if (segment?.path === path && segment.endBytes === startBytes) segment.endBytes = endBytes;
+    else this.segments.push({ path, startBytes, endBytes, firstZxid: id });
   }
 }
 
-interface Taken {
+interface TxnLocation {
   readonly zxid: Zxid;
   readonly startBytes: number;
   readonly endBytes: number;
 }
 
 /** An epoch begins without a transaction. */
-export const isBeginOfEpoch = (id: Zxid): boolean => (id & 0xffff_ffffn) === 0n;
+export const isEpochStart = (id: Zxid): boolean => (id & 0xffff_ffffn) === 0n;

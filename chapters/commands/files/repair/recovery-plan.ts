@@ -27,24 +27,24 @@ import {
   sortSnapshotNames,
 } from '#20-data-files/file-names.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
-import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
-import { type DataDirectories, REPLACEMENT } from '#32-storage/truncate-log.js';
+import { type DataDirectories, REPLACEMENT_PREFIX } from '#32-storage/truncate-log.js';
 import { findReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
-import { type EpochChange, judgeEpochChanges } from '#commands/files/repair/epoch-changes.js';
-import { readTouchedTree, type TouchedTree } from '#commands/files/repair/partial-tree.js';
-import { entriesOf } from '#commands/files/repair/raw-log-entries.js';
-import { isBeginOfEpoch, RecoverableLog } from '#commands/files/repair/recoverable-log.js';
-import { withZerosForErrors } from '#commands/files/repair/zero-fill-source.js';
+import { type EpochChange, verifyEpochChanges } from '#commands/files/repair/epoch-changes.js';
+import { type PartialTree, readPartialTree } from '#commands/files/repair/partial-tree.js';
+import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
+import { isEpochStart, RecoverableLog } from '#commands/files/repair/recoverable-log.js';
+import { zeroFillReadErrors } from '#commands/files/repair/zero-fill-source.js';
 
-export interface LeftOut {
+export interface SkippedFile {
   readonly path: string;
-  readonly because: string;
+  readonly reason: string;
 }
 
 /** What the history begins with. */
-export type FirstState =
+export type BaseState =
   | { readonly kind: 'empty' }
   | { readonly kind: 'snapshot'; readonly file: SnapshotFileName; readonly path: string }
   /** The nodes that lie before `endBytes` in a damaged snapshot. */
@@ -57,18 +57,18 @@ export type FirstState =
     };
 
 export interface RecoveryPlan {
-  readonly first: FirstState;
+  readonly base: BaseState;
   readonly log: RecoverableLog;
   /** Where transactions may be missing, and nothing tells. */
-  readonly doubts: readonly EpochChange[];
+  readonly unverified: readonly EpochChange[];
   /**
    * Whether a start can repeat all this by itself. It can't where transactions are missing between those that are there, or the
    * first state has parts of missing ones.
    */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
   /** By the names of their files. */
   readonly epochs: ReadonlyMap<string, bigint>;
-  readonly leftOut: readonly LeftOut[];
+  readonly skipped: readonly SkippedFile[];
 }
 
 export interface PlanOptions {
@@ -77,93 +77,92 @@ export interface PlanOptions {
 }
 
 /** @throws {DiskError} */
-export function planRecovery(disk: Disk, folders: DataDirectories, { pastDamage }: PlanOptions): RecoveryPlan {
-  const { snapshotDirectory, logDirectory } = folders;
-  const leftOut = strangersIn(disk, new Set([snapshotDirectory, logDirectory]));
+export function planRecovery(disk: Disk, directories: DataDirectories, { pastDamage }: PlanOptions): RecoveryPlan {
+  const { snapshotDirectory, logDirectory } = directories;
+  const skipped = findUnknownFiles(disk, new Set([snapshotDirectory, logDirectory]));
   const names = disk.list(snapshotDirectory);
   const snapshots = [...names.flatMap((name) => parseReplacementName(name) ?? []), ...sortSnapshotNames(names)];
-  const damaged: SnapshotFileName[] = [];
-  let found: { readonly first: FirstState; readonly latestZxid: Zxid } | null = null;
+  const corruptSnapshots: SnapshotFileName[] = [];
+  let found: { readonly base: BaseState; readonly latestZxid: Zxid } | null = null;
   for (const file of snapshots) {
     const path = `${snapshotDirectory}/${file.name}`;
     try {
-      const latestZxid = withFile(disk, path, (packed) => latestZxidIn(unpacked(packed, file.compression)));
-      found = { first: { kind: 'snapshot', file, path }, latestZxid };
+      const latestZxid = withFile(disk, path, (compressed) => readLatestZxid(decompress(compressed, file.compression)));
+      found = { base: { kind: 'snapshot', file, path }, latestZxid };
       break;
     } catch (error) {
       if (!(error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO'))) throw error;
-      leftOut.push({ path, because: error instanceof SnapshotError ? error.what : error.message });
-      damaged.push(file);
+      skipped.push({ path, reason: error instanceof SnapshotError ? error.detail : error.message });
+      corruptSnapshots.push(file);
     }
   }
-  const follow = (first: FirstState): History => followLogs(disk, folders, first, pastDamage);
-  let history = follow(found?.first ?? EMPTY);
+  const scan = (base: BaseState): LogScan => scanLogs(disk, directories, base, pastDamage);
+  let history = scan(found?.base ?? EMPTY);
   if (pastDamage && found === null) {
-    const needed = damaged.filter((file) => !makesGood(history, file));
-    found = firstReadable(disk, snapshotDirectory, needed);
-    if (found) history = follow(found.first);
+    const needed = corruptSnapshots.filter((file) => !coversSnapshot(history, file));
+    found = findReadableSnapshot(disk, snapshotDirectory, needed);
+    if (found) history = scan(found.base);
   }
-  const { log, doubts } = history;
-  const { first, latestZxid } = found ?? { first: EMPTY, latestZxid: NO_ZXID };
-  if (first.kind !== 'empty')
-    log.noteExistence(latestZxid, `${first.path} has parts of them, and no log has them whole`);
-  const [newest] = damaged;
+  const { log, unverified } = history;
+  const { base, latestZxid } = found ?? { base: EMPTY, latestZxid: NO_ZXID };
+  if (base.kind !== 'empty') log.expectThrough(latestZxid, `${base.path} has parts of them, and no log has them whole`);
+  const [newest] = corruptSnapshots;
   if (newest)
-    log.noteExistence(newest.zxid, `${snapshotDirectory}/${newest.name} was made after them, and can't be used`);
-  const isWhole = latestZxid <= log.takenZxid && !(pastDamage && log.beyond);
-  return { first, log, doubts, isWhole, epochs: epochsIn(disk, snapshotDirectory, leftOut), leftOut };
+    log.expectThrough(newest.zxid, `${snapshotDirectory}/${newest.name} was made after them, and can't be used`);
+  const isComplete = latestZxid <= log.lastIncludedZxid && !(pastDamage && log.afterGap);
+  return { base, log, unverified, isComplete, epochs: readEpochs(disk, snapshotDirectory, skipped), skipped };
 }
 
 /** A snapshot that was about to take the place of all other files: the logs are of another history. */
 function parseReplacementName(name: string): SnapshotFileName | null {
-  const file = name.startsWith(REPLACEMENT) ? parseSnapshotName(name.slice(REPLACEMENT.length)) : null;
+  const file = name.startsWith(REPLACEMENT_PREFIX) ? parseSnapshotName(name.slice(REPLACEMENT_PREFIX.length)) : null;
   return file && { ...file, name };
 }
 
-const EMPTY: FirstState = { kind: 'empty' };
+const EMPTY: BaseState = { kind: 'empty' };
 /** With this one the history of an ensemble begins. */
-const FIRST_OF_ENSEMBLE = 0x1_0000_0001n;
+const FIRST_ENSEMBLE_ZXID = 0x1_0000_0001n;
 
-type History = Pick<RecoveryPlan, 'log' | 'doubts'>;
+type LogScan = Pick<RecoveryPlan, 'log' | 'unverified'>;
 
-function followLogs(disk: Disk, folders: DataDirectories, first: FirstState, pastDamage: boolean): History {
-  const firstZxid = first.kind === 'empty' ? NO_ZXID : first.file.zxid;
-  const isReplacement = first.kind !== 'empty' && first.file.name.startsWith(REPLACEMENT);
-  const logs = isReplacement ? [] : sortLogNames(disk.list(folders.logDirectory));
+function scanLogs(disk: Disk, directories: DataDirectories, base: BaseState, pastDamage: boolean): LogScan {
+  const firstZxid = base.kind === 'empty' ? NO_ZXID : base.file.zxid;
+  const isReplacement = base.kind !== 'empty' && base.file.name.startsWith(REPLACEMENT_PREFIX);
+  const logs = isReplacement ? [] : sortLogNames(disk.list(directories.logDirectory));
   const read = (knownGap: EpochChange | null): RecoverableLog => {
     const log = new RecoverableLog(firstZxid, pastDamage, knownGap);
     for (const { name } of logsFrom(logs, firstZxid)) {
-      withFile(disk, `${folders.logDirectory}/${name}`, (file) => log.add(withZerosForErrors(file)));
+      withFile(disk, `${directories.logDirectory}/${name}`, (file) => log.add(zeroFillReadErrors(file)));
     }
     return log;
   };
   const log = read(null);
-  const { gap, doubts } =
-    first.kind === 'damaged'
-      ? { gap: null, doubts: log.epochChanges }
-      : judgeEpochChanges(log.epochChanges, () => load(disk, first, log), completeTransactions(disk, log));
+  const { gap, unverified } =
+    base.kind === 'damaged'
+      ? { gap: null, unverified: log.epochChanges }
+      : verifyEpochChanges(log.epochChanges, () => loadPartialTree(disk, base, log), contiguousTransactions(disk, log));
   return {
     log: gap ? read(gap) : log,
-    doubts: doubts.filter(({ last, next }) => last !== NO_ZXID || next !== FIRST_OF_ENSEMBLE),
+    unverified: unverified.filter(({ last, next }) => last !== NO_ZXID || next !== FIRST_ENSEMBLE_ZXID),
   };
 }
 
-function load(disk: Disk, first: FirstState, log: RecoverableLog): TouchedTree {
-  if (first.kind === 'empty') return { tree: DataTree.fresh({ extendedTypes: true }), restDigest: 0n, digest: null };
-  const { path, file } = first;
-  return readTouchedTree(
-    (use) => withFile(disk, path, (packed) => use(unpacked(packed, file.compression))),
+function loadPartialTree(disk: Disk, base: BaseState, log: RecoverableLog): PartialTree {
+  if (base.kind === 'empty') return { tree: DataTree.fresh({ extendedTypes: true }), omittedDigest: 0n, digest: null };
+  const { path, file } = base;
+  return readPartialTree(
+    (use) => withFile(disk, path, (compressed) => use(decompress(compressed, file.compression))),
     file.zxid,
-    completeTransactions(disk, log),
+    contiguousTransactions(disk, log),
   );
 }
 
 /** Those before the first that is missing. */
-function* completeTransactions(disk: Disk, { pieces, completeZxid }: RecoverableLog): Generator<Transaction, void> {
-  for (const { path, startBytes, endBytes } of pieces) {
+function* contiguousTransactions(disk: Disk, { segments, completeZxid }: RecoverableLog): Generator<Transaction, void> {
+  for (const { path, startBytes, endBytes } of segments) {
     const file = disk.open(path, 'read');
     try {
-      for (const entry of entriesOf(withZerosForErrors(file), startBytes)) {
+      for (const entry of readRawEntries(zeroFillReadErrors(file), startBytes)) {
         if (entry.endBytes > endBytes) break;
         if (entry.zxid > completeZxid) return;
         yield decodeTransaction(Buffer.from(entry.body));
@@ -175,13 +174,13 @@ function* completeTransactions(disk: Disk, { pieces, completeZxid }: Recoverable
 }
 
 /** Whether logs that were followed from an empty tree have all that was in a snapshot. */
-function makesGood({ log, doubts }: History, { zxid }: SnapshotFileName): boolean {
-  if (log.transactions === 0 || doubts[0]?.last === NO_ZXID) return false;
-  return log.completeZxid >= zxid || (log.missing.length === 0 && isBeginOfEpoch(zxid));
+function coversSnapshot({ log, unverified }: LogScan, { zxid }: SnapshotFileName): boolean {
+  if (log.transactions === 0 || unverified[0]?.last === NO_ZXID) return false;
+  return log.completeZxid >= zxid || (log.missing.length === 0 && isEpochStart(zxid));
 }
 
 /** Both or none: a start makes what is missing from the last transaction, and that must not be less than the other. */
-function epochsIn(disk: Disk, directory: string, leftOut: LeftOut[]): ReadonlyMap<string, bigint> {
+function readEpochs(disk: Disk, directory: string, skipped: SkippedFile[]): ReadonlyMap<string, bigint> {
   const epochs = new Map<string, bigint>();
   for (const name of [ACCEPTED_EPOCH, CURRENT_EPOCH]) {
     const path = `${directory}/${name}`;
@@ -190,7 +189,7 @@ function epochsIn(disk: Disk, directory: string, leftOut: LeftOut[]): ReadonlyMa
       if (epoch !== null) epochs.set(name, epoch);
     } catch (error) {
       if (!(error instanceof EpochFileError || (error instanceof DiskError && error.code === 'EIO'))) throw error;
-      leftOut.push({ path, because: "it can't be read; a start makes the epochs from the last transaction" });
+      skipped.push({ path, reason: "it can't be read; a start makes the epochs from the last transaction" });
       return new Map();
     }
   }
@@ -198,7 +197,7 @@ function epochsIn(disk: Disk, directory: string, leftOut: LeftOut[]): ReadonlyMa
 }
 
 /** @throws {SnapshotError | DiskError} the snapshot is not whole */
-function latestZxidIn(source: ByteSource): Zxid {
+function readLatestZxid(source: ByteSource): Zxid {
   let latest = NO_ZXID;
   const { digest, lastProcessedZxid } = readSnapshot(
     source,
@@ -215,34 +214,35 @@ function latestZxidIn(source: ByteSource): Zxid {
   return latest;
 }
 
-function firstReadable(
+function findReadableSnapshot(
   disk: Disk,
   directory: string,
-  damaged: readonly SnapshotFileName[],
-): { readonly first: FirstState; readonly latestZxid: Zxid } | null {
-  for (const file of damaged) {
+  corruptSnapshots: readonly SnapshotFileName[],
+): { readonly base: BaseState; readonly latestZxid: Zxid } | null {
+  for (const file of corruptSnapshots) {
     const path = `${directory}/${file.name}`;
     const found = withFile(disk, path, (source) =>
-      findReadableNodes(unpacked(withZerosForErrors(source), file.compression)),
+      findReadableNodes(decompress(zeroFillReadErrors(source), file.compression)),
     );
     if (found === null) continue;
     const { count: nodes, endBytes, latestZxid } = found;
-    return { first: { kind: 'damaged', file, path, nodes, endBytes }, latestZxid };
+    return { base: { kind: 'damaged', file, path, nodes, endBytes }, latestZxid };
   }
   return null;
 }
 
-const KNOWN = new Set([CURRENT_EPOCH, ACCEPTED_EPOCH, `${CURRENT_EPOCH}${TMP_EXTENSION}`]);
+const KNOWN_FILE_NAMES = new Set([CURRENT_EPOCH, ACCEPTED_EPOCH, `${CURRENT_EPOCH}${TMP_EXTENSION}`]);
 
 /** What no server reads. Somebody may have put data there. */
-function strangersIn(disk: Disk, directories: ReadonlySet<string>): LeftOut[] {
+function findUnknownFiles(disk: Disk, directories: ReadonlySet<string>): SkippedFile[] {
   return [...directories].flatMap((directory) =>
     disk
       .list(directory)
       .filter(
-        (name) => !KNOWN.has(name) && !(parseLogName(name) ?? parseSnapshotName(name) ?? parseReplacementName(name)),
+        (name) =>
+          !KNOWN_FILE_NAMES.has(name) && !(parseLogName(name) ?? parseSnapshotName(name) ?? parseReplacementName(name)),
       )
-      .map((name) => ({ path: `${directory}/${name}`, because: 'by its name it is neither a log nor a snapshot' })),
+      .map((name) => ({ path: `${directory}/${name}`, reason: 'by its name it is neither a log nor a snapshot' })),
   );
 }
 

@@ -1,73 +1,75 @@
 /** What a recovery plan says to people, and to programs. */
 
 import type { Zxid } from '#06-network-protocol/ids.js';
-import { hexText } from '#20-data-files/dump/format-record.js';
-import type { Missing } from '#commands/files/repair/recoverable-log.js';
-import type { FirstState, RecoveryPlan } from '#commands/files/repair/recovery-plan.js';
+import { formatHex } from '#20-data-files/dump/format-record.js';
+import type { MissingRange } from '#commands/files/repair/recoverable-log.js';
+import type { BaseState, RecoveryPlan } from '#commands/files/repair/recovery-plan.js';
 import { printable } from '#runtime/printable.js';
 
 /** Whether all is known to be there up to the first transaction that is missing. */
-export const isCertain = ({ first, doubts }: RecoveryPlan): boolean => first.kind !== 'damaged' && doubts.length === 0;
+export const isVerified = ({ base, unverified }: RecoveryPlan): boolean =>
+  base.kind !== 'damaged' && unverified.length === 0;
 
-/** @param isPlanned whether nothing was written */
-export function* reportLines(plan: RecoveryPlan, isPlanned: boolean): Generator<string, void> {
-  const { first, log, leftOut } = plan;
-  for (const { path, because } of leftOut) yield `left out: ${printable(path)}: ${printable(because)}`;
-  if (first.kind === 'damaged') yield `missing: whatever can't be read of ${first.path}`;
-  for (const missing of log.missing) yield `missing: ${missingText(missing)}`;
-  for (const { last, next } of plan.doubts) {
-    yield `not known: whether there were transactions between ${hexText(last)} and ${hexText(next)}; no digest tells`;
+/** @param isDryRun whether nothing was written */
+export function* reportLines(plan: RecoveryPlan, isDryRun: boolean): Generator<string, void> {
+  const { base, log, skipped } = plan;
+  for (const { path, reason } of skipped) yield `left out: ${printable(path)}: ${printable(reason)}`;
+  if (base.kind === 'damaged') yield `missing: whatever can't be read of ${base.path}`;
+  for (const missing of log.missing) yield `missing: ${formatMissingRange(missing)}`;
+  for (const { last, next } of plan.unverified) {
+    yield `not known: whether there were transactions between ${formatHex(last)} and ${formatHex(next)}; no digest tells`;
   }
-  if (log.beyond && !log.takesBeyond) {
-    const { transactions, firstZxid, lastZxid } = log.beyond;
-    const whole = `${counted(transactions, 'whole transaction')}, ${rangeText(firstZxid, lastZxid)}`;
-    yield `left out: behind that ${transactions === 1 ? 'is' : 'are'} ${whole}; --past-damage takes what is there`;
+  if (log.afterGap && !log.includesAfterGap) {
+    const { transactions, firstZxid, lastZxid } = log.afterGap;
+    const intact = `${pluralize(transactions, 'whole transaction')}, ${formatRange(firstZxid, lastZxid)}`;
+    yield `left out: behind that ${transactions === 1 ? 'is' : 'are'} ${intact}; --past-damage takes what is there`;
   }
-  if (log.tornEnd) {
-    yield `${log.tornEnd}. A power cut leaves the like of a write that nobody was told of; a disk that has lost something, too.`;
+  if (log.tornTail) {
+    yield `${log.tornTail}. A power cut leaves the like of a write that nobody was told of; a disk that has lost something, too.`;
   }
-  const all = `everything up to transaction ${hexText(log.completeZxid)}`;
-  const more = log.beyond && log.takesBeyond ? `, and what is left of later ones up to ${hexText(log.lastZxid)}` : '';
-  const what = isCertain(plan) ? all + more : `what is left up to transaction ${hexText(log.takenZxid)}`;
-  yield `${isPlanned ? 'can be recovered' : 'recovered'}: ${what}`;
-  yield `  from ${firstText(first)}, and ${counted(log.transactions, 'transaction')} of the logs`;
+  const all = `everything up to transaction ${formatHex(log.completeZxid)}`;
+  const more =
+    log.afterGap && log.includesAfterGap ? `, and what is left of later ones up to ${formatHex(log.lastZxid)}` : '';
+  const summary = isVerified(plan) ? all + more : `what is left up to transaction ${formatHex(log.lastIncludedZxid)}`;
+  yield `${isDryRun ? 'can be recovered' : 'recovered'}: ${summary}`;
+  yield `  from ${formatBaseState(base)}, and ${pluralize(log.transactions, 'transaction')} of the logs`;
 }
 
-function missingText({ from, to, because }: Missing): string {
-  if (to === null) return `nobody knows how many transactions from ${hexText(from)} on; ${because}`;
-  return `${counted(to - from + 1n, 'transaction')}, ${rangeText(from, to)}; ${because}`;
+function formatMissingRange({ from, to, reason }: MissingRange): string {
+  if (to === null) return `nobody knows how many transactions from ${formatHex(from)} on; ${reason}`;
+  return `${pluralize(to - from + 1n, 'transaction')}, ${formatRange(from, to)}; ${reason}`;
 }
 
-const rangeText = (from: Zxid, to: Zxid): string =>
-  from === to ? hexText(from) : `${hexText(from)} to ${hexText(to)}`;
+const formatRange = (from: Zxid, to: Zxid): string =>
+  from === to ? formatHex(from) : `${formatHex(from)} to ${formatHex(to)}`;
 
-function firstText(first: FirstState): string {
-  if (first.kind === 'empty') return 'an empty tree';
-  if (first.kind === 'snapshot') return first.path;
-  return `the first ${counted(first.nodes, 'node')} of ${first.path}, of which some may be wrong`;
+function formatBaseState(base: BaseState): string {
+  if (base.kind === 'empty') return 'an empty tree';
+  if (base.kind === 'snapshot') return base.path;
+  return `the first ${pluralize(base.nodes, 'node')} of ${base.path}, of which some may be wrong`;
 }
 
-const counted = (count: number | bigint, what: string): string => `${count} ${what}${Number(count) === 1 ? '' : 's'}`;
+const pluralize = (count: number | bigint, noun: string): string => `${count} ${noun}${Number(count) === 1 ? '' : 's'}`;
 
 /** The same as an object. */
-export function reportObject(plan: RecoveryPlan): object {
-  const { first, log, leftOut } = plan;
-  const { beyond, completeZxid, lastZxid, missing, takesBeyond, tornEnd, transactions } = log;
+export function toJsonReport(plan: RecoveryPlan): object {
+  const { base, log, skipped } = plan;
+  const { afterGap, completeZxid, lastZxid, missing, includesAfterGap, tornTail, transactions } = log;
   return {
-    first: first.kind === 'empty' ? null : { file: first.path, isWhole: first.kind === 'snapshot' },
+    first: base.kind === 'empty' ? null : { file: base.path, isWhole: base.kind === 'snapshot' },
     transactions,
-    completeZxid: isCertain(plan) ? hexText(completeZxid) : null,
-    lastZxid: hexText(takesBeyond ? lastZxid : completeZxid),
-    missing: missing.map(({ from, to, because }) => ({
-      ...{ from: hexText(from), to: to === null ? null : hexText(to) },
-      because,
+    completeZxid: isVerified(plan) ? formatHex(completeZxid) : null,
+    lastZxid: formatHex(includesAfterGap ? lastZxid : completeZxid),
+    missing: missing.map(({ from, to, reason }) => ({
+      ...{ from: formatHex(from), to: to === null ? null : formatHex(to) },
+      because: reason,
     })),
-    notKnown: plan.doubts.map(({ last, next }) => ({ after: hexText(last), before: hexText(next) })),
-    beyond: beyond && {
-      ...{ transactions: beyond.transactions, from: hexText(beyond.firstZxid), to: hexText(beyond.lastZxid) },
-      isTaken: takesBeyond,
+    notKnown: plan.unverified.map(({ last, next }) => ({ after: formatHex(last), before: formatHex(next) })),
+    beyond: afterGap && {
+      ...{ transactions: afterGap.transactions, from: formatHex(afterGap.firstZxid), to: formatHex(afterGap.lastZxid) },
+      isTaken: includesAfterGap,
     },
-    tornEnd,
-    leftOut: leftOut.map(({ path, because }) => ({ file: path, because })),
+    tornEnd: tornTail,
+    leftOut: skipped.map(({ path, reason }) => ({ file: path, because: reason })),
   };
 }

@@ -7,68 +7,68 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { writeEpochFile } from '#20-data-files/epoch-file.js';
 import { formatLogName, formatSnapshotName } from '#20-data-files/file-names.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
-import { unpacked } from '#20-data-files/io/snapshot-compression.js';
+import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { MAX_STORED_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
-import { StoredFiles } from '#32-storage/data-files.js';
-import { makeDirectory } from '#32-storage/database.js';
+import { DataFiles } from '#32-storage/data-files.js';
+import { ensureDirectory } from '#32-storage/database.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
-import { applyTo } from '#32-storage/tree-and-sessions.js';
+import { applyTransaction } from '#32-storage/tree-and-sessions.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 import { writeReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
-import type { LogPiece } from '#commands/files/repair/recoverable-log.js';
-import { type FirstState, type RecoveryPlan, withFile } from '#commands/files/repair/recovery-plan.js';
-import { withZerosForErrors } from '#commands/files/repair/zero-fill-source.js';
+import type { LogSegment } from '#commands/files/repair/recoverable-log.js';
+import { type BaseState, type RecoveryPlan, withFile } from '#commands/files/repair/recovery-plan.js';
+import { zeroFillReadErrors } from '#commands/files/repair/zero-fill-source.js';
 
-const UNFINISHED = 'unfinished.';
+const UNFINISHED_PREFIX = 'unfinished.';
 
 /**
  * @param into folders without logs and snapshots; they are made if need be
  * @throws {DiskError} (as a rejection)
  */
-export async function writeRecovered(
+export async function writeRecoveredData(
   disk: Disk,
-  { first, log, isWhole, epochs }: RecoveryPlan,
+  { base, log, isComplete, epochs }: RecoveryPlan,
   into: DataDirectories,
 ): Promise<void> {
   const { snapshotDirectory, logDirectory } = into;
-  for (const directory of [snapshotDirectory, logDirectory]) makeDirectory(disk, directory, true);
-  for (const pieces of byFile(log.pieces)) writeLog(disk, pieces, logDirectory);
+  for (const directory of [snapshotDirectory, logDirectory]) ensureDirectory(disk, directory, true);
+  for (const segments of groupByFile(log.segments)) writeLog(disk, segments, logDirectory);
   disk.syncDirectory(logDirectory);
   for (const [name, epoch] of epochs) writeEpochFile(disk, `${snapshotDirectory}/${name}`, epoch);
-  if (first.kind === 'empty') {
+  if (base.kind === 'empty') {
     const tree = DataTree.fresh({ extendedTypes: true });
     await takeSnapshot(disk, snapshotDirectory, tree, new Map(), { lastZxid: false });
   } else {
-    const name = formatSnapshotName(first.file.zxid, first.kind === 'snapshot' ? first.file.compression : 'none');
-    const unfinished = `${snapshotDirectory}/${UNFINISHED}${name}`;
-    withFile(disk, first.path, (source) => copySnapshot(disk, source, first, unfinished));
+    const name = formatSnapshotName(base.file.zxid, base.kind === 'snapshot' ? base.file.compression : 'none');
+    const unfinished = `${snapshotDirectory}/${UNFINISHED_PREFIX}${name}`;
+    withFile(disk, base.path, (source) => copySnapshot(disk, source, base, unfinished));
     disk.rename(unfinished, `${snapshotDirectory}/${name}`);
     disk.syncDirectory(snapshotDirectory);
   }
-  if (!isWhole) await writeLastState(disk, into);
+  if (!isComplete) await writeFinalSnapshot(disk, into);
 }
 
 /** No start goes on where transactions are missing. So the state that comes out is written down as a snapshot of its own. */
-async function writeLastState(disk: Disk, into: DataDirectories): Promise<void> {
+async function writeFinalSnapshot(disk: Disk, into: DataDirectories): Promise<void> {
   const silent = { info() {}, warn() {}, error() {} };
   const settings = { extendedTypes: true, digest: false, maxElementBytes: MAX_STORED_BYTES, trustEmptySnapshot: true };
-  const files = new StoredFiles(disk, silent, { ...into, ...settings });
+  const files = new DataFiles(disk, silent, { ...into, ...settings });
   const [snapshot] = files.snapshots;
   if (snapshot === undefined) return;
   const data = files.load(snapshot);
   for (const file of files.logs) {
     files.replay(file, false, (transaction) => {
-      if (transaction.header.zxid > snapshot.zxid) applyTo(data, transaction);
+      if (transaction.header.zxid > snapshot.zxid) applyTransaction(data, transaction);
     });
   }
   lockNodesWithLostAcl(data.tree, silent);
   await takeSnapshot(disk, into.snapshotDirectory, data.tree, data.sessionTimeoutsMs, { lastZxid: false });
 }
 
-function copySnapshot(disk: Disk, source: ByteSource, first: FirstState, path: string): void {
-  if (first.kind === 'damaged') {
-    writeReadableNodes(unpacked(withZerosForErrors(source), first.file.compression), first.endBytes, disk, path);
+function copySnapshot(disk: Disk, source: ByteSource, base: BaseState, path: string): void {
+  if (base.kind === 'damaged') {
+    writeReadableNodes(decompress(zeroFillReadErrors(source), base.file.compression), base.endBytes, disk, path);
     return;
   }
   const file = disk.open(path, 'create');
@@ -81,16 +81,16 @@ function copySnapshot(disk: Disk, source: ByteSource, first: FirstState, path: s
 }
 
 /** All pieces of a log become one again, named after its first transaction. */
-function writeLog(disk: Disk, pieces: readonly LogPiece[], directory: string): void {
-  const [firstPiece] = pieces;
-  if (firstPiece === undefined) return;
-  const file = disk.open(`${directory}/${formatLogName(firstPiece.firstZxid)}`, 'create');
+function writeLog(disk: Disk, segments: readonly LogSegment[], directory: string): void {
+  const [firstSegment] = segments;
+  if (firstSegment === undefined) return;
+  const file = disk.open(`${directory}/${formatLogName(firstSegment.firstZxid)}`, 'create');
   try {
     const header = txnLogHeader();
     file.writeNow(header, 0);
     let at = header.length;
-    for (const { path, startBytes, endBytes } of pieces) {
-      at = withFile(disk, path, (source) => copyBytes(withZerosForErrors(source), startBytes, endBytes, file, at));
+    for (const { path, startBytes, endBytes } of segments) {
+      at = withFile(disk, path, (source) => copyBytes(zeroFillReadErrors(source), startBytes, endBytes, file, at));
     }
     file.syncNow();
   } finally {
@@ -100,24 +100,24 @@ function writeLog(disk: Disk, pieces: readonly LogPiece[], directory: string): v
 
 /** @returns where the next byte belongs in the new file */
 function copyBytes(source: ByteSource, startBytes: number, endBytes: number, into: DiskFile, at: number): number {
-  const piece = new Uint8Array(0x4_0000);
+  const chunk = new Uint8Array(0x4_0000);
   let written = at;
   for (let from = startBytes; from < endBytes; ) {
-    const read = source.read(piece.subarray(0, Math.min(piece.length, endBytes - from)), from);
+    const read = source.read(chunk.subarray(0, Math.min(chunk.length, endBytes - from)), from);
     if (read === 0) break;
-    into.writeNow(piece.subarray(0, read), written);
+    into.writeNow(chunk.subarray(0, read), written);
     from += read;
     written += read;
   }
   return written;
 }
 
-function byFile(pieces: readonly LogPiece[]): LogPiece[][] {
-  const files: LogPiece[][] = [];
-  for (const piece of pieces) {
+function groupByFile(segments: readonly LogSegment[]): LogSegment[][] {
+  const files: LogSegment[][] = [];
+  for (const segment of segments) {
     const last = files.at(-1);
-    if (last?.[0]?.path === piece.path) last.push(piece);
-    else files.push([piece]);
+    if (last?.[0]?.path === segment.path) last.push(segment);
+    else files.push([segment]);
   }
   return files;
 }

@@ -14,12 +14,12 @@ import type { DataDirectories } from '#32-storage/truncate-log.js';
 import { RecoverableLog } from '#commands/files/repair/recoverable-log.js';
 import { planRecovery } from '#commands/files/repair/recovery-plan.js';
 import { reportLines } from '#commands/files/repair/recovery-report.js';
-import { writeRecovered } from '#commands/files/repair/recovery-writer.js';
-import { applyAll, LOGS, newTree, SNAPSHOTS, StoredData } from '#testing/fixtures/data-dir-fixture.js';
+import { writeRecoveredData } from '#commands/files/repair/recovery-writer.js';
+import { applyAll, DataDirFixture, LOG_DIR, newTree, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { describeTree } from '#testing/fixtures/model-tree.js';
 import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
 
-const FROM: DataDirectories = { snapshotDirectory: SNAPSHOTS, logDirectory: LOGS };
+const FROM: DataDirectories = { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR };
 const INTO: DataDirectories = { snapshotDirectory: '/new/version-2', logDirectory: '/new-logs/version-2' };
 
 /** Transactions from 1 on; each makes a node. */
@@ -31,25 +31,25 @@ const PARTS = [ALL.slice(0, 8), ALL.slice(8, 16), ALL.slice(16)];
 
 const treeUpTo = (count: number): DataTree => applyAll(newTree(), ALL.slice(0, count));
 
-let stored: StoredData;
+let stored: DataDirFixture;
 beforeEach(async () => {
-  stored = new StoredData();
+  stored = new DataDirFixture();
   await writeHistory(stored);
 });
 
-async function writeHistory(data: StoredData): Promise<void> {
+async function writeHistory(data: DataDirFixture): Promise<void> {
   for (const part of PARTS) {
     await data.writeSnapshot(treeUpTo(Number(part[0]?.header.zxid) - 1));
     data.writeLog(...part);
   }
 }
 
-const [FIRST, SECOND, THIRD] = ['log.1', 'log.9', 'log.11'].map((name) => `${LOGS}/${name}`) as [
+const [FIRST, SECOND, THIRD] = ['log.1', 'log.9', 'log.11'].map((name) => `${LOG_DIR}/${name}`) as [
   string,
   string,
   string,
 ];
-const SNAPSHOT_16 = `${SNAPSHOTS}/snapshot.10`;
+const SNAPSHOT_16 = `${SNAPSHOT_DIR}/snapshot.10`;
 
 interface Place {
   readonly startBytes: number;
@@ -64,7 +64,7 @@ function placesIn(path: string): Place[] {
 /** Changes a bit in the n-th transaction of a log, and says where that lies. */
 function damageTransaction(path: string, index: number): Place {
   const place = placesIn(path)[index] as Place;
-  stored.damage(path, flipped(place.startBytes + 50));
+  stored.corrupt(path, flipped(place.startBytes + 50));
   return place;
 }
 
@@ -75,8 +75,8 @@ const flipped =
 
 async function mend({ pastDamage = false, disk = stored.disk } = {}) {
   const plan = planRecovery(disk, FROM, { pastDamage });
-  await stored.simulation.settle(writeRecovered(disk, plan, INTO));
-  return { log: plan.log, leftOut: plan.leftOut, said: [...reportLines(plan, false)], tree: stored.recover(INTO).tree };
+  await stored.simulation.settle(writeRecoveredData(disk, plan, INTO));
+  return { log: plan.log, leftOut: plan.skipped, said: [...reportLines(plan, false)], tree: stored.recover(INTO).tree };
 }
 
 const expectTree = (found: DataTree, expected: DataTree): void =>
@@ -86,7 +86,7 @@ describe('a folder that is mended', () => {
   test('is the same again when nothing is wrong with it', async () => {
     const { log, tree, said } = await mend();
     expectTree(tree, treeUpTo(24));
-    expect(log).toMatchObject({ missing: [], beyond: null, tornEnd: null });
+    expect(log).toMatchObject({ missing: [], afterGap: null, tornTail: null });
     expect(said).toEqual([
       'recovered: everything up to transaction 0x18',
       `  from ${SNAPSHOT_16}, and 8 transactions of the logs`,
@@ -130,15 +130,15 @@ describe('a folder that is mended', () => {
   });
 
   test('begins with an older snapshot when the newest is damaged', async () => {
-    stored.damage(SNAPSHOT_16, flipped(300));
+    stored.corrupt(SNAPSHOT_16, flipped(300));
     const { log, leftOut, tree } = await mend();
-    expect(leftOut).toEqual([{ path: SNAPSHOT_16, because: expect.stringContaining('the seal says') }]);
+    expect(leftOut).toEqual([{ path: SNAPSHOT_16, reason: expect.stringContaining('the seal says') }]);
     expect(log.missing).toEqual([]);
     expectTree(tree, treeUpTo(24));
   });
 
   test('tells by a damaged snapshot that there was more', async () => {
-    stored.damage(SNAPSHOT_16, flipped(300));
+    stored.corrupt(SNAPSHOT_16, flipped(300));
     for (const path of [THIRD, SECOND]) stored.disk.remove(path);
     const { said, tree } = await mend();
     expect(said[1]).toBe(`missing: 8 transactions, 0x9 to 0x10; ${SNAPSHOT_16} was made after them, and can't be used`);
@@ -146,18 +146,19 @@ describe('a folder that is mended', () => {
   });
 
   test('begins with nothing when the log goes back to the first transaction', async () => {
-    for (const { name } of sortSnapshotNames(stored.disk.list(SNAPSHOTS))) stored.disk.remove(`${SNAPSHOTS}/${name}`);
+    for (const { name } of sortSnapshotNames(stored.disk.list(SNAPSHOT_DIR)))
+      stored.disk.remove(`${SNAPSHOT_DIR}/${name}`);
     const { said, tree } = await mend();
     expect(said.at(-1)).toBe('  from an empty tree, and 24 transactions of the logs');
     expectTree(tree, treeUpTo(24));
   });
 
   test('has the nodes that can be read of a damaged snapshot when there is no other', async () => {
-    for (const name of ['snapshot.0', 'snapshot.8']) stored.disk.remove(`${SNAPSHOTS}/${name}`);
+    for (const name of ['snapshot.0', 'snapshot.8']) stored.disk.remove(`${SNAPSHOT_DIR}/${name}`);
     for (const path of [FIRST, SECOND]) stored.disk.remove(path);
-    stored.damage(SNAPSHOT_16, (bytes) => bytes.subarray(0, bytes.length - 200));
+    stored.corrupt(SNAPSHOT_16, (bytes) => bytes.subarray(0, bytes.length - 200));
     expect(planRecovery(stored.disk, FROM, { pastDamage: false })).toMatchObject({
-      first: { kind: 'empty' },
+      base: { kind: 'empty' },
       log: { transactions: 0, missing: [{ from: 1n, to: 16n }] },
     });
     const { said, tree } = await mend({ pastDamage: true });
@@ -177,12 +178,12 @@ describe('a folder that is mended', () => {
   });
 
   test('has a replacement and nothing else, as a start does, unless that is damaged', async () => {
-    const replacement = `${SNAPSHOTS}/replacement.snapshot.5`;
+    const replacement = `${SNAPSHOT_DIR}/replacement.snapshot.5`;
     stored.disk.rename(await stored.writeSnapshot(treeUpTo(5)), replacement);
     expectTree((await mend()).tree, treeUpTo(5));
     expect(stored.disk.list(INTO.snapshotDirectory)).toEqual(['snapshot.5']);
     clear(INTO.snapshotDirectory);
-    stored.damage(replacement, flipped(300));
+    stored.corrupt(replacement, flipped(300));
     const { tree, leftOut } = await mend();
     expectTree(tree, treeUpTo(24));
     expect(leftOut).toMatchObject([{ path: replacement }]);
@@ -191,12 +192,12 @@ describe('a folder that is mended', () => {
   test('keeps its epochs, both or none', async () => {
     const names = ['acceptedEpoch', 'currentEpoch'];
     const epochs = () => names.map((name) => readEpochFile(stored.disk, `${INTO.snapshotDirectory}/${name}`));
-    names.forEach((name, i) => void writeEpochFile(stored.disk, `${SNAPSHOTS}/${name}`, 3n - BigInt(i)));
+    names.forEach((name, i) => void writeEpochFile(stored.disk, `${SNAPSHOT_DIR}/${name}`, 3n - BigInt(i)));
     await mend();
     expect(epochs()).toEqual([3n, 2n]);
     clear(INTO.snapshotDirectory);
-    stored.damage(`${SNAPSHOTS}/currentEpoch`, () => Buffer.from('\0'));
-    expect((await mend()).leftOut).toMatchObject([{ path: `${SNAPSHOTS}/currentEpoch` }]);
+    stored.corrupt(`${SNAPSHOT_DIR}/currentEpoch`, () => Buffer.from('\0'));
+    expect((await mend()).leftOut).toMatchObject([{ path: `${SNAPSHOT_DIR}/currentEpoch` }]);
     expect(epochs()).toEqual([null, null]);
   });
 });
@@ -227,7 +228,7 @@ const withZxid = (id: bigint): Transaction => {
 describe('where the numbers show no gap between two epochs', () => {
   /** Two logs of one transaction for each epoch. */
   async function writeEpochs(epochs: readonly bigint[], hasDigests = true): Promise<void> {
-    stored = new StoredData();
+    stored = new DataDirFixture();
     const tree = DataTree.fresh({ extendedTypes: true, digest: true });
     await stored.writeSnapshot(tree);
     const ids = epochs.flatMap((epoch) => [1n, 2n].map((counter) => zxid((epoch << 32n) + counter)));
@@ -239,7 +240,7 @@ describe('where the numbers show no gap between two epochs', () => {
     }
   }
   const removeLogs = (...ids: readonly string[]): void => {
-    for (const id of ids) stored.disk.remove(`${LOGS}/log.${id}`);
+    for (const id of ids) stored.disk.remove(`${LOG_DIR}/log.${id}`);
   };
 
   test('the digests tell that there is none, though nothing was written in some', async () => {
@@ -254,7 +255,7 @@ describe('where the numbers show no gap between two epochs', () => {
     await writeEpochs([1n, 2n, 3n]);
     removeLogs(...gone);
     const { log, tree } = await mend();
-    expect(log.missing).toEqual([{ from: last + 1n, to: null, because: expect.stringContaining('digest') }]);
+    expect(log.missing).toEqual([{ from: last + 1n, to: null, reason: expect.stringContaining('digest') }]);
     expect(tree.lastProcessedZxid).toBe(last);
     for (const directory of Object.values(INTO)) clear(directory);
     expect((await mend({ pastDamage: true })).tree.lastProcessedZxid).toBe(0x3_0000_0002n);
@@ -262,7 +263,7 @@ describe('where the numbers show no gap between two epochs', () => {
 
   test('they tell that the snapshots and the first epoch are gone', async () => {
     await writeEpochs([1n, 2n]);
-    clear(SNAPSHOTS);
+    clear(SNAPSHOT_DIR);
     removeLogs('100000001', '100000002');
     expect((await mend()).log).toMatchObject({ transactions: 0, missing: [{ from: 1n, to: null }] });
   });
@@ -278,15 +279,15 @@ describe('where the numbers show no gap between two epochs', () => {
   test('logs without them that begin in a later epoch do not take the place of a damaged snapshot', async () => {
     await writeEpochs([3n], false);
     const path = await stored.writeSnapshot(stored.recover().tree);
-    stored.damage(path, (bytes) => bytes.subarray(0, bytes.length - 100));
-    stored.disk.remove(`${SNAPSHOTS}/snapshot.0`);
-    expect(planRecovery(stored.disk, FROM, { pastDamage: true }).first.kind).toBe('damaged');
+    stored.corrupt(path, (bytes) => bytes.subarray(0, bytes.length - 100));
+    stored.disk.remove(`${SNAPSHOT_DIR}/snapshot.0`);
+    expect(planRecovery(stored.disk, FROM, { pastDamage: true }).base.kind).toBe('damaged');
   });
 });
 
 test('whatever bytes have changed, all that is whole and in order is recovered, and nothing else', () => {
   const logs = [FIRST, SECOND, THIRD];
-  const snapshots = ['snapshot.0', 'snapshot.8', 'snapshot.10'].map((name) => `${SNAPSHOTS}/${name}`);
+  const snapshots = ['snapshot.0', 'snapshot.8', 'snapshot.10'].map((name) => `${SNAPSHOT_DIR}/${name}`);
   const files = [...logs, ...snapshots];
   const original = new Map(files.map((path) => [path, stored.disk.readFile(path)]));
   const places = logs.flatMap((path) => placesIn(path).map((place) => ({ path, ...place })));
@@ -305,9 +306,9 @@ test('whatever bytes have changed, all that is whole and in order is recovered, 
   });
   fc.assert(
     fc.property(fc.array(damage, { maxLength: 4 }), (damages) => {
-      for (const [path, bytes] of original) stored.damage(path, () => bytes);
+      for (const [path, bytes] of original) stored.corrupt(path, () => bytes);
       for (const { path, at, bytes } of damages) {
-        stored.damage(path, (file) => {
+        stored.corrupt(path, (file) => {
           const from = at % file.length;
           file.set(bytes.subarray(0, file.length - from), from);
           return file;
@@ -318,8 +319,8 @@ test('whatever bytes have changed, all that is whole and in order is recovered, 
         ({ path, startBytes, endBytes }, i) => i >= (start ?? 0) && !isAsBefore(path, startBytes, endBytes),
       );
       const expected = firstLost === -1 ? 24 : firstLost;
-      const { log, first } = planRecovery(stored.disk, FROM, { pastDamage: false });
-      expect([first.kind, Number(log.completeZxid)]).toEqual([start === undefined ? 'empty' : 'snapshot', expected]);
+      const { log, base } = planRecovery(stored.disk, FROM, { pastDamage: false });
+      expect([base.kind, Number(log.completeZxid)]).toEqual([start === undefined ? 'empty' : 'snapshot', expected]);
       const missing = log.missing.reduce((sum, { from, to }) => sum + Number((to ?? from) - from) + 1, 0);
       // What is lost at the very end looks like a write that was never finished, or never begun.
       const { path, startBytes, endBytes } = places[23] as Place & { path: string };
@@ -327,7 +328,7 @@ test('whatever bytes have changed, all that is whole and in order is recovered, 
         .readFile(path)
         .subarray(startBytes, endBytes)
         .every((byte) => byte === 0);
-      if (log.tornEnd === null && !isErased) expect(expected + missing + (log.beyond?.transactions ?? 0)).toBe(24);
+      if (log.tornTail === null && !isErased) expect(expected + missing + (log.afterGap?.transactions ?? 0)).toBe(24);
     }),
     { numRuns: 200 },
   );
@@ -336,7 +337,7 @@ test('whatever bytes have changed, all that is whole and in order is recovered, 
 test('a power cut while it is written leaves nothing that a server takes for all there was', async () => {
   let isDone = false;
   for (let event = 0; !isDone; event++) {
-    const data = new StoredData(event);
+    const data = new DataDirFixture(event);
     await writeHistory(data);
     const { simulation, machine, disk } = data;
     const plan = planRecovery(disk, FROM, { pastDamage: false });
@@ -344,7 +345,7 @@ test('a power cut while it is written leaves nothing that a server takes for all
     const stop = simulation.onEvent(({ kind }) => {
       if (DISK_EVENTS.has(kind) && left-- === 0) machine.crash();
     });
-    writeRecovered(disk, plan, INTO).then(
+    writeRecoveredData(disk, plan, INTO).then(
       () => {
         isDone = true;
       },

@@ -7,29 +7,29 @@ import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { encodeSerializedEntry, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { entriesOf, type LogEntry } from '#commands/files/repair/raw-log-entries.js';
+import { type RawLogEntry, readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 
 /** What becomes of an entry: it is copied, gets the checksum that fits, or is left out with all that follow. */
-export type Fate = 'copied' | 'mended' | 'left out';
+export type EntryAction = 'copied' | 'mended' | 'left out';
 
 /**
  * Copies entries up to the first place that is none.
- * @param fateOf is asked about each, in order
+ * @param actionFor is asked about each, in order
  * @returns (the generator) the new log, piece by piece; each is good until the next
  * @throws {TxnLogError} the source is no log
  */
-export function* mendedLog(
+export function* rewriteLog(
   source: ByteSource,
-  fateOf: (entry: LogEntry) => Fate,
+  actionFor: (entry: RawLogEntry) => EntryAction,
 ): Generator<Uint8Array, void, undefined> {
   // It looks at the first bytes, and says what is wrong with them.
   readTxnLog(source);
   yield txnLogHeader();
   const archive = new BinaryOutputArchive();
-  for (const entry of entriesOf(source)) {
-    const fate = fateOf(entry);
-    if (fate === 'left out') return;
-    if (fate === 'copied') {
+  for (const entry of readRawEntries(source)) {
+    const action = actionFor(entry);
+    if (action === 'left out') return;
+    if (action === 'copied') {
       yield entry.bytes;
     } else {
       archive.reset();

@@ -3,26 +3,26 @@ import { DiskError } from '#00-introduction/world.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 
 /** What a disk that fails is asked for again. */
-const PIECE_BYTES = 0x1000;
+const BLOCK_BYTES = 0x1000;
 
 /** The same with zeros where the disk fails: a reader finds damage there, and goes on behind it. */
-export function withZerosForErrors(file: ByteSource): ByteSource {
+export function zeroFillReadErrors(file: ByteSource): ByteSource {
   return {
     path: file.path,
     read(into, positionBytes) {
-      const whole = readIfPossible(file, into, positionBytes);
-      if (whole !== null) return whole;
+      const count = tryRead(file, into, positionBytes);
+      if (count !== null) return count;
       // Up to the next border: what is asked for then is a piece of the disk, or several.
-      const piece = into.subarray(0, PIECE_BYTES - (positionBytes % PIECE_BYTES));
-      const readBytes = readIfPossible(file, piece, positionBytes);
+      const block = into.subarray(0, BLOCK_BYTES - (positionBytes % BLOCK_BYTES));
+      const readBytes = tryRead(file, block, positionBytes);
       if (readBytes !== null) return readBytes;
-      piece.fill(0);
-      return piece.length;
+      block.fill(0);
+      return block.length;
     },
   };
 }
 
-function readIfPossible(file: ByteSource, into: Uint8Array, positionBytes: number): number | null {
+function tryRead(file: ByteSource, into: Uint8Array, positionBytes: number): number | null {
   try {
     return file.read(into, positionBytes);
   } catch (error) {

@@ -34,14 +34,14 @@ export interface SizedTree {
 }
 
 export class SizeComparison {
-  private readonly left: ComparedTree;
-  private readonly right: ComparedTree;
+  private readonly left: TreeCursor;
+  private readonly right: TreeCursor;
   private readonly thresholds: SizeThresholds;
   private readonly print: (line: string) => void;
 
   constructor(left: SizedTree, right: SizedTree, thresholds: SizeThresholds, print: (line: string) => void) {
-    this.left = new ComparedTree(left);
-    this.right = new ComparedTree(right);
+    this.left = new TreeCursor(left);
+    this.right = new TreeCursor(right);
     this.thresholds = thresholds;
     this.print = print;
   }
@@ -74,24 +74,24 @@ export class SizeComparison {
   }
 
   /** The children of a node. */
-  printBelow(path: string): void {
+  printChildren(path: string): void {
     this.print(`Analysis for node ${printable(path)}`);
-    if (this.left.has(path) || this.right.has(path)) this.compare(this.left.below(path), this.right.below(path));
+    if (this.left.has(path) || this.right.has(path)) this.compare(this.left.children(path), this.right.children(path));
     else this.print(`Path ${printable(path)} is neither found in left tree nor right tree.`);
   }
 
-  private compare(lefts: Iterator<Subtree>, rights: Iterator<Subtree>): void {
-    for (let a = lefts.next(), b = rights.next(); !a.done || !b.done; ) {
-      const order = a.done ? 1 : b.done ? -1 : this.orderOf(a.value, b.value);
-      if (order === 0) this.printBoth(a.value, b.value);
-      else if (order < 0) this.printOne('left', a.value);
-      else this.printOne('right', b.value);
-      if (order <= 0) a = lefts.next();
-      if (order >= 0) b = rights.next();
+  private compare(leftNodes: Iterator<Subtree>, rightNodes: Iterator<Subtree>): void {
+    for (let a = leftNodes.next(), b = rightNodes.next(); !a.done || !b.done; ) {
+      const order = a.done ? 1 : b.done ? -1 : this.comparePaths(a.value, b.value);
+      if (order === 0) this.printMatched(a.value, b.value);
+      else if (order < 0) this.printUnmatched('left', a.value);
+      else this.printUnmatched('right', b.value);
+      if (order <= 0) a = leftNodes.next();
+      if (order >= 0) b = rightNodes.next();
     }
   }
 
-  private orderOf(a: Subtree, b: Subtree): number {
+  private comparePaths(a: Subtree, b: Subtree): number {
     const order = a.path < b.path ? -1 : a.path > b.path ? 1 : 0;
     if (this.thresholds.isVerbose) {
       this.print(`Comparing ${label(a)} to ${label(b)}`);
@@ -100,7 +100,7 @@ export class SizeComparison {
     return order;
   }
 
-  private printOne(side: 'left' | 'right', node: Subtree): void {
+  private printUnmatched(side: 'left' | 'right', node: Subtree): void {
     const { bytes, nodes } = this.thresholds;
     const { totalBytes, descendants } = node;
     if (totalBytes > bytes || descendants > nodes) {
@@ -109,7 +109,7 @@ export class SizeComparison {
     } else this.printFiltered(`Filtered ${side} node ${label(node)} of size ${totalBytes}`);
   }
 
-  private printBoth(left: Subtree, right: Subtree): void {
+  private printMatched(left: Subtree, right: Subtree): void {
     const bytes = right.totalBytes - left.totalBytes;
     const nodes = right.descendants - left.descendants;
     if (Math.abs(bytes) > this.thresholds.bytes || Math.abs(nodes) > this.thresholds.nodes) {
@@ -126,7 +126,7 @@ export class SizeComparison {
 }
 
 /** Reads on from where it is, and from the beginning only for whoever goes back. */
-class ComparedTree {
+class TreeCursor {
   readonly tree: SizedTree;
   private subtrees: Iterator<Subtree>;
   /** How many of them were read. */
@@ -152,7 +152,7 @@ class ComparedTree {
     return false;
   }
 
-  *below(path: string): Generator<Subtree, void> {
+  *children(path: string): Generator<Subtree, void> {
     for (const subtree of this.level(depthOf(path) + 1)) if (parentPath(subtree.path) === path) yield subtree;
   }
 }

@@ -11,7 +11,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { FilesError } from '#commands/files/command-context.node.js';
 
 const RUN_CHARACTERS = 0x40_0000;
-const PIECE_BYTES = 0x4000;
+const CHUNK_BYTES = 0x4000;
 
 /** A text to sort by, and anything that JSON can keep. */
 type Entry<T> = readonly [key: string, value: T];
@@ -24,7 +24,7 @@ export class ExternalSort<T> implements Iterable<Entry<T>>, Disposable {
   private pendingCharacters = 0;
   private file: number | null = null;
   /** Where each run ends in the file. */
-  private readonly endsBytes: number[] = [];
+  private readonly runEndOffsets: number[] = [];
 
   constructor(runCharacters = RUN_CHARACTERS) {
     this.runCharacters = runCharacters;
@@ -35,12 +35,14 @@ export class ExternalSort<T> implements Iterable<Entry<T>>, Disposable {
     const line = `${JSON.stringify([key, value])}\n`;
     this.pending.push([key, line]);
     this.pendingCharacters += line.length;
-    if (this.pendingCharacters >= this.runCharacters) this.putAside();
+    if (this.pendingCharacters >= this.runCharacters) this.spill();
   }
 
   [Symbol.iterator](): Iterator<Entry<T>> {
-    const runs = this.endsBytes.map((end, i) => linesOf(this.file as number, this.endsBytes[i - 1] ?? 0, end));
-    return mergeAll([...runs, this.sortedPending()].map((lines) => entriesOf<T>(lines)));
+    const runs = this.runEndOffsets.map((end, i) =>
+      readLines(this.file as number, this.runEndOffsets[i - 1] ?? 0, end),
+    );
+    return mergeAll([...runs, this.sortedPending()].map((lines) => parseEntries<T>(lines)));
   }
 
   [Symbol.dispose](): void {
@@ -52,43 +54,45 @@ export class ExternalSort<T> implements Iterable<Entry<T>>, Disposable {
     return this.pending.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, line]) => line);
   }
 
-  private putAside(): void {
+  private spill(): void {
     const run = Buffer.from(this.sortedPending().join(''));
     try {
-      this.file ??= openNamelessFile();
+      this.file ??= openUnlinkedTempFile();
       writeFileSync(this.file, run);
     } catch (error) {
-      const why = (error as Error).message;
-      throw new FilesError(`This needs room in ${tmpdir()} to sort the nodes (${why}). Name another folder in TMPDIR.`);
+      const reason = (error as Error).message;
+      throw new FilesError(
+        `This needs room in ${tmpdir()} to sort the nodes (${reason}). Name another folder in TMPDIR.`,
+      );
     }
-    this.endsBytes.push((this.endsBytes.at(-1) ?? 0) + run.length);
+    this.runEndOffsets.push((this.runEndOffsets.at(-1) ?? 0) + run.length);
     this.pending = [];
     this.pendingCharacters = 0;
   }
 }
 
 /** It goes with the process, however that ends. */
-function openNamelessFile(): number {
+function openUnlinkedTempFile(): number {
   const path = join(tmpdir(), `zoowalk-sort-${randomUUID()}`);
   const file = openSync(path, 'wx+', 0o600);
   unlinkSync(path);
   return file;
 }
 
-function* linesOf(file: number, startBytes: number, endBytes: number): Generator<string, void> {
-  const piece = Buffer.alloc(PIECE_BYTES);
+function* readLines(file: number, startBytes: number, endBytes: number): Generator<string, void> {
+  const chunk = Buffer.alloc(CHUNK_BYTES);
   const decoder = new StringDecoder();
-  let begun = '';
+  let partialLine = '';
   for (let at = startBytes; at < endBytes; ) {
-    const read = readSync(file, piece, 0, Math.min(piece.length, endBytes - at), at);
+    const read = readSync(file, chunk, 0, Math.min(chunk.length, endBytes - at), at);
     at += read;
-    const lines = (begun + decoder.write(piece.subarray(0, read))).split('\n');
-    begun = lines.pop() as string;
+    const lines = (partialLine + decoder.write(chunk.subarray(0, read))).split('\n');
+    partialLine = lines.pop() as string;
     yield* lines;
   }
 }
 
-function* entriesOf<T>(lines: Iterable<string>): Generator<Entry<T>, void> {
+function* parseEntries<T>(lines: Iterable<string>): Generator<Entry<T>, void> {
   for (const line of lines) yield JSON.parse(line) as Entry<T>;
 }
 

@@ -26,57 +26,57 @@ export function readBranchSizes(
   depth: number,
 ): Map<string, SizedNode> {
   const prefix = from === '/' ? from : `${from}/`;
-  const mostParts = depth === 0 ? undefined : prefix.split('/').length - 1 + depth;
-  const branchAbove = (path: string): string | null =>
-    path !== from && path.startsWith(prefix) ? parentPath(path).split('/', mostParts).join('/') : null;
+  const maxPathSegments = depth === 0 ? undefined : prefix.split('/').length - 1 + depth;
+  const enclosingBranch = (path: string): string | null =>
+    path !== from && path.startsWith(prefix) ? parentPath(path).split('/', maxPathSegments).join('/') : null;
   const branches = new Set([from]);
-  withSnapshot((source) => eachNode(source, (path) => branches.add(branchAbove(path) ?? from)));
+  withSnapshot((source) => forEachNode(source, (path) => branches.add(enclosingBranch(path) ?? from)));
   const nodes = new Map<string, SizedNode>();
   const count = (path: string, dataBytes: number): void => {
-    const above = branchAbove(path);
-    if (branches.has(path)) keep(nodes, path, dataBytes, from);
-    else if (above !== null) {
-      const branch = nodes.get(above);
-      if (branch === undefined) throw beforeItsParent(path);
+    const branchPath = enclosingBranch(path);
+    if (branches.has(path)) addNode(nodes, path, dataBytes, from);
+    else if (branchPath !== null) {
+      const branch = nodes.get(branchPath);
+      if (branch === undefined) throw orphanNodeError(path);
       branch.descendants++;
       branch.totalBytes += dataBytes;
     }
   };
-  withSnapshot((source) => eachNode(source, count));
-  return addUp(nodes, from);
+  withSnapshot((source) => forEachNode(source, count));
+  return accumulateSizes(nodes, from);
 }
 
 /** A node, and all below it as the text of a tree has them. A path may have many thousand steps: nothing calls itself here. */
 export function* walkSizes(from: SizedNode): Generator<{ readonly node: SizedNode; readonly depth: number }, void> {
-  const next = [{ node: from, depth: 0 }];
-  for (let step = next.pop(); step !== undefined; step = next.pop()) {
+  const stack = [{ node: from, depth: 0 }];
+  for (let step = stack.pop(); step !== undefined; step = stack.pop()) {
     yield step;
     const depth = step.depth + 1;
     for (let i = step.node.children.length - 1; i >= 0; i--) {
-      next.push({ node: step.node.children[i] as SizedNode, depth });
+      stack.push({ node: step.node.children[i] as SizedNode, depth });
     }
   }
 }
 
 /** @throws {SnapshotError} */
-export function eachNode(source: ByteSource, tell: (path: string, dataBytes: number) => void): void {
+export function forEachNode(source: ByteSource, visit: (path: string, dataBytes: number) => void): void {
   readSnapshot(
     source,
-    { session() {}, acl() {}, node: (path, data) => tell(path, data?.length ?? 0) },
+    { session() {}, acl() {}, node: (path, data) => visit(path, data?.length ?? 0) },
     { maxElementBytes: MAX_STORED_BYTES },
   );
 }
 
-function keep(nodes: Map<string, SizedNode>, path: string, dataBytes: number, top: string): void {
+function addNode(nodes: Map<string, SizedNode>, path: string, dataBytes: number, rootPath: string): void {
   const node = { path, children: [], descendants: 0, totalBytes: dataBytes };
-  if (path !== top) parentOf(nodes, path).children.push(node);
+  if (path !== rootPath) parentOf(nodes, path).children.push(node);
   nodes.set(path, node);
 }
 
-function addUp(nodes: Map<string, SizedNode>, top: string): Map<string, SizedNode> {
+function accumulateSizes(nodes: Map<string, SizedNode>, rootPath: string): Map<string, SizedNode> {
   // From the last one on: each child is done before its parent.
   for (const node of [...nodes.values()].reverse()) {
-    if (node.path === top) continue;
+    if (node.path === rootPath) continue;
     const parent = parentOf(nodes, node.path);
     parent.descendants += 1 + node.descendants;
     parent.totalBytes += node.totalBytes;
@@ -87,9 +87,9 @@ function addUp(nodes: Map<string, SizedNode>, top: string): Map<string, SizedNod
 /** @throws {ContentError} a damaged file may have any path */
 function parentOf(nodes: ReadonlyMap<string, SizedNode>, path: string): SizedNode {
   const parent = path.startsWith('/') ? nodes.get(parentPath(path)) : undefined;
-  if (parent === undefined) throw beforeItsParent(path);
+  if (parent === undefined) throw orphanNodeError(path);
   return parent;
 }
 
-const beforeItsParent = (path: string): ContentError =>
+const orphanNodeError = (path: string): ContentError =>
   new ContentError('bad-content', `the node ${JSON.stringify(path)} stands before its parent`);

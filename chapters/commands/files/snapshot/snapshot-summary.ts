@@ -9,13 +9,13 @@ import { type SizedNode, walkSizes } from '#commands/files/snapshot/snapshot-siz
 import { printable } from '#runtime/printable.js';
 
 /** Each node that has children, with all that is below it. */
-export function* summaryOf(from: SizedNode): Generator<SizedNode & { readonly depth: number }, void> {
+export function* summarize(from: SizedNode): Generator<SizedNode & { readonly depth: number }, void> {
   for (const { node, depth } of walkSizes(from)) if (node.descendants > 0) yield { ...node, depth };
 }
 
 /** As Apache's tool prints it. */
 export function* summaryLines(from: SizedNode): Generator<string, void> {
-  for (const node of summaryOf(from)) {
+  for (const node of summarize(from)) {
     const indent = '--'.repeat(node.depth);
     yield `${indent} ${printable(node.path)}`;
     yield `${indent}   children: ${node.descendants}`;
@@ -27,7 +27,7 @@ export function* summaryLines(from: SizedNode): Generator<string, void> {
 /** `ncdu` tells files with several names by these numbers: each node has its own. */
 const FIRST_INODE = 1001;
 
-export interface PlacedNode {
+export interface NodeAtDepth {
   readonly path: string;
   readonly dataBytes: number;
   /** How many nodes are above it. */
@@ -39,11 +39,11 @@ export interface PlacedNode {
  * @param nodes depth first
  * @param timeMs now
  */
-export function* ncduLines(nodes: Iterator<PlacedNode>, timeMs: number): Generator<string, void> {
+export function* ncduLines(nodes: Iterator<NodeAtDepth>, timeMs: number): Generator<string, void> {
   let next = nodes.next();
-  const about = { progname: 'zoowalk', progver: '0.01', timestamp: timeMs };
-  yield `[1,0,${JSON.stringify(about)}`;
-  let open = 0;
+  const metadata = { progname: 'zoowalk', progver: '0.01', timestamp: timeMs };
+  yield `[1,0,${JSON.stringify(metadata)}`;
+  let openDepth = 0;
   for (let inode = FIRST_INODE; !next.done; inode++) {
     const { path, dataBytes, depth } = next.value;
     const info = JSON.stringify({
@@ -54,9 +54,9 @@ export function* ncduLines(nodes: Iterator<PlacedNode>, timeMs: number): Generat
       ino: inode,
     });
     next = nodes.next();
-    const isFolder = !next.done && next.value.depth > depth;
-    yield `${']'.repeat(open - depth)},${isFolder ? '[' : ''}${info}`;
-    open = isFolder ? depth + 1 : depth;
+    const isDirectory = !next.done && next.value.depth > depth;
+    yield `${']'.repeat(openDepth - depth)},${isDirectory ? '[' : ''}${info}`;
+    openDepth = isDirectory ? depth + 1 : depth;
   }
-  yield `${']'.repeat(open)}]`;
+  yield `${']'.repeat(openDepth)}]`;
 }

@@ -1,44 +1,46 @@
 /** The nodes of a snapshot in an order that the file does not have, for tools that go through all of them in little memory. */
 import { parentPath } from '#01-data-model/node-path.js';
-import { quotedText } from '#20-data-files/dump/format-record.js';
+import { formatQuoted } from '#20-data-files/dump/format-record.js';
 import { FilesError } from '#commands/files/command-context.node.js';
 import { withSource } from '#commands/files/file-source.node.js';
 import type { SizedTree, Subtree } from '#commands/files/snapshot/compare-sizes.js';
 import { ExternalSort } from '#commands/files/snapshot/external-sort.node.js';
-import { eachNode } from '#commands/files/snapshot/snapshot-sizes.js';
-import type { PlacedNode } from '#commands/files/snapshot/snapshot-summary.js';
+import { forEachNode } from '#commands/files/snapshot/snapshot-sizes.js';
+import type { NodeAtDepth } from '#commands/files/snapshot/snapshot-summary.js';
 
 /**
  * Each node, and right behind it all that is below it.
  * @throws {SnapshotError | FilesError}
  */
-export function* depthFirst(file: string): Generator<PlacedNode, void> {
+export function* readDepthFirst(file: string): Generator<NodeAtDepth, void> {
   using sort = new ExternalSort<[path: string, dataBytes: number]>();
   // With its slashes, `/a-b` would stand between `/a` and `/a/b`.
-  withSource(file, (source) => eachNode(source, (path, bytes) => sort.add(path.replaceAll('/', '\0'), [path, bytes])));
-  const above: string[] = [];
+  withSource(file, (source) =>
+    forEachNode(source, (path, bytes) => sort.add(path.replaceAll('/', '\0'), [path, bytes])),
+  );
+  const ancestors: string[] = [];
   for (const [, [path, dataBytes]] of sort) {
-    const depth = path === '/' ? 0 : above.lastIndexOf(parentPath(path)) + 1;
-    if (depth === 0 && (path !== '/' || above.length > 0)) {
+    const depth = path === '/' ? 0 : ancestors.lastIndexOf(parentPath(path)) + 1;
+    if (depth === 0 && (path !== '/' || ancestors.length > 0)) {
       throw new FilesError(
-        `${file}: the node ${quotedText(path)} has no place in the tree; a server refuses this file`,
+        `${file}: the node ${formatQuoted(path)} has no place in the tree; a server refuses this file`,
       );
     }
-    above.splice(depth, above.length, path);
+    ancestors.splice(depth, ancestors.length, path);
     yield { path, dataBytes, depth };
   }
-  if (above.length === 0) throw new FilesError(`${file} has no nodes`);
+  if (ancestors.length === 0) throw new FilesError(`${file} has no nodes`);
 }
 
 /** As wide as any depth, so that depths sort as texts. */
 const DEPTH_DIGITS = 10;
 
 /** @throws {SnapshotError | FilesError} */
-export function levelByLevel(file: string): SizedTree & Disposable {
+export function readBreadthFirst(file: string): SizedTree & Disposable {
   const sort = new ExternalSort<[descendants: number, totalBytes: number]>();
   const counts: number[] = [];
   let totalBytes = 0;
-  for (const subtree of addUp(depthFirst(file))) {
+  for (const subtree of accumulateSizes(readDepthFirst(file))) {
     const { path, depth, descendants } = subtree;
     ({ totalBytes } = subtree);
     while (counts.length <= depth) counts.push(0);
@@ -57,15 +59,15 @@ export function levelByLevel(file: string): SizedTree & Disposable {
   };
 }
 
-type Sum = Subtree & { readonly depth: number };
+type SubtreeAtDepth = Subtree & { readonly depth: number };
 
 /** Gives out a node when all below it has come: the root last. */
-function* addUp(nodes: Iterable<PlacedNode>): Generator<Sum, void> {
-  const open: Sum[] = [];
-  function* closeFrom(depth: number): Generator<Sum, void> {
-    while (open.length > depth) {
-      const done = open.pop() as Sum;
-      const parent = open.at(-1);
+function* accumulateSizes(nodes: Iterable<NodeAtDepth>): Generator<SubtreeAtDepth, void> {
+  const stack: SubtreeAtDepth[] = [];
+  function* closeFrom(depth: number): Generator<SubtreeAtDepth, void> {
+    while (stack.length > depth) {
+      const done = stack.pop() as SubtreeAtDepth;
+      const parent = stack.at(-1);
       if (parent) {
         parent.descendants += 1 + done.descendants;
         parent.totalBytes += done.totalBytes;
@@ -75,7 +77,7 @@ function* addUp(nodes: Iterable<PlacedNode>): Generator<Sum, void> {
   }
   for (const { path, depth, dataBytes } of nodes) {
     yield* closeFrom(depth);
-    open.push({ path, depth, descendants: 0, totalBytes: dataBytes });
+    stack.push({ path, depth, descendants: 0, totalBytes: dataBytes });
   }
   yield* closeFrom(0);
 }

@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { fourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { endingAfter, isWindows } from '#testing/harness/platform.node.js';
-import { runProgram, spawnTied } from '#testing/processes/child-process.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { exitStatusAfter, isWindows } from '#testing/harness/platform.node.js';
+import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 const program = fileURLToPath(new URL('../../../../dist/zoowalk.js', import.meta.url));
@@ -25,7 +25,7 @@ function newFolder(): string {
 /** The command without a terminal, with what it has printed. */
 async function startCommand() {
   const port = await freePort(PORT_OFFSETS);
-  const child = spawnTied(process.execPath, [program, 'ensemble', '--port', String(port)], {
+  const child = spawnManaged(process.execPath, [program, 'ensemble', '--port', String(port)], {
     stdio: ['pipe', 'pipe', 'inherit'],
     cwd: newFolder(),
   });
@@ -69,7 +69,7 @@ test('without a terminal it prints changes, obeys lines, and leaves nothing behi
   await client.create('/a');
   await client.close();
   child.kill('SIGINT');
-  expect(await ended).toBe(endingAfter('SIGINT').exitCode);
+  expect(await ended).toBe(exitStatusAfter('SIGINT').exitCode);
   skip(isWindows, 'SIGINT kills the process at once, as in the next test');
   for (const offset of [0, 1, 2]) expect(await isRefused(port + offset)).toBe(true);
 });
@@ -84,7 +84,7 @@ test('its servers end with it, however it ends', async () => {
 });
 
 const isRefused = (port: number): Promise<boolean> =>
-  fourLetterWord(port, 'ruok').then(
+  sendFourLetterWord(port, 'ruok').then(
     () => false,
     (error: Error) => error.message.includes('ECONNREFUSED'),
   );

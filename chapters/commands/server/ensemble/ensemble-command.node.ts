@@ -3,19 +3,19 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { ExitCode } from '#commands/exit-code.js';
-import { showEnsemble } from '#commands/server/ensemble/ensemble-console.node.js';
-import { HOST, layOut } from '#commands/server/ensemble/ensemble-layout.node.js';
+import { runEnsembleConsole } from '#commands/server/ensemble/ensemble-console.node.js';
+import { createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
-import { untilNpmIsGone } from '#commands/server/npm-parent.node.js';
-import { untilToldToStop } from '#commands/server/shutdown-signal.node.js';
+import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
+import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 
 const DEFAULT_PORT = 2181;
-const DEFAULT_FOLDER = 'zoowalk-ensemble';
+const DEFAULT_DATA_DIR = 'zoowalk-ensemble';
 /** From the ports for clients to the others, as in many a zoo.cfg: 2181, 2888, 3888; and 4888, for browsers. */
-const QUORUM_PORTS_LATER = 707;
-const ELECTION_PORTS_LATER = 1707;
-const ADMIN_PORTS_LATER = 2707;
+const QUORUM_PORT_OFFSET = 707;
+const ELECTION_PORT_OFFSET = 1707;
+const ADMIN_PORT_OFFSET = 2707;
 
 /** @param exit is told the exit code when all servers have stopped, or one could not start */
 export function ensembleCommand(exit: (code: number) => void): Command {
@@ -25,45 +25,45 @@ export function ensembleCommand(exit: (code: number) => void): Command {
       'Runs several servers on this machine that are one ZooKeeper, and shows how they are. From there they can be killed, ' +
         'started again, and cut off from each other.',
     )
-    .argument('[count]', 'how many servers', between(2, 9), 3)
+    .argument('[count]', 'how many servers', integerInRange(2, 9), 3)
     .option(
       '-p, --port <number>',
       'the port for clients of the first; the others have the next ones',
-      between(1, 60_000),
+      integerInRange(1, 60_000),
       DEFAULT_PORT,
     )
-    .option('-d, --data <folder>', 'where they keep their data', DEFAULT_FOLDER)
+    .option('-d, --data <folder>', 'where they keep their data', DEFAULT_DATA_DIR)
     .action(async (count: number, options: { port: number; data: string }) => {
       exit(await runEnsemble(count, options.port, absolutePath(options.data)));
     });
 }
 
-function between(least: number, most: number): (text: string) => number {
+function integerInRange(min: number, max: number): (text: string) => number {
   return (text) => {
     const number = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-    if (number >= least && number <= most) return number;
-    throw new InvalidArgumentError(`It has to be a number from ${least} to ${most}.`);
+    if (number >= min && number <= max) return number;
+    throw new InvalidArgumentError(`It has to be a number from ${min} to ${max}.`);
   };
 }
 
 /** @returns the exit code */
-async function runEnsemble(count: number, firstPort: number, folder: string): Promise<number> {
-  const told = untilToldToStop();
-  const isNew = !existsSync(folder);
+async function runEnsemble(count: number, firstPort: number, dir: string): Promise<number> {
+  const stopSignal = waitForShutdownSignal();
+  const isNew = !existsSync(dir);
   const ports = Array.from({ length: count }, (_, index) => {
     const client = firstPort + index;
     return {
       client,
-      quorum: client + QUORUM_PORTS_LATER,
-      election: client + ELECTION_PORTS_LATER,
-      admin: client + ADMIN_PORTS_LATER,
+      quorum: client + QUORUM_PORT_OFFSET,
+      election: client + ELECTION_PORT_OFFSET,
+      admin: client + ADMIN_PORT_OFFSET,
     };
   });
   let ensemble: LocalEnsemble;
   try {
-    ensemble = new LocalEnsemble(layOut(folder, ports, {}));
+    ensemble = new LocalEnsemble(createEnsembleLayout(dir, ports, {}));
     // It appears where the command was given, which may well be somebody's project.
-    if (isNew) writeFileSync(join(folder, '.gitignore'), '*\n');
+    if (isNew) writeFileSync(join(dir, '.gitignore'), '*\n');
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`);
     return ExitCode.invalidInvocation;
@@ -71,14 +71,14 @@ async function runEnsemble(count: number, firstPort: number, folder: string): Pr
   try {
     await ensemble.start();
     const servers = ports.map(({ client }) => `${HOST}:${client}`).join(',');
-    const page = `http://${HOST}:${firstPort + ADMIN_PORTS_LATER}/`;
-    process.stdout.write(`Data: ${folder}\nLook: ${page}\nTry:  npx zoowalk cli -server ${servers}\n`);
-    await Promise.race([told, untilNpmIsGone(), showEnsemble(ensemble)]);
-    return ExitCode.finished;
+    const adminUrl = `http://${HOST}:${firstPort + ADMIN_PORT_OFFSET}/`;
+    process.stdout.write(`Data: ${dir}\nLook: ${adminUrl}\nTry:  npx zoowalk cli -server ${servers}\n`);
+    await Promise.race([stopSignal, waitForNpmExit(), runEnsembleConsole(ensemble)]);
+    return ExitCode.success;
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\nAre its ports taken? Choose others with --port.\n`);
-    return ExitCode.unexpected;
+    return ExitCode.unexpectedError;
   } finally {
-    await ensemble.end('SIGTERM');
+    await ensemble.stop('SIGTERM');
   }
 }

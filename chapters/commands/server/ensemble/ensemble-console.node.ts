@@ -3,27 +3,27 @@
  * them again. Elsewhere each change is a line, and commands are read as lines: `kill 2`.
  */
 import { createInterface, emitKeypressEvents, type Key } from 'node:readline';
-import { ensembleTable, type MemberRow, memberIs } from '#commands/server/ensemble/ensemble-table.js';
+import { formatEnsembleTable, formatMemberState, type MemberRow } from '#commands/server/ensemble/ensemble-table.js';
 import type { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
 import type { LocalMember } from '#commands/server/ensemble/local-member.node.js';
 
 const ACTIONS: Readonly<Record<string, (member: LocalMember) => Promise<void>>> = {
   kill: (member) => member.kill(),
   start: (member) => member.start(),
-  cut: (member) => member.order('cut off'),
-  heal: (member) => member.order('heal'),
+  cut: (member) => member.sendCommand('cut off'),
+  heal: (member) => member.sendCommand('heal'),
 };
 const KEYS: Readonly<Record<string, string>> = { k: 'kill', s: 'start', c: 'cut', h: 'heal' };
 const HELP =
   'Keys: a number chooses a server; k kills it (-9), s starts it, c cuts it off, h heals that; Ctrl-C stops all.';
 
 /** @returns settles when somebody at the terminal has had enough; never without one */
-export function showEnsemble(ensemble: LocalEnsemble): Promise<null> {
+export function runEnsembleConsole(ensemble: LocalEnsemble): Promise<null> {
   return process.stdin.isTTY && process.stdout.isTTY ? showTable(ensemble) : printChanges(ensemble);
 }
 
 /** @returns what could not be done, in a line; null when all is well */
-async function act(ensemble: LocalEnsemble, action: string, id: number): Promise<string | null> {
+async function runAction(ensemble: LocalEnsemble, action: string, id: number): Promise<string | null> {
   const member = ensemble.members[id - 1];
   const run = ACTIONS[action];
   if (member === undefined || run === undefined) {
@@ -35,8 +35,8 @@ async function act(ensemble: LocalEnsemble, action: string, id: number): Promise
   );
 }
 
-const rowOf = ({ folder, pid, status }: LocalMember): MemberRow => ({
-  ...{ id: folder.id, clientPort: folder.clientPort },
+const toMemberRow = ({ layout, pid, status }: LocalMember): MemberRow => ({
+  ...{ id: layout.id, clientPort: layout.clientPort },
   ...{ pid, status },
 });
 
@@ -44,26 +44,26 @@ const rowOf = ({ folder, pid, status }: LocalMember): MemberRow => ({
 
 function showTable(ensemble: LocalEnsemble): Promise<null> {
   const { stdin, stdout } = process;
-  let chosen = 1;
-  let problem = '';
+  let selectedId = 1;
+  let errorMessage = '';
   let height = 0;
-  let isDue = false;
+  let isRedrawScheduled = false;
   const draw = (): void => {
-    isDue = false;
-    const table = ensembleTable(ensemble.members.map(rowOf), chosen);
-    const lines = ['', ...table.split('\n'), '', HELP, ...(problem === '' ? [] : problem.split('\n'))];
+    isRedrawScheduled = false;
+    const table = formatEnsembleTable(ensemble.members.map(toMemberRow), selectedId);
+    const lines = ['', ...table.split('\n'), '', HELP, ...(errorMessage === '' ? [] : errorMessage.split('\n'))];
     // Over the last one: up by its height, and everything below is gone.
     stdout.write(
       `${height === 0 ? '' : `\x1b[${height}A`}\x1b[J${lines.map((line) => cut(line, stdout.columns)).join('\n')}\n`,
     );
     height = lines.length;
   };
-  const drawSoon = (): void => {
-    if (!isDue) setImmediate(draw);
-    isDue = true;
+  const scheduleRedraw = (): void => {
+    if (!isRedrawScheduled) setImmediate(draw);
+    isRedrawScheduled = true;
   };
-  ensemble.watch(drawSoon);
-  stdout.on('resize', drawSoon);
+  ensemble.watch(scheduleRedraw);
+  stdout.on('resize', scheduleRedraw);
   draw();
   emitKeypressEvents(stdin);
   stdin.setRawMode(true);
@@ -74,12 +74,12 @@ function showTable(ensemble: LocalEnsemble): Promise<null> {
         stdin.pause();
         resolve(null);
       } else if (Number(text) >= 1 && Number(text) <= ensemble.members.length) {
-        chosen = Number(text);
-        drawSoon();
+        selectedId = Number(text);
+        scheduleRedraw();
       } else if (KEYS[text ?? ''] !== undefined) {
-        void act(ensemble, KEYS[text ?? ''] ?? '', chosen).then((failure) => {
-          problem = failure ?? '';
-          drawSoon();
+        void runAction(ensemble, KEYS[text ?? ''] ?? '', selectedId).then((failure) => {
+          errorMessage = failure ?? '';
+          scheduleRedraw();
         });
       }
     });
@@ -92,21 +92,21 @@ const cut = (line: string, columns: number): string => line.slice(0, Math.max(co
 // --------------------------------------------------------------------------------------------- without one
 
 function printChanges(ensemble: LocalEnsemble): Promise<null> {
-  const last = new Map<number, string>();
+  const lastPrinted = new Map<number, string>();
   const print = (): void => {
     for (const member of ensemble.members) {
-      const row = rowOf(member);
+      const row = toMemberRow(member);
       const epoch = row.status?.isServing ? `, epoch ${row.status.epoch}` : '';
-      const text = `server ${row.id}: ${memberIs(row)}${epoch}`;
-      if (last.get(row.id) !== text) process.stdout.write(`${text}\n`);
-      last.set(row.id, text);
+      const text = `server ${row.id}: ${formatMemberState(row)}${epoch}`;
+      if (lastPrinted.get(row.id) !== text) process.stdout.write(`${text}\n`);
+      lastPrinted.set(row.id, text);
     }
   };
   ensemble.watch(print);
   print();
   createInterface({ input: process.stdin }).on('line', (line) => {
     const [action = '', id = ''] = line.trim().split(/\s+/);
-    void act(ensemble, action, Number(id)).then((failure) => {
+    void runAction(ensemble, action, Number(id)).then((failure) => {
       if (failure !== null) process.stdout.write(`${failure}\n`);
     });
   });

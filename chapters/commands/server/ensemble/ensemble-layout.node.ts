@@ -9,7 +9,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { propertiesText } from '#07-standalone-startup/config/properties-writer.js';
+import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 
 export const HOST = '127.0.0.1';
 
@@ -21,7 +21,7 @@ export interface MemberPorts {
   readonly admin?: number;
 }
 
-export interface MemberFolder {
+export interface MemberLayout {
   readonly id: number;
   readonly clientPort: number;
   readonly configFile: string;
@@ -30,25 +30,25 @@ export interface MemberFolder {
 }
 
 /** Few enough time for people who look on; a slow machine still has enough. */
-const TIMES = { tickTime: '1000', initLimit: '20', syncLimit: '10', maxSessionTimeout: '40000' };
+const TIMING_DEFAULTS = { tickTime: '1000', initLimit: '20', syncLimit: '10', maxSessionTimeout: '40000' };
 
 const DEFAULT_METRICS_PORT = '7000';
 
 /**
  * Makes the folders of all members, or takes those that are there, and writes their configuration.
- * @param folder an absolute path
+ * @param dir an absolute path
  * @param config keys of zoo.cfg for all of them
  * @throws {ConfigError} there are data of more members, or of fewer: a majority would not know what the old one has written
  */
-export function layOut(
-  folder: string,
+export function createEnsembleLayout(
+  dir: string,
   ports: readonly MemberPorts[],
   config: Readonly<Record<string, string>>,
-): MemberFolder[] {
-  const there = existsSync(folder) ? readdirSync(folder).filter((name) => /^\d+$/.test(name)).length : 0;
-  if (there !== 0 && there !== ports.length) {
+): MemberLayout[] {
+  const existingCount = existsSync(dir) ? readdirSync(dir).filter((name) => /^\d+$/.test(name)).length : 0;
+  if (existingCount !== 0 && existingCount !== ports.length) {
     throw new ConfigError(
-      `${folder} has the data of ${there} members, not of ${ports.length}: start ${there}, or choose another folder`,
+      `${dir} has the data of ${existingCount} members, not of ${ports.length}: start ${existingCount}, or choose another folder`,
     );
   }
   const servers = ports.map(({ quorum, election, client }, index) => {
@@ -56,10 +56,14 @@ export function layOut(
   });
   return ports.map(({ client: clientPort, admin }, index) => {
     const id = index + 1;
-    const own = join(folder, String(id));
-    const [configFile, dataDir, logFile] = [join(own, 'zoo.cfg'), join(own, 'data'), join(own, 'server.log')];
+    const memberDir = join(dir, String(id));
+    const [configFile, dataDir, logFile] = [
+      join(memberDir, 'zoo.cfg'),
+      join(memberDir, 'data'),
+      join(memberDir, 'server.log'),
+    ];
     const lines = {
-      ...TIMES,
+      ...TIMING_DEFAULTS,
       '4lw.commands.whitelist': '*',
       ...(admin === undefined
         ? { 'admin.enableServer': String('admin.serverPort' in config) }
@@ -73,17 +77,17 @@ export function layOut(
     };
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'myid'), `${id}\n`);
-    writeFileSync(configFile, propertiesText(lines));
+    writeFileSync(configFile, formatProperties(lines));
     return { id, clientPort, configFile, dataDir, logFile };
   });
 }
 
 /** They share a machine: a port for HTTP that is asked for is that of the first member, and the others have the next ones. */
 function httpAddresses(config: Readonly<Record<string, string>>, index: number): Record<string, string> {
-  const address = (hostKey: string, portKey: string, first: string): Record<string, string> => ({
+  const address = (hostKey: string, portKey: string, basePort: string): Record<string, string> => ({
     [hostKey]: config[hostKey] ?? HOST,
     // 0 is any port, and what is no number is for the member to refuse.
-    [portKey]: Number(first) > 0 ? String(Number(first) + index) : first,
+    [portKey]: Number(basePort) > 0 ? String(Number(basePort) + index) : basePort,
   });
   const { 'admin.serverPort': admin, 'metricsProvider.httpPort': metrics = DEFAULT_METRICS_PORT } = config;
   return {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
-import { ensembleTable } from '#commands/server/ensemble/ensemble-table.js';
+import { formatEnsembleTable } from '#commands/server/ensemble/ensemble-table.js';
 
-const status = { isServing: true, epoch: 2n, connections: 0, isCutOff: false, orders: 0 };
+const status = { isServing: true, epoch: 2n, connections: 0, isPartitioned: false, commandCount: 0 };
 
 test('the table shows who leads, who lags behind, and who is down', () => {
   const rows = [
@@ -21,13 +21,13 @@ test('the table shows who leads, who lags behind, and who is down', () => {
         ...status,
         state: 'looking' as const,
         isServing: false,
-        isCutOff: true,
+        isPartitioned: true,
         epoch: 1n,
         zxid: zxid(0x1_0000_0003n),
       },
     },
   ];
-  expect(ensembleTable(rows, 2)).toBe(
+  expect(formatEnsembleTable(rows, 2)).toBe(
     [
       '  server  is                epoch  last change  behind    clients  port  process',
       '  1       leader            2      0x200000009            12       2181  4711',

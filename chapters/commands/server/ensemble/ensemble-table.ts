@@ -11,44 +11,54 @@ export interface MemberRow {
   readonly status: MemberStatus | null;
 }
 
-const HEAD = ['server', 'is', 'epoch', 'last change', 'behind', 'clients', 'port', 'process'];
+const HEADERS = ['server', 'is', 'epoch', 'last change', 'behind', 'clients', 'port', 'process'];
 const ROLES = { looking: 'looking', leading: 'leader', following: 'follower', observing: 'observer' } as const;
 
 /** What it is, in a word or two. */
-export function memberIs({ pid, status }: MemberRow): string {
+export function formatMemberState({ pid, status }: MemberRow): string {
   if (pid === null) return 'down';
   if (status === null) return 'starting';
   const role = status.state === 'looking' || status.isServing ? ROLES[status.state] : 'catching up';
-  return status.isCutOff ? `${role}, cut off` : role;
+  return status.isPartitioned ? `${role}, cut off` : role;
 }
 
-/** @param chosen the one that commands are for */
-export function ensembleTable(rows: readonly MemberRow[], chosen: number): string {
-  const newest = rows.reduce((zxid, { status }) => (status !== null && status.zxid > zxid ? status.zxid : zxid), 0n);
-  const lines = rows.map((row) => cellsOf(row, newest as Zxid));
-  const widths = HEAD.map((title, column) =>
+/** @param selectedId the one that commands are for */
+export function formatEnsembleTable(rows: readonly MemberRow[], selectedId: number): string {
+  const latestZxid = rows.reduce(
+    (zxid, { status }) => (status !== null && status.zxid > zxid ? status.zxid : zxid),
+    0n,
+  );
+  const lines = rows.map((row) => cellsOf(row, latestZxid as Zxid));
+  const widths = HEADERS.map((title, column) =>
     Math.max(title.length, ...lines.map((cells) => cells[column]?.length ?? 0)),
   );
-  const line = (cells: readonly string[], mark: string): string =>
-    `${mark} ${cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd();
-  return [line(HEAD, ' '), ...rows.map(({ id }, index) => line(lines[index] ?? [], id === chosen ? '>' : ' '))].join(
-    '\n',
-  );
+  const formatRow = (cells: readonly string[], marker: string): string =>
+    `${marker} ${cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd();
+  return [
+    formatRow(HEADERS, ' '),
+    ...rows.map(({ id }, index) => formatRow(lines[index] ?? [], id === selectedId ? '>' : ' ')),
+  ].join('\n');
 }
 
-function cellsOf(row: MemberRow, newest: Zxid): string[] {
+function cellsOf(row: MemberRow, latestZxid: Zxid): string[] {
   const { id, clientPort, pid, status } = row;
-  const known = status && [
+  const statusCells = status && [
     String(status.epoch),
     `0x${hex(status.zxid)}`,
-    behind(status.zxid, newest),
+    formatLag(status.zxid, latestZxid),
     String(status.connections),
   ];
-  return [String(id), memberIs(row), ...(known ?? ['', '', '', '']), String(clientPort), String(pid ?? '')];
+  return [
+    String(id),
+    formatMemberState(row),
+    ...(statusCells ?? ['', '', '', '']),
+    String(clientPort),
+    String(pid ?? ''),
+  ];
 }
 
 /** How many changes others have that it has not. Between two epochs nobody can say. */
-function behind(zxid: Zxid, newest: Zxid): string {
-  if (zxid === newest) return '';
-  return zxid >> 32n === newest >> 32n ? String(newest - zxid) : 'an epoch';
+function formatLag(zxid: Zxid, latestZxid: Zxid): string {
+  if (zxid === latestZxid) return '';
+  return zxid >> 32n === latestZxid >> 32n ? String(latestZxid - zxid) : 'an epoch';
 }

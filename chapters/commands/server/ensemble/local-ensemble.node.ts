@@ -1,13 +1,13 @@
 /** Members that run on this machine, and what can be said of all of them together. */
-import type { MemberFolder } from '#commands/server/ensemble/ensemble-layout.node.js';
+import type { MemberLayout } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { LocalMember } from '#commands/server/ensemble/local-member.node.js';
 
 export class LocalEnsemble {
   readonly members: readonly LocalMember[];
-  private readonly onChange = new Set<() => void>();
+  private readonly listeners = new Set<() => void>();
 
-  constructor(folders: readonly MemberFolder[]) {
-    this.members = folders.map((folder) => new LocalMember(folder, () => this.changed()));
+  constructor(layouts: readonly MemberLayout[]) {
+    this.members = layouts.map((layout) => new LocalMember(layout, () => this.notify()));
   }
 
   /** @throws {Error} (as a rejection) a member has not started */
@@ -15,14 +15,14 @@ export class LocalEnsemble {
     await Promise.all(this.members.map((member) => member.start()));
   }
 
-  async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+  async stop(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill(signal)));
   }
 
   /** @returns ends it */
-  watch(changed: () => void): () => void {
-    this.onChange.add(changed);
-    return () => this.onChange.delete(changed);
+  watch(notify: () => void): () => void {
+    this.listeners.add(notify);
+    return () => this.listeners.delete(notify);
   }
 
   /**
@@ -32,21 +32,21 @@ export class LocalEnsemble {
    */
   async leader(): Promise<LocalMember> {
     return new Promise((resolve, reject) => {
-      const look = (): void => {
-        const error = this.lackOfMajority();
-        const leader = error === null ? this.commonLeader() : null;
+      const check = (): void => {
+        const error = this.quorumError();
+        const leader = error === null ? this.agreedLeader() : null;
         if (error === null && leader === null) return;
         unwatch();
         if (leader === null) reject(error);
         else resolve(leader);
       };
-      const unwatch = this.watch(look);
-      look();
+      const unwatch = this.watch(check);
+      check();
     });
   }
 
-  private lackOfMajority(): Error | null {
-    const count = this.present.length;
+  private quorumError(): Error | null {
+    const count = this.reachableMembers.length;
     const needed = Math.floor(this.members.length / 2) + 1;
     if (count >= needed) return null;
     return new Error(
@@ -54,20 +54,20 @@ export class LocalEnsemble {
     );
   }
 
-  private commonLeader(): LocalMember | null {
-    const { present } = this;
-    const leader = present.find(({ status }) => status?.state === 'leading');
+  private agreedLeader(): LocalMember | null {
+    const { reachableMembers } = this;
+    const leader = reachableMembers.find(({ status }) => status?.state === 'leading');
     const epoch = leader?.status?.epoch;
-    const isCommon = present.every(({ status }) => status?.isServing && status.epoch === epoch);
-    return isCommon ? (leader ?? null) : null;
+    const isAgreed = reachableMembers.every(({ status }) => status?.isServing && status.epoch === epoch);
+    return isAgreed ? (leader ?? null) : null;
   }
 
   /** Those that run, and that others can reach. */
-  private get present(): readonly LocalMember[] {
-    return this.members.filter(({ pid, status }) => pid !== null && !status?.isCutOff);
+  private get reachableMembers(): readonly LocalMember[] {
+    return this.members.filter(({ pid, status }) => pid !== null && !status?.isPartitioned);
   }
 
-  private changed(): void {
-    for (const changed of [...this.onChange]) changed();
+  private notify(): void {
+    for (const notify of [...this.listeners]) notify();
   }
 }

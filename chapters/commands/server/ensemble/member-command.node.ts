@@ -5,23 +5,23 @@
 import { Command } from 'commander';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
-import { type ConfigFile, entriesOfFile, textOfFile } from '#07-standalone-startup/config/config-entries.js';
+import { type ConfigFile, decodeConfigFile, parseConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { settings } from '#07-standalone-startup/config/server-settings.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
-import type { MemberOrder, MemberStatus } from '#08-cluster-startup/member-status.js';
+import type { MemberCommand, MemberStatus } from '#08-cluster-startup/member-status.js';
 import { serversOf } from '#08-cluster-startup/network/members-only-network.node.js';
-import { clientNetworks, quorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
+import { createClientNetworks, createQuorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
-import { startOnDataDir } from '#commands/server/data-dir-lock.node.js';
+import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { CuttableNetwork } from '#runtime/partitionable-network.js';
+import { PartitionableNetwork } from '#runtime/partitionable-network.js';
 
 const REPORT_INTERVAL_MS = 50;
 
@@ -34,71 +34,71 @@ export function memberCommand(exit: (code: number) => void): Command {
       exit(0);
     } catch (error) {
       // What is wrong with its surroundings is said in a line; a mistake of ours needs its stack.
-      if (isOfItsSurroundings(error)) log.error(error.message);
+      if (isOperationalError(error)) log.error(error.message);
       else log.error('this member has failed', error);
       exit(1);
     }
   });
 }
 
-const isOfItsSurroundings = (error: unknown): error is Error =>
+const isOperationalError = (error: unknown): error is Error =>
   error instanceof ConfigError || error instanceof DiskError || error instanceof NetworkError;
 
 /** Settles when it was told to stop. */
 async function runMember(path: string): Promise<void> {
-  const told = new Promise<null>((resolve) => {
+  const stopSignal = new Promise<null>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => resolve(null));
   });
   process.once('disconnect', () => process.exit());
   const world = realWorld();
-  const file = { name: path, text: textOfFile(world.disk.readFile(absolutePath(path))) };
-  const sources = { file, properties: propertiesIn(file) };
+  const file = { name: path, text: decodeConfigFile(world.disk.readFile(absolutePath(path))) };
+  const sources = { file, properties: systemPropertiesOf(file) };
   const authProviders = await loadAuthSchemes(sources, world);
   const configuration = readConfiguration(sources, { disk: world.disk, absolutePath, authProviders });
   if (configuration.kind !== 'peer') throw new ConfigError(`${path} has no servers of an ensemble`);
-  const network = new CuttableNetwork(quorumNetwork(world, configuration, () => serversOf(peer.membership)));
+  const network = new PartitionableNetwork(createQuorumNetwork(world, configuration, () => serversOf(peer.membership)));
   const peer: QuorumPeer = new QuorumPeer({ ...world, network }, configuration, {
-    words: fourLetterWords(processView),
-    clientNetworks: clientNetworks(world, configuration),
+    words: createFourLetterWords(processView),
+    clientNetworks: createClientNetworks(world, configuration),
   });
   monitorMemory(world, { isEnsembleMember: true, isServing: () => peer.server !== null, exit: () => process.exit(1) });
-  const { unlock } = await startOnDataDir(peer, world, configuration.server);
+  const { unlock } = await startWithDataDirLock(peer, world, configuration.server);
   process.on('exit', unlock);
   await startAdminServer(world, configuration, peer);
   await startMetricsServer(world, configuration.server, peer);
 
-  let orders = 0;
-  const report = keepReporting(() => ({ ...peer.report, isCutOff: network.isCutOff, orders }));
-  process.on('message', (order: MemberOrder) => {
-    if (order === 'heal') network.heal();
-    else if (order === 'cut off') network.cutOff();
+  let commandCount = 0;
+  const report = startStatusReports(() => ({ ...peer.report, isPartitioned: network.isPartitioned, commandCount }));
+  process.on('message', (command: MemberCommand) => {
+    if (command === 'heal') network.heal();
+    else if (command === 'cut off') network.partition();
     else peer.dropClients();
-    orders++;
+    commandCount++;
     report();
   });
-  const failure = await Promise.race([told, peer.failed]);
+  const failure = await Promise.race([stopSignal, peer.failed]);
   if (failure !== null) throw failure;
   await peer.stop();
 }
 
 /** A program that starts an ensemble gives one list of keys; some of them would count only on a command line. */
-function propertiesIn(file: ConfigFile): Record<string, string> {
-  const onlyProperties = settings().flatMap(([, { key, property }]) =>
+function systemPropertiesOf(file: ConfigFile): Record<string, string> {
+  const propertyOnlyKeys = settings().flatMap(([, { key, property }]) =>
     key === null && property !== null ? property : [],
   );
-  const entries = [...entriesOfFile(file).values()].filter(({ key }) => onlyProperties.includes(key));
+  const entries = [...parseConfigFile(file).values()].filter(({ key }) => propertyOnlyKeys.includes(key));
   return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
 }
 
 /** @returns reports at once, whether something has changed or not */
-function keepReporting(status: () => MemberStatus): () => void {
+function startStatusReports(status: () => MemberStatus): () => void {
   let last = '';
-  const report = (isAskedFor: boolean): void => {
-    const now = status();
-    const text = Object.values(now).join();
-    if (text === last && !isAskedFor) return;
+  const report = (force: boolean): void => {
+    const current = status();
+    const text = Object.values(current).join();
+    if (text === last && !force) return;
     last = text;
-    process.send?.(now);
+    process.send?.(current);
   };
   setInterval(report, REPORT_INTERVAL_MS, false).unref();
   report(true);

@@ -18,115 +18,125 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import type { Candidate } from '#15-fast-leader-election/election-round.js';
-import { candidateText } from '#15-fast-leader-election/vote-format.js';
+import { formatCandidate } from '#15-fast-leader-election/vote-format.js';
 
 /** What a server has said, and what was in its own log at that moment. */
-export interface Statement {
+export interface SentVote {
   readonly vote: Vote;
-  readonly speaker: Candidate;
+  readonly senderLog: Candidate;
 }
 
 /** Of what one server says to another one within a second. The most that was seen in ten thousand runs is a half of it. */
-const MOST_MESSAGES_A_SECOND = 50;
+const MAX_MESSAGES_PER_SECOND = 50;
 
 export class ElectionChecker {
   private readonly verifier: QuorumVerifier;
   /** By listener and speaker: everything that was heard since the listener's search began. */
-  private readonly heard = new Map<ServerId, Map<ServerId, Statement[]>>();
+  private readonly receivedVotes = new Map<ServerId, Map<ServerId, SentVote[]>>();
   /** By server and round: the leaders under which it has been in that round. */
   private readonly leaders = new Map<ServerId, Map<bigint, Set<ServerId>>>();
 
   /** What was looked at last: when an invariant is broken, what went wrong. */
-  story = '';
+  details = '';
   /** By speaker and listener: how much was said since when. */
-  private readonly said = new Map<string, { sinceMs: number; messages: number }>();
+  private readonly sendRates = new Map<string, { sinceMs: number; messages: number }>();
 
   constructor(verifier: QuorumVerifier) {
     this.verifier = verifier;
   }
 
   /** @throws {InvariantViolation} */
-  sent(speaker: ServerId, listener: string, atMs: number): void {
-    const link = `${speaker} ${listener}`;
-    let said = this.said.get(link);
-    if (said === undefined || atMs - said.sinceMs >= 1000) {
-      said = { sinceMs: atMs, messages: 0 };
-      this.said.set(link, said);
+  sent(sender: ServerId, receiver: string, atMs: number): void {
+    const link = `${sender} ${receiver}`;
+    let rate = this.sendRates.get(link);
+    if (rate === undefined || atMs - rate.sinceMs >= 1000) {
+      rate = { sinceMs: atMs, messages: 0 };
+      this.sendRates.set(link, rate);
     }
-    said.messages++;
-    if (said.messages > MOST_MESSAGES_A_SECOND) {
-      this.story = `server ${speaker} has sent ${said.messages} messages to ${listener} within a second`;
+    rate.messages++;
+    if (rate.messages > MAX_MESSAGES_PER_SECOND) {
+      this.details = `server ${sender} has sent ${rate.messages} messages to ${receiver} within a second`;
     }
-    invariant('talk-comes-to-an-end', said.messages <= MOST_MESSAGES_A_SECOND);
+    invariant('talk-comes-to-an-end', rate.messages <= MAX_MESSAGES_PER_SECOND);
   }
 
-  searchBegins(listener: ServerId): void {
-    this.heard.set(listener, new Map());
+  onElectionStart(receiver: ServerId): void {
+    this.receivedVotes.set(receiver, new Map());
   }
 
-  arrived(listener: ServerId, speaker: ServerId, statement: Statement): void {
-    const bySpeaker = this.heard.get(listener);
-    const statements = bySpeaker?.get(speaker);
-    if (statements) statements.push(statement);
-    else bySpeaker?.set(speaker, [statement]);
+  arrived(receiver: ServerId, sender: ServerId, sentVote: SentVote): void {
+    const bySender = this.receivedVotes.get(receiver);
+    const sentVotes = bySender?.get(sender);
+    if (sentVotes) sentVotes.push(sentVote);
+    else bySender?.set(sender, [sentVote]);
   }
 
   /** The server has lost what was not in its log. */
   crashed(server: ServerId): void {
-    this.heard.delete(server);
+    this.receivedVotes.delete(server);
     this.leaders.delete(server);
   }
 
   /**
    * A server has ended its search.
-   * @param own what it voted for when it did
+   * @param lastOwnVote what it voted for when it did
    * @param self what is in its own log
    * @throws {InvariantViolation}
    */
-  elected(server: ServerId, vote: Vote, own: Candidate & { readonly electionEpoch: bigint }, self: Candidate): void {
-    const inRound = this.behind(server, vote, (said) => said.electionEpoch === vote.electionEpoch);
-    const established = this.behind(server, vote, (said) => said.state === 'following' || said.state === 'leading');
-    const ownVote = own.leader === vote.leader && own.electionEpoch === vote.electionEpoch ? [server] : [];
-    this.story =
+  elected(
+    server: ServerId,
+    vote: Vote,
+    lastOwnVote: Candidate & { readonly electionEpoch: bigint },
+    self: Candidate,
+  ): void {
+    const inRound = this.supporters(server, vote, (peerVote) => peerVote.electionEpoch === vote.electionEpoch);
+    const established = this.supporters(
+      server,
+      vote,
+      (peerVote) => peerVote.state === 'following' || peerVote.state === 'leading',
+    );
+    const ownVote =
+      lastOwnVote.leader === vote.leader && lastOwnVote.electionEpoch === vote.electionEpoch ? [server] : [];
+    this.details =
       `server ${server} ends its search with server ${vote.leader}, round ${vote.electionEpoch}; for that are in this ` +
-      `round ${listText([...inRound.keys(), ...ownVote])}, and as their leader have it ${listText(established.keys())}`;
+      `round ${formatIds([...inRound.keys(), ...ownVote])}, and as their leader have it ${formatIds(established.keys())}`;
     invariant(
       'a-leader-has-a-quorum-behind-it',
       this.isQuorum([...inRound.keys(), ...ownVote]) ||
         (this.isQuorum(established.keys()) && established.get(vote.leader)?.vote.state === 'leading'),
     );
     if (vote.leader === server) this.checkWinner(server, vote, inRound, self);
-    this.noteLeader(server, vote);
+    this.recordLeader(server, vote);
     this.checkRound(vote.electionEpoch);
   }
 
   /** Who is for the leader of a vote, by the last word of each of which something is true. */
-  private behind(server: ServerId, vote: Vote, counts: (said: Vote) => boolean): Map<ServerId, Statement> {
-    const behind = new Map<ServerId, Statement>();
-    for (const [speaker, statements] of this.heard.get(server) ?? []) {
-      const last = statements.findLast(({ vote: said }) => counts(said));
-      if (last?.vote.leader === vote.leader) behind.set(speaker, last);
+  private supporters(server: ServerId, vote: Vote, matches: (peerVote: Vote) => boolean): Map<ServerId, SentVote> {
+    const supporters = new Map<ServerId, SentVote>();
+    for (const [sender, sentVotes] of this.receivedVotes.get(server) ?? []) {
+      const last = sentVotes.findLast(({ vote: peerVote }) => matches(peerVote));
+      if (last?.vote.leader === vote.leader) supporters.set(sender, last);
     }
-    return behind;
+    return supporters;
   }
 
   private isQuorum(servers: Iterable<ServerId>): boolean {
     return this.verifier.containsQuorum(new Set(servers));
   }
 
-  private checkWinner(server: ServerId, vote: Vote, behind: Map<ServerId, Statement>, self: Candidate): void {
-    const notGreater = [...behind].filter(([, { speaker }]) => !isGreater(speaker, vote)).map(([id]) => id);
-    const greater = [...behind].filter(([, { speaker }]) => isGreater(speaker, vote));
-    this.story =
-      `server ${server} leads with ${candidateText(vote)}, and has in its log ${candidateText(self)}; ` +
-      `of those for it are greater: ${greater.map(([, { speaker }]) => candidateText(speaker)).join(', ') || 'none'}`;
+  private checkWinner(server: ServerId, vote: Vote, supporters: Map<ServerId, SentVote>, self: Candidate): void {
+    const notGreater = [...supporters].filter(([, { senderLog }]) => !isGreater(senderLog, vote)).map(([id]) => id);
+    const greater = [...supporters].filter(([, { senderLog }]) => isGreater(senderLog, vote));
+    this.details =
+      `server ${server} leads with ${formatCandidate(vote)}, and has in its log ${formatCandidate(self)}; ` +
+      `of those for it are greater: ${greater.map(([, { senderLog }]) => formatCandidate(senderLog)).join(', ') || 'none'}`;
     invariant(
       'the-winner-is-the-greatest-of-a-quorum',
       this.isQuorum([server, ...notGreater]) && vote.zxid === self.zxid && vote.peerEpoch === self.peerEpoch,
     );
   }
 
-  private noteLeader(server: ServerId, vote: Vote): void {
+  private recordLeader(server: ServerId, vote: Vote): void {
     const rounds = this.leaders.get(server) ?? new Map<bigint, Set<ServerId>>();
     this.leaders.set(server, rounds);
     for (const round of rounds.keys()) if (round > vote.electionEpoch) rounds.delete(round);
@@ -141,12 +151,13 @@ export class ElectionChecker {
       }
     }
     const established = [...followers.values()].filter((servers) => this.verifier.containsQuorum(servers));
-    if (established.length > 1) this.story = `in round ${round} quorums have been under ${listText(followers.keys())}`;
+    if (established.length > 1)
+      this.details = `in round ${round} quorums have been under ${formatIds(followers.keys())}`;
     invariant('one-leader-per-established-round', established.length <= 1);
   }
 }
 
-const listText = (servers: Iterable<ServerId>): string => [...servers].sort().join(', ') || 'none';
+const formatIds = (servers: Iterable<ServerId>): string => [...servers].sort().join(', ') || 'none';
 
 /** The order of the facts, written down once more: the checker must not believe the code that it checks. */
 function isGreater(one: Candidate, other: Candidate): boolean {

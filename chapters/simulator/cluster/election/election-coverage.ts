@@ -5,10 +5,10 @@
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
-import type { ElectionNotice } from '#15-fast-leader-election/fast-leader-election.js';
-import type { QuorumCnxNotice } from '#15-fast-leader-election/quorum-cnx-manager.js';
+import type { ElectionEvent } from '#15-fast-leader-election/fast-leader-election.js';
+import type { QuorumCnxEvent } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
-export const SITUATIONS = [
+export const COVERAGE_MARKS = [
   /** Two candidates of one round each had a vote besides their own. */
   'split vote',
   /** The winner had supporters whose logs were as good as its own. */
@@ -47,23 +47,23 @@ export const SITUATIONS = [
   'two leaders at once',
 ] as const;
 
-export type Situation = (typeof SITUATIONS)[number];
+export type CoverageMark = (typeof COVERAGE_MARKS)[number];
 
 /** A tally of situations. */
-export type SituationTally = Record<Situation, number>;
+export type CoverageTally = Record<CoverageMark, number>;
 
-export const emptyTally = (): SituationTally =>
-  Object.fromEntries(SITUATIONS.map((situation) => [situation, 0])) as SituationTally;
+export const emptyTally = (): CoverageTally =>
+  Object.fromEntries(COVERAGE_MARKS.map((mark) => [mark, 0])) as CoverageTally;
 
-export class ElectionCounts {
-  readonly tally: SituationTally = emptyTally();
+export class ElectionCoverage {
+  readonly tally: CoverageTally = emptyTally();
   private readonly verifier: QuorumVerifier;
   /** What each server votes for. */
-  private readonly own = new Map<ServerId, Vote>();
+  private readonly ownVotes = new Map<ServerId, Vote>();
   /** What each server voted for when its last search began. */
-  private readonly initial = new Map<ServerId, Vote>();
+  private readonly initialVotes = new Map<ServerId, Vote>();
   /** By listener and speaker: the last word that was heard in the present search. */
-  private readonly lastWords = new Map<ServerId, Map<ServerId, Vote>>();
+  private readonly lastReceived = new Map<ServerId, Map<ServerId, Vote>>();
   /** By round and candidate: who else voted for it. */
   private readonly supporters = new Map<bigint, Map<ServerId, Set<ServerId>>>();
   private readonly leading = new Set<ServerId>();
@@ -72,60 +72,61 @@ export class ElectionCounts {
     this.verifier = verifier;
   }
 
-  count(situation: Situation): void {
-    this.tally[situation]++;
+  count(mark: CoverageMark): void {
+    this.tally[mark]++;
   }
 
-  connectionNotice(what: QuorumCnxNotice): void {
-    if (what === 'knocked') this.count('dropped by the sid rule');
-    if (what === 'repeats the last message') this.count('last message repeated');
+  onConnectionEvent(event: QuorumCnxEvent): void {
+    if (event === 'knocked') this.count('dropped by the sid rule');
+    if (event === 'repeats the last message') this.count('last message repeated');
   }
 
-  heard(listener: ServerId, speaker: ServerId, vote: Vote): void {
-    const own = this.own.get(listener);
-    if (own === undefined) return;
-    const isOld = vote.state === 'looking' && vote.electionEpoch < own.electionEpoch;
-    if (isOld && this.verifier.votingMembers.has(speaker)) this.count('vote of an old round');
-    this.lastWords.get(listener)?.set(speaker, vote);
+  onNotification(receiver: ServerId, sender: ServerId, vote: Vote): void {
+    const ownVote = this.ownVotes.get(receiver);
+    if (ownVote === undefined) return;
+    const isOld = vote.state === 'looking' && vote.electionEpoch < ownVote.electionEpoch;
+    if (isOld && this.verifier.votingMembers.has(sender)) this.count('vote of an old round');
+    this.lastReceived.get(receiver)?.set(sender, vote);
   }
 
   /** As `FastLeaderElection` tells it. */
-  notice(server: ServerId, what: ElectionNotice, vote: Vote, other: ServerId): void {
-    const before = this.own.get(server);
-    if (what === 'begins') this.begin(server, vote);
-    else if (what === 'changes its vote') this.change(server, before, vote);
-    else if (what === 'leaves a round behind') this.count('round left behind');
-    else if (what === 'says it again') this.count('said again');
-    else if (what === 'answers') this.answer(vote, other);
-    else if (what === 'joins') this.join(server, before, vote);
-    else if (what === 'elects' && vote.leader === server) this.win(server, vote);
-    if (what === 'begins' || what === 'changes its vote' || what === 'leaves a round behind') this.votes(server, vote);
-    if (what === 'joins' || what === 'elects') this.end(server, vote);
+  onElectionEvent(server: ServerId, event: ElectionEvent, vote: Vote, other: ServerId): void {
+    const previous = this.ownVotes.get(server);
+    if (event === 'begins') this.onElectionStart(server, vote);
+    else if (event === 'changes its vote') this.onVoteChange(server, previous, vote);
+    else if (event === 'leaves a round behind') this.count('round left behind');
+    else if (event === 'says it again') this.count('said again');
+    else if (event === 'answers') this.onReply(vote, other);
+    else if (event === 'joins') this.onJoin(server, previous, vote);
+    else if (event === 'elects' && vote.leader === server) this.onWin(server, vote);
+    if (event === 'begins' || event === 'changes its vote' || event === 'leaves a round behind')
+      this.recordVote(server, vote);
+    if (event === 'joins' || event === 'elects') this.onElectionEnd(server, vote);
   }
 
   crashed(server: ServerId): void {
-    this.own.delete(server);
-    this.lastWords.delete(server);
+    this.ownVotes.delete(server);
+    this.lastReceived.delete(server);
     this.leading.delete(server);
   }
 
-  private begin(server: ServerId, vote: Vote): void {
-    this.lastWords.set(server, new Map());
-    this.initial.set(server, vote);
+  private onElectionStart(server: ServerId, vote: Vote): void {
+    this.lastReceived.set(server, new Map());
+    this.initialVotes.set(server, vote);
     if (this.leading.delete(server)) this.count('leader gave up');
-    this.own.set(server, vote);
+    this.ownVotes.set(server, vote);
   }
 
-  private change(server: ServerId, before: Vote | undefined, vote: Vote): void {
-    if (before === undefined) return;
-    if (vote.peerEpoch > before.peerEpoch) this.count('vote changed for a newer epoch');
-    const words = this.lastWords.get(server) ?? new Map<ServerId, Vote>();
-    const same = [...words].filter(([, word]) => sameVote(word, before)).map(([id]) => id);
+  private onVoteChange(server: ServerId, previous: Vote | undefined, vote: Vote): void {
+    if (previous === undefined) return;
+    if (vote.peerEpoch > previous.peerEpoch) this.count('vote changed for a newer epoch');
+    const received = this.lastReceived.get(server) ?? new Map<ServerId, Vote>();
+    const same = [...received].filter(([, peerVote]) => sameVote(peerVote, previous)).map(([id]) => id);
     if (this.verifier.containsQuorum(new Set([server, ...same]))) this.count('wait ended by a better vote');
   }
 
-  private votes(server: ServerId, vote: Vote): void {
-    this.own.set(server, vote);
+  private recordVote(server: ServerId, vote: Vote): void {
+    this.ownVotes.set(server, vote);
     if (vote.leader === server || !this.verifier.votingMembers.has(server)) return;
     const round = this.supporters.get(vote.electionEpoch) ?? new Map<ServerId, Set<ServerId>>();
     this.supporters.set(vote.electionEpoch, round);
@@ -134,19 +135,19 @@ export class ElectionCounts {
     else if (round.set(vote.leader, new Set([server])).size === 2) this.count('split vote');
   }
 
-  private answer(vote: Vote, to: ServerId): void {
+  private onReply(vote: Vote, to: ServerId): void {
     if (vote.state === 'looking' && this.verifier.votingMembers.has(to)) this.count('straggler answered');
   }
 
-  private join(server: ServerId, before: Vote | undefined, vote: Vote): void {
+  private onJoin(server: ServerId, previous: Vote | undefined, vote: Vote): void {
     this.count('late joiner');
-    if (before !== undefined && vote.electionEpoch < before.electionEpoch) this.count('round went back');
+    if (previous !== undefined && vote.electionEpoch < previous.electionEpoch) this.count('round went back');
     if (!this.verifier.votingMembers.has(server)) this.count('observer');
   }
 
-  private win(server: ServerId, vote: Vote): void {
-    const losers = [...(this.lastWords.get(server) ?? [])].filter(([, word]) => word.leader === server);
-    const logs = losers.flatMap(([id]) => this.initial.get(id) ?? []);
+  private onWin(server: ServerId, vote: Vote): void {
+    const losers = [...(this.lastReceived.get(server) ?? [])].filter(([, peerVote]) => peerVote.leader === server);
+    const logs = losers.flatMap(([id]) => this.initialVotes.get(id) ?? []);
     const sameEpoch = logs.filter(({ peerEpoch }) => peerEpoch === vote.peerEpoch);
     if (sameEpoch.some((log) => log.zxid === vote.zxid)) this.count('tie broken by the id');
     if (sameEpoch.some((log) => log.zxid < vote.zxid)) this.count('won by the zxid');
@@ -155,8 +156,8 @@ export class ElectionCounts {
     if (earlier.some((log) => transactions(log.zxid) > transactions(vote.zxid))) this.count('won by the epoch');
   }
 
-  private end(server: ServerId, vote: Vote): void {
-    this.own.delete(server);
+  private onElectionEnd(server: ServerId, vote: Vote): void {
+    this.ownVotes.delete(server);
     if (vote.leader !== server) return;
     this.leading.add(server);
     if (this.leading.size > 1) this.count('two leaders at once');

@@ -9,7 +9,7 @@ import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-electio
 
 export interface ElectionDefect {
   /** What somebody could believe. */
-  readonly belief: string;
+  readonly assumption: string;
   readonly Election: typeof FastLeaderElection;
   /** What breaks, one of these. */
   readonly caughtBy: readonly string[];
@@ -18,72 +18,75 @@ export interface ElectionDefect {
 /** An election that is right but for its round. */
 function withRound(Round: typeof ElectionRound): typeof FastLeaderElection {
   return class extends FastLeaderElection {
-    protected override makeRound(elector: Elector, electionEpoch: bigint): ElectionRound {
+    protected override createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
       return new Round(elector, electionEpoch);
     }
   };
 }
 
-const QUORUM = 'a-leader-has-a-quorum-behind-it';
-const GREATEST = 'the-winner-is-the-greatest-of-a-quorum';
-const QUIET = 'the-greatest-of-all-wins-when-all-is-quiet';
-const ENDS = 'talk-comes-to-an-end';
-const DECIDES = 'everybody-decides-in-bounded-time';
+const LEADER_HAS_QUORUM = 'a-leader-has-a-quorum-behind-it';
+const WINNER_IS_GREATEST = 'the-winner-is-the-greatest-of-a-quorum';
+const GREATEST_WINS_WITHOUT_FAULTS = 'the-greatest-of-all-wins-when-all-is-quiet';
+const BOUNDED_MESSAGE_RATE = 'talk-comes-to-an-end';
+const BOUNDED_DECISION_TIME = 'everybody-decides-in-bounded-time';
 
 export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   {
-    belief: 'The longest log is the best one, whatever its epoch.',
-    caughtBy: [GREATEST, QUIET],
+    assumption: 'The longest log is the best one, whatever its epoch.',
+    caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
-        protected override isBetter(challenger: Candidate, champion: Candidate): boolean {
+        protected override isBetter(challenger: Candidate, current: Candidate): boolean {
           const transactions = ({ zxid }: Candidate): bigint => zxid & 0xffff_ffffn;
-          const difference = transactions(challenger) - transactions(champion);
-          return difference > 0n || (difference === 0n && super.isBetter(challenger, champion));
+          const difference = transactions(challenger) - transactions(current);
+          return difference > 0n || (difference === 0n && super.isBetter(challenger, current));
         }
       },
     ),
   },
   {
-    belief: 'Among equals the one that was first in the list leads.',
-    caughtBy: [GREATEST, QUIET],
+    assumption: 'Among equals the one that was first in the list leads.',
+    caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
-        protected override isBetter(challenger: Candidate, champion: Candidate): boolean {
-          const isTie = challenger.zxid === champion.zxid && challenger.peerEpoch === champion.peerEpoch;
-          return isTie ? challenger.leader < champion.leader : super.isBetter(challenger, champion);
+        protected override isBetter(challenger: Candidate, current: Candidate): boolean {
+          const isTie = challenger.zxid === current.zxid && challenger.peerEpoch === current.peerEpoch;
+          return isTie ? challenger.leader < current.leader : super.isBetter(challenger, current);
         }
       },
     ),
   },
   {
-    belief: 'Only the id matters in the end.',
-    caughtBy: [GREATEST, QUIET],
+    assumption: 'Only the id matters in the end.',
+    caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
-        protected override isBetter(challenger: Candidate, champion: Candidate): boolean {
-          return challenger.leader > champion.leader;
+        protected override isBetter(challenger: Candidate, current: Candidate): boolean {
+          return challenger.leader > current.leader;
         }
       },
     ),
   },
   {
-    belief: 'A vote is a vote, also when it is of an earlier round.',
-    caughtBy: [QUORUM],
+    assumption: 'A vote is a vote, also when it is of an earlier round.',
+    caughtBy: [LEADER_HAS_QUORUM],
     Election: withRound(
       class extends ElectionRound {
-        override hearLooking(sender: ServerId, heard: Vote): boolean {
-          const isOld = heard.electionEpoch < this.electionEpoch;
-          return super.hearLooking(sender, isOld ? { ...heard, electionEpoch: this.electionEpoch } : heard);
+        override onLookingNotification(sender: ServerId, received: Vote): boolean {
+          const isOld = received.electionEpoch < this.electionEpoch;
+          return super.onLookingNotification(
+            sender,
+            isOld ? { ...received, electionEpoch: this.electionEpoch } : received,
+          );
         }
       },
     ),
   },
   {
-    belief: 'Observers are servers too, and count.',
-    caughtBy: [QUORUM],
+    assumption: 'Observers are servers too, and count.',
+    caughtBy: [LEADER_HAS_QUORUM],
     Election: class extends FastLeaderElection {
-      protected override makeRound(elector: Elector, electionEpoch: bigint): ElectionRound {
+      protected override createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
         const [verifier] = elector.verifiers;
         const voters = verifier?.votingMembers.size ?? 0;
         return new (class extends ElectionRound {
@@ -91,26 +94,26 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
             return verifier?.allMembers.has(id) ?? false;
           }
           override hasQuorum(votes: ReadonlyMap<ServerId, Vote>, vote: Vote): boolean {
-            return 2 * [...votes.values()].filter((said) => sameVote(said, vote)).length > voters;
+            return 2 * [...votes.values()].filter((peerVote) => sameVote(peerVote, vote)).length > voters;
           }
         })(elector, electionEpoch);
       }
     },
   },
   {
-    belief: 'Whoever has answered is the quorum: more than half of those that were heard.',
-    caughtBy: [QUORUM],
+    assumption: 'Whoever has answered is the quorum: more than half of those that were heard.',
+    caughtBy: [LEADER_HAS_QUORUM],
     Election: withRound(
       class extends ElectionRound {
         override hasQuorum(votes: ReadonlyMap<ServerId, Vote>, vote: Vote): boolean {
-          return 2 * [...votes.values()].filter((said) => sameVote(said, vote)).length > votes.size;
+          return 2 * [...votes.values()].filter((peerVote) => sameVote(peerVote, vote)).length > votes.size;
         }
       },
     ),
   },
   {
-    belief: 'A quorum has spoken, so there is nothing to wait for.',
-    caughtBy: [QUIET],
+    assumption: 'A quorum has spoken, so there is nothing to wait for.',
+    caughtBy: [GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         override remainingWaitMs(nowMs: number): number | null {
@@ -120,8 +123,8 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    belief: 'The wait begins with the first quorum, whoever it was for.',
-    caughtBy: [QUIET],
+    assumption: 'The wait begins with the first quorum, whoever it was for.',
+    caughtBy: [GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         private sinceMs: number | null = null;
@@ -135,70 +138,70 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    belief: 'Whoever has no leader waits until the others have told it.',
-    caughtBy: [DECIDES],
+    assumption: 'Whoever has no leader waits until the others have told it.',
+    caughtBy: [BOUNDED_DECISION_TIME],
     Election: class extends FastLeaderElection {
-      protected override speakAgain(): void {}
+      protected override resendNotifications(): void {}
     },
   },
   {
-    belief: 'Who comes late will be told by the leader, nobody else has to answer.',
-    caughtBy: [DECIDES],
+    assumption: 'Who comes late will be told by the leader, nobody else has to answer.',
+    caughtBy: [BOUNDED_DECISION_TIME],
     Election: class extends FastLeaderElection {
-      protected override owesAnswer(mine: Vote, heard: Vote, isVoter: boolean): boolean {
-        return mine.state === 'leading' && super.owesAnswer(mine, heard, isVoter);
+      protected override shouldReply(ownVote: Vote, received: Vote, isVoter: boolean): boolean {
+        return ownVote.state === 'leading' && super.shouldReply(ownVote, received, isVoter);
       }
     },
   },
   {
-    belief: 'The own round is the right one; votes of later rounds are for later.',
-    caughtBy: [DECIDES, QUIET],
+    assumption: 'The own round is the right one; votes of later rounds are for later.',
+    caughtBy: [BOUNDED_DECISION_TIME, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
-        override hearLooking(sender: ServerId, heard: Vote): boolean {
-          return heard.electionEpoch <= this.electionEpoch && super.hearLooking(sender, heard);
+        override onLookingNotification(sender: ServerId, received: Vote): boolean {
+          return received.electionEpoch <= this.electionEpoch && super.onLookingNotification(sender, received);
         }
       },
     ),
   },
   {
-    belief: 'If a quorum says that it follows, its leader must be there.',
-    caughtBy: [QUORUM, GREATEST],
+    assumption: 'If a quorum says that it follows, its leader must be there.',
+    caughtBy: [LEADER_HAS_QUORUM, WINNER_IS_GREATEST],
     Election: withRound(
       class extends ElectionRound {
-        override isThere(): boolean {
+        override checkLeader(): boolean {
           return true;
         }
       },
     ),
   },
   {
-    belief: 'One server that follows knows who leads.',
-    caughtBy: [QUORUM],
+    assumption: 'One server that follows knows who leads.',
+    caughtBy: [LEADER_HAS_QUORUM],
     Election: withRound(
       class extends ElectionRound {
-        override hearEstablished(sender: ServerId, heard: Vote): Vote | null {
-          return super.hearEstablished(sender, heard) ?? (heard.state === 'leading' ? heard : null);
+        override onEstablishedNotification(sender: ServerId, received: Vote): Vote | null {
+          return super.onEstablishedNotification(sender, received) ?? (received.state === 'leading' ? received : null);
         }
       },
     ),
   },
   {
-    belief: 'Whoever looks for a leader and asks is answered, always.',
-    caughtBy: [ENDS],
+    assumption: 'Whoever looks for a leader and asks is answered, always.',
+    caughtBy: [BOUNDED_MESSAGE_RATE],
     Election: class extends FastLeaderElection {
-      protected override owesAnswer(_mine: Vote, heard: Vote): boolean {
-        return heard.state === 'looking';
+      protected override shouldReply(_ownVote: Vote, received: Vote): boolean {
+        return received.state === 'looking';
       }
     },
   },
   {
-    belief: 'To change the own vote is enough, others will see.',
-    caughtBy: [QUORUM, DECIDES],
+    assumption: 'To change the own vote is enough, others will see.',
+    caughtBy: [LEADER_HAS_QUORUM, BOUNDED_DECISION_TIME],
     Election: withRound(
       class extends ElectionRound {
-        override hearLooking(sender: ServerId, heard: Vote): boolean {
-          super.hearLooking(sender, heard);
+        override onLookingNotification(sender: ServerId, received: Vote): boolean {
+          super.onLookingNotification(sender, received);
           return false;
         }
       },

@@ -4,16 +4,16 @@
  */
 import { InvariantViolation, invariant } from '#00-introduction/invariant.js';
 import {
-  byWorth,
+  compareCandidates,
   type ElectionPlan,
   FAULTS_UNTIL_MS,
-  isQuiet,
+  formatPlan,
+  isFaultFree,
   type PlannedServer,
-  planText,
-  smallerPlans,
+  shrinkCandidates,
 } from '#simulator/cluster/election/election-plan.js';
 import { TICK_MS } from '#simulator/cluster/election/fake-zab.js';
-import { PlannedFaults } from '#simulator/cluster/election/fault-injector.js';
+import { FaultInjector } from '#simulator/cluster/election/fault-injector.js';
 import { SimulatedElection, type SimulatedElectionOptions } from '#simulator/cluster/election/simulated-election.js';
 import { shrinkPlan } from '#simulator/world/shrink-plan.js';
 import { SimulationError } from '#simulator/world/simulation.js';
@@ -33,78 +33,78 @@ export interface FailedRun {
   /** The name of the invariant. */
   readonly invariant: string;
   /** What was so instead, in a sentence. */
-  readonly story: string;
+  readonly details: string;
   readonly zoo: SimulatedElection;
 }
 
-export interface PlannedRunResult {
+export interface ElectionRunResult {
   readonly zoo: SimulatedElection;
   /** How long it took after everything was mended. */
   readonly decisionMs: number;
   readonly failure: FailedRun | null;
 }
 
-/** @param created is shown the ensemble before anything happens */
-export async function runPlan(
+/** @param onCreated is shown the ensemble before anything happens */
+export async function runElectionPlan(
   plan: ElectionPlan,
   options: SimulatedElectionOptions = {},
-  created: (zoo: SimulatedElection) => void = () => {},
-): Promise<PlannedRunResult> {
+  onCreated: (zoo: SimulatedElection) => void = () => {},
+): Promise<ElectionRunResult> {
   const zoo = new SimulatedElection(plan, options);
-  created(zoo);
-  const faults = new PlannedFaults(zoo);
-  for (const fault of plan.faults) zoo.simulation.schedule(fault.atMs, () => faults.strike(fault));
+  onCreated(zoo);
+  const faults = new FaultInjector(zoo);
+  for (const fault of plan.faults) zoo.simulation.schedule(fault.atMs, () => faults.inject(fault));
   try {
-    await zoo.simulation.runFor(lastMs(plan));
-    faults.mendAll(plan.lost);
-    const mendedMs = zoo.simulation.nowMs;
+    await zoo.simulation.runFor(planEndMs(plan));
+    faults.healAll(plan.permanentlyDown);
+    const healedMs = zoo.simulation.nowMs;
     await zoo.simulation.run({
-      until: () => zoo.isSettled(plan.lost),
-      untilMs: mendedMs + DECISION_LIMIT_TICKS * TICK_MS,
+      until: () => zoo.isSettled(plan.permanentlyDown),
+      untilMs: healedMs + DECISION_LIMIT_TICKS * TICK_MS,
     });
-    const decisionMs = zoo.simulation.nowMs - mendedMs;
-    zoo.checker.story = `${(decisionMs / 1000).toFixed(0)} s after all was mended: ${zoo.statesText}`;
-    invariant('everybody-decides-in-bounded-time', zoo.isSettled(plan.lost));
-    zoo.checker.story = `server ${zoo.leader?.id} leads`;
-    if (isQuiet(plan)) invariant('the-greatest-of-all-wins-when-all-is-quiet', greatestLeads(plan, zoo));
+    const decisionMs = zoo.simulation.nowMs - healedMs;
+    zoo.checker.details = `${(decisionMs / 1000).toFixed(0)} s after all was mended: ${zoo.stateSummary}`;
+    invariant('everybody-decides-in-bounded-time', zoo.isSettled(plan.permanentlyDown));
+    zoo.checker.details = `server ${zoo.leader?.id} leads`;
+    if (isFaultFree(plan)) invariant('the-greatest-of-all-wins-when-all-is-quiet', greatestLeads(plan, zoo));
     return { zoo, decisionMs, failure: null };
   } catch (error) {
-    const name = brokenInvariant(error);
+    const name = violatedInvariant(error);
     if (name === null) throw error;
-    return { zoo, decisionMs: Number.NaN, failure: { plan, zoo, invariant: name, story: zoo.checker.story } };
+    return { zoo, decisionMs: Number.NaN, failure: { plan, zoo, invariant: name, details: zoo.checker.details } };
   }
 }
 
 /** Makes the plan of a failed run smaller, as long as the same invariant fails. */
-export async function shrink(
+export async function shrinkElectionPlan(
   failure: FailedRun,
   options: SimulatedElectionOptions = {},
-  mostRuns?: number,
+  maxRuns?: number,
 ): Promise<FailedRun> {
   const fails = async (plan: ElectionPlan): Promise<FailedRun | null> => {
-    const { failure: smaller } = await runPlan(plan, options);
+    const { failure: smaller } = await runElectionPlan(plan, options);
     return smaller?.invariant === failure.invariant ? smaller : null;
   };
-  return shrinkPlan(failure, smallerPlans, fails, mostRuns);
+  return shrinkPlan(failure, shrinkCandidates, fails, maxRuns);
 }
 
 /** What a person needs to understand a failed run. */
-export function failureText({ plan, invariant, story, zoo }: FailedRun): string {
-  return `${invariant} does not hold: ${story}.\n\n${planText(plan)}\n${zoo.transcript.text()}`;
+export function formatFailure({ plan, invariant, details, zoo }: FailedRun): string {
+  return `${invariant} does not hold: ${details}.\n\n${formatPlan(plan)}\n${zoo.transcript.text()}`;
 }
 
 /** The name of what is wrong; null for an error that is something else. */
-function brokenInvariant(error: unknown): string | null {
+function violatedInvariant(error: unknown): string | null {
   if (error instanceof InvariantViolation) return error.invariant;
   return error instanceof SimulationError ? 'the-run-comes-to-an-end' : null;
 }
 
-function lastMs({ faults, servers }: ElectionPlan): number {
+function planEndMs({ faults, servers }: ElectionPlan): number {
   const ends = [...faults.map(({ atMs, forMs }) => atMs + forMs), ...servers.map(({ startMs }) => startMs)];
   return Math.min(Math.max(1000, ...ends), FAULTS_UNTIL_MS);
 }
 
 function greatestLeads({ servers }: ElectionPlan, zoo: SimulatedElection): boolean {
-  const greatest = [...servers].sort(byWorth).findLast(({ role }) => role === 'participant') as PlannedServer;
+  const greatest = [...servers].sort(compareCandidates).findLast(({ role }) => role === 'participant') as PlannedServer;
   return zoo.leader === zoo.server(greatest.id);
 }

@@ -11,7 +11,7 @@ export interface ElectionPlan {
   readonly network: 'calm' | 'ordinary' | 'rough';
   readonly faults: readonly PlannedFault[];
   /** Servers that are switched off at the end of it all, and stay so. The others have a quorum without them. */
-  readonly lost: readonly number[];
+  readonly permanentlyDown: readonly number[];
 }
 
 export interface PlannedServer {
@@ -52,9 +52,9 @@ export interface PlanOptions {
 
 /** Faults begin before this time, and are over soon after. */
 export const FAULTS_UNTIL_MS = 40_000;
-const LONGEST_FAULT_MS = 15_000;
+const MAX_FAULT_MS = 15_000;
 
-export function makePlan(seed: number, options: PlanOptions = {}): ElectionPlan {
+export function createElectionPlan(seed: number, options: PlanOptions = {}): ElectionPlan {
   const random = new SeededRandom(seed).fork('plan');
   const pick = <T>(from: readonly T[]): T => from[random.integer(from.length)] as T;
   const voters = options.voters ?? pick([3, 3, 5, 5, 7]);
@@ -70,44 +70,51 @@ export function makePlan(seed: number, options: PlanOptions = {}): ElectionPlan 
     pastRounds: pick([0, 0, 0, 1, 5]),
   }));
   const faultCount = options.faults ?? random.integer(8);
-  const faults = Array.from({ length: faultCount }, () => drawFault(random, ids)).sort((a, b) => a.atMs - b.atMs);
-  const lost = random.chance(1 / 3) ? shuffled(ids.slice(0, voters), random).slice(0, (voters - 1) >> 1) : [];
-  return { seed, servers, network: pick(['calm', 'ordinary', 'ordinary', 'rough']), faults, lost };
+  const faults = Array.from({ length: faultCount }, () => randomFault(random, ids)).sort((a, b) => a.atMs - b.atMs);
+  const permanentlyDown = random.withProbability(1 / 3)
+    ? shuffled(ids.slice(0, voters), random).slice(0, (voters - 1) >> 1)
+    : [];
+  return { seed, servers, network: pick(['calm', 'ordinary', 'ordinary', 'rough']), faults, permanentlyDown };
 }
 
 /**
  * A plan in which nothing goes wrong, and the greatest has to win: all start at about the same time, or one after the
  * other, each before those that came earlier have waited to the end.
  */
-export function makeQuietPlan(seed: number, options: Omit<PlanOptions, 'faults'> = {}): ElectionPlan {
+export function createFaultFreePlan(seed: number, options: Omit<PlanOptions, 'faults'> = {}): ElectionPlan {
   const random = new SeededRandom(seed).fork('quiet plan');
-  const plan = makePlan(seed, { ...options, faults: 0 });
-  const isRising = random.chance(1 / 2);
+  const plan = createElectionPlan(seed, { ...options, faults: 0 });
+  const isStaggered = random.withProbability(1 / 2);
   let startMs = 0;
-  const servers = [...plan.servers].sort(byWorth).map((server) => {
-    startMs = (isRising ? startMs : 0) + random.integer(QUIET_PAUSE_MS);
+  const servers = [...plan.servers].sort(compareCandidates).map((server) => {
+    startMs = (isStaggered ? startMs : 0) + random.integer(MAX_START_GAP_MS);
     return { ...server, startMs };
   });
-  return { ...plan, servers: servers.sort(byId), network: random.chance(1 / 2) ? 'calm' : 'ordinary', lost: [] };
+  return {
+    ...plan,
+    servers: servers.sort(byId),
+    network: random.withProbability(1 / 2) ? 'calm' : 'ordinary',
+    permanentlyDown: [],
+  };
 }
 
 /** Who has started is heard of in less time than that, and then a wait of 200 ms is not over. */
-const QUIET_PAUSE_MS = 150;
+const MAX_START_GAP_MS = 150;
 
 /** Whether the greatest has to win: nothing goes wrong, and whoever is better than all before comes in time. */
-export function isQuiet({ faults, lost, network, servers }: ElectionPlan): boolean {
+export function isFaultFree({ faults, permanentlyDown, network, servers }: ElectionPlan): boolean {
   const voters = servers.filter(({ role }) => role === 'participant').sort((a, b) => a.startMs - b.startMs);
   let best = voters[0] as PlannedServer;
   for (const voter of voters) {
-    if (byWorth(voter, best) <= 0) continue;
-    if (voter.startMs - best.startMs >= QUIET_PAUSE_MS) return false;
+    if (compareCandidates(voter, best) <= 0) continue;
+    if (voter.startMs - best.startMs >= MAX_START_GAP_MS) return false;
     best = voter;
   }
-  return faults.length === 0 && lost.length === 0 && network !== 'rough';
+  return faults.length === 0 && permanentlyDown.length === 0 && network !== 'rough';
 }
 
 /** The last of those that vote is the one that should win. */
-export function byWorth(one: PlannedServer, other: PlannedServer): number {
+export function compareCandidates(one: PlannedServer, other: PlannedServer): number {
   return (
     Number(one.role === 'participant') - Number(other.role === 'participant') ||
     one.epoch - other.epoch ||
@@ -135,12 +142,12 @@ export const FAULT_KINDS: readonly PlannedFault['kind'][] = [
 ];
 
 /** @param kinds one of them is taken, by chance */
-export function drawFault(
+export function randomFault(
   random: SeededRandom,
   ids: readonly number[],
   kinds: readonly PlannedFault['kind'][] = FAULT_KINDS,
 ): PlannedFault {
-  const when = { atMs: random.integer(FAULTS_UNTIL_MS), forMs: random.integer(random.integer(LONGEST_FAULT_MS) + 1) };
+  const timing = { atMs: random.integer(FAULTS_UNTIL_MS), forMs: random.integer(random.integer(MAX_FAULT_MS) + 1) };
   const kind = kinds[random.integer(kinds.length)] as PlannedFault['kind'];
   const [server, other, ...rest] = shuffled(ids, random) as [number, number, ...number[]];
   switch (kind) {
@@ -148,24 +155,24 @@ export function drawFault(
     case 'freeze':
     case 'isolate':
     case 'start over':
-      return { ...when, kind, server };
+      return { ...timing, kind, server };
     case 'crash the leader':
     case 'isolate the leader':
-      return { ...when, kind };
+      return { ...timing, kind };
     case 'partition':
-      return { ...when, kind, side: [server, ...rest.slice(0, random.integer(rest.length + 1))] };
+      return { ...timing, kind, side: [server, ...rest.slice(0, random.integer(rest.length + 1))] };
     case 'flapping partition':
-      return { ...when, kind, side: [server, ...rest.slice(0, 1)], everyMs: 100 + random.integer(3000) };
+      return { ...timing, kind, side: [server, ...rest.slice(0, 1)], everyMs: 100 + random.integer(3000) };
     case 'one-way partition':
-      return { ...when, kind, from: server, to: other };
+      return { ...timing, kind, from: server, to: other };
     case 'break connections':
-      return { ...when, kind, one: server, other };
+      return { ...timing, kind, one: server, other };
     case 'slow server':
-      return { ...when, kind, server, latencyMs: 50 + random.integer(500) };
+      return { ...timing, kind, server, latencyMs: 50 + random.integer(500) };
     case 'slow link':
-      return { ...when, kind, from: server, to: other, latencyMs: 50 + random.integer(500) };
+      return { ...timing, kind, from: server, to: other, latencyMs: 50 + random.integer(500) };
     case 'clock jump':
-      return { ...when, kind, server, byMs: random.integer(7_200_000) - 3_600_000 };
+      return { ...timing, kind, server, byMs: random.integer(7_200_000) - 3_600_000 };
   }
 }
 
@@ -177,14 +184,14 @@ function shuffled<T>(items: readonly T[], random: SeededRandom): T[] {
 // -------------------------------------------------------------------------------------------- smaller plans
 
 /** Plans that have a little less in them, those that leave out most first. */
-export function* smallerPlans(plan: ElectionPlan): Generator<ElectionPlan> {
-  const { faults, servers, lost } = plan;
+export function* shrinkCandidates(plan: ElectionPlan): Generator<ElectionPlan> {
+  const { faults, servers, permanentlyDown } = plan;
   for (let size = faults.length; size >= 1; size >>= 1) {
     for (let from = 0; from + size <= faults.length; from += size) {
       yield { ...plan, faults: [...faults.slice(0, from), ...faults.slice(from + size)] };
     }
   }
-  if (lost.length > 0) yield { ...plan, lost: [] };
+  if (permanentlyDown.length > 0) yield { ...plan, permanentlyDown: [] };
   for (const { id, role } of servers) {
     if (role === 'observer') yield withoutServers(plan, [id]);
   }
@@ -203,37 +210,43 @@ export function* smallerPlans(plan: ElectionPlan): Generator<ElectionPlan> {
   if (plan.network !== 'calm') yield { ...plan, network: 'calm' };
 }
 
-function withoutServers(plan: ElectionPlan, gone: readonly number[]): ElectionPlan {
-  const stays = (id: number): boolean => !gone.includes(id);
+function withoutServers(plan: ElectionPlan, removed: readonly number[]): ElectionPlan {
+  const remains = (id: number): boolean => !removed.includes(id);
   const faults = plan.faults.flatMap((fault): PlannedFault[] => {
     if ('side' in fault) {
-      const side = fault.side.filter(stays);
+      const side = fault.side.filter(remains);
       return side.length > 0 ? [{ ...fault, side }] : [];
     }
-    const named = [
+    const referencedIds = [
       'server' in fault ? fault.server : null,
       'from' in fault ? fault.from : null,
       'to' in fault ? fault.to : null,
       'one' in fault ? fault.one : null,
       'other' in fault ? fault.other : null,
     ];
-    return named.every((id) => id === null || stays(id)) ? [fault] : [];
+    return referencedIds.every((id) => id === null || remains(id)) ? [fault] : [];
   });
-  const servers = plan.servers.filter(({ id }) => stays(id));
+  const servers = plan.servers.filter(({ id }) => remains(id));
   const voters = servers.filter(({ role }) => role === 'participant').length;
-  return { ...plan, faults, servers, lost: plan.lost.filter(stays).slice(0, (voters - 1) >> 1) };
+  return {
+    ...plan,
+    faults,
+    servers,
+    permanentlyDown: plan.permanentlyDown.filter(remains).slice(0, (voters - 1) >> 1),
+  };
 }
 
 /** A plan as people read it. */
-export function planText(plan: ElectionPlan): string {
+export function formatPlan(plan: ElectionPlan): string {
   const servers = plan.servers.map(({ id, role, epoch, transactions, startMs, pastRounds }) => {
-    const what = `${role === 'observer' ? 'observer' : 'server'} ${id}`;
+    const label = `${role === 'observer' ? 'observer' : 'server'} ${id}`;
     const rounds = pastRounds > 0 ? `, after round ${pastRounds}` : '';
-    return `  ${what}: epoch ${epoch}, ${transactions} transactions, starts at ${startMs} ms${rounds}\n`;
+    return `  ${label}: epoch ${epoch}, ${transactions} transactions, starts at ${startMs} ms${rounds}\n`;
   });
   const faults = plan.faults.map(({ kind, atMs, forMs, ...details }) => {
     return `  ${atMs} ms: ${kind} ${JSON.stringify(details)} for ${forMs} ms\n`;
   });
-  const lost = plan.lost.length > 0 ? `  at the end switched off: ${plan.lost.join(', ')}\n` : '';
-  return `seed ${plan.seed}, ${plan.network} network\n${servers.join('')}${faults.join('')}${lost}`;
+  const permanentlyDown =
+    plan.permanentlyDown.length > 0 ? `  at the end switched off: ${plan.permanentlyDown.join(', ')}\n` : '';
+  return `seed ${plan.seed}, ${plan.network} network\n${servers.join('')}${faults.join('')}${permanentlyDown}`;
 }

@@ -13,9 +13,9 @@ import { formatAddress } from '#14-leader-election/quorum-server.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { decodeInitialMessage, InitialMessageError } from '#15-fast-leader-election/connections/initial-message.js';
 import { decodeNotification, NotificationError } from '#15-fast-leader-election/notification.js';
-import { voteText } from '#15-fast-leader-election/vote-format.js';
-import { MessagesUnderWay } from '#simulator/cluster/server/in-flight-messages.js';
-import { type MachineEntry, machineEntry } from '#simulator/cluster/server/transcript.js';
+import { formatVote } from '#15-fast-leader-election/vote-format.js';
+import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.js';
+import { type MachineEntry, toMachineEntry } from '#simulator/cluster/server/transcript.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
@@ -61,12 +61,12 @@ export class ElectionTranscript {
   readonly entries: readonly ElectionEntry[] = [];
   private readonly simulation: Simulation;
   private readonly options: ElectionTranscriptOptions;
-  private readonly conversations = new Map<number, Conversation>();
+  private readonly decoders = new Map<number, ConnectionDecoder>();
 
   constructor(simulation: Simulation, options: ElectionTranscriptOptions) {
     this.simulation = simulation;
     this.options = options;
-    simulation.onEvent((event) => this.note(event));
+    simulation.onEvent((event) => this.onEvent(event));
   }
 
   /** Writes down what became of a server. */
@@ -76,28 +76,32 @@ export class ElectionTranscript {
 
   /** The lines of the entries, or of some of them. */
   text(entries: readonly ElectionEntry[] = this.entries): string {
-    const rows = entries.map((entry) => [`${entry.atMs.toFixed(3)} ms`, whoText(entry), lineText(entry)] as const);
+    const rows = entries.map(
+      (entry) => [`${entry.atMs.toFixed(3)} ms`, formatSource(entry), formatEntry(entry)] as const,
+    );
     const timeWidth = Math.max(0, ...rows.map(([time]) => time.length));
-    const whoWidth = Math.max(0, ...rows.map(([, who]) => who.length));
-    return rows.map(([time, who, line]) => `${time.padStart(timeWidth)}  ${who.padEnd(whoWidth)}  ${line}\n`).join('');
+    const sourceWidth = Math.max(0, ...rows.map(([, source]) => source.length));
+    return rows
+      .map(([time, source, line]) => `${time.padStart(timeWidth)}  ${source.padEnd(sourceWidth)}  ${line}\n`)
+      .join('');
   }
 
-  private note(event: SimulationEvent): void {
+  private onEvent(event: SimulationEvent): void {
     if (event.kind === 'connect') {
       if (event.port === this.options.electionPort) {
-        this.conversations.set(event.connection, new Conversation(event.from, event.to));
+        this.decoders.set(event.connection, new ConnectionDecoder(event.from, event.to));
       }
     } else if (event.kind === 'send') {
-      for (const entry of this.conversations.get(event.connection)?.sent(event) ?? []) {
+      for (const entry of this.decoders.get(event.connection)?.sent(event) ?? []) {
         this.add(entry);
         this.options.onSent?.(entry);
       }
     } else if (event.kind === 'data') {
-      for (const entry of this.conversations.get(event.connection)?.arrived(event) ?? []) {
+      for (const entry of this.decoders.get(event.connection)?.arrived(event) ?? []) {
         this.options.onArrived?.(entry);
       }
     } else if (event.kind !== 'log' || this.options.withLogs) {
-      const entry = machineEntry(event);
+      const entry = toMachineEntry(event);
       if (entry !== null) this.add(entry);
     }
   }
@@ -107,86 +111,86 @@ export class ElectionTranscript {
   }
 }
 
-type PassedBytes = Extract<SimulationEvent, { kind: 'send' | 'data' }>;
+type TransferEvent = Extract<SimulationEvent, { kind: 'send' | 'data' }>;
 
 /** One connection: the one who opened it introduces itself, then both send frames. */
-class Conversation {
-  private readonly opener: string;
-  private readonly fromOpener: Way;
-  private readonly toOpener: Way;
+class ConnectionDecoder {
+  private readonly initiator: string;
+  private readonly fromInitiator: StreamDecoder;
+  private readonly toInitiator: StreamDecoder;
 
   constructor(from: string, to: string) {
-    this.opener = from;
-    this.fromOpener = new Way(from, to, true);
-    this.toOpener = new Way(to, from, false);
+    this.initiator = from;
+    this.fromInitiator = new StreamDecoder(from, to, true);
+    this.toInitiator = new StreamDecoder(to, from, false);
   }
 
-  sent(event: PassedBytes): ElectionMessageEntry[] {
-    return this.wayOf(event).sent(event);
+  sent(event: TransferEvent): ElectionMessageEntry[] {
+    return this.streamOf(event).sent(event);
   }
 
-  arrived(event: PassedBytes): ElectionMessageEntry[] {
-    return this.wayOf(event).arrived(event);
+  arrived(event: TransferEvent): ElectionMessageEntry[] {
+    return this.streamOf(event).arrived(event);
   }
 
-  private wayOf({ from }: PassedBytes): Way {
-    return from === this.opener ? this.fromOpener : this.toOpener;
+  private streamOf({ from }: TransferEvent): StreamDecoder {
+    return from === this.initiator ? this.fromInitiator : this.toInitiator;
   }
 }
 
 /** One direction of a connection. */
-class Way {
+class StreamDecoder {
   private readonly from: string;
   private readonly to: string;
-  private isIntroduced: boolean;
+  private isHandshakeDone: boolean;
   /** Sent, and not yet a whole message. */
-  private rest: Buffer = Buffer.alloc(0);
-  private readonly underWay = new MessagesUnderWay<ElectionMessageEntry>();
+  private buffered: Buffer = Buffer.alloc(0);
+  private readonly inFlight = new InFlightMessages<ElectionMessageEntry>();
 
-  constructor(from: string, to: string, introduces: boolean) {
+  constructor(from: string, to: string, sendsInitialMessage: boolean) {
     this.from = from;
     this.to = to;
-    this.isIntroduced = !introduces;
+    this.isHandshakeDone = !sendsInitialMessage;
   }
 
-  sent({ atMs, connection, bytes }: PassedBytes): ElectionMessageEntry[] {
-    this.rest = Buffer.concat([this.rest, bytes]);
+  sent({ atMs, connection, bytes }: TransferEvent): ElectionMessageEntry[] {
+    this.buffered = Buffer.concat([this.buffered, bytes]);
     const entries: ElectionMessageEntry[] = [];
     for (let next = this.next(); next !== null; next = this.next()) {
       const { from, to } = this;
       const { vote, text } = next;
       const entry = { kind: 'message', atMs, arrivedMs: null, from, to, connection, vote, text } as const;
-      this.rest = this.rest.subarray(next.sizeBytes);
-      this.underWay.sent(entry, next.sizeBytes);
+      this.buffered = this.buffered.subarray(next.sizeBytes);
+      this.inFlight.onSent(entry, next.sizeBytes);
       entries.push(entry);
     }
     return entries;
   }
 
-  arrived({ atMs, bytes }: PassedBytes): ElectionMessageEntry[] {
-    return this.underWay.arrived(bytes.length, atMs);
+  arrived({ atMs, bytes }: TransferEvent): ElectionMessageEntry[] {
+    return this.inFlight.onReceived(bytes.length, atMs);
   }
 
-  private next(): ReadMessage | null {
-    if (!this.isIntroduced) {
-      const introduction = readIntroduction(this.rest);
-      if (introduction !== null) this.isIntroduced = true;
-      return introduction;
+  private next(): DecodedMessage | null {
+    if (!this.isHandshakeDone) {
+      const initialMessage = readInitialMessage(this.buffered);
+      if (initialMessage !== null) this.isHandshakeDone = true;
+      return initialMessage;
     }
-    if (this.rest.length < LENGTH_BYTES) return null;
-    const sizeBytes = LENGTH_BYTES + this.rest.readInt32BE(0);
-    if (sizeBytes < LENGTH_BYTES || this.rest.length < sizeBytes) return null;
-    return { ...readVote(this.rest.subarray(LENGTH_BYTES, sizeBytes)), sizeBytes };
+    if (this.buffered.length < LENGTH_BYTES) return null;
+    const sizeBytes = LENGTH_BYTES + this.buffered.readInt32BE(0);
+    if (sizeBytes < LENGTH_BYTES || this.buffered.length < sizeBytes) return null;
+    return { ...readVote(this.buffered.subarray(LENGTH_BYTES, sizeBytes)), sizeBytes };
   }
 }
 
-interface ReadMessage {
+interface DecodedMessage {
   readonly vote: Vote | null;
   readonly text: string;
   readonly sizeBytes: number;
 }
 
-function readIntroduction(bytes: Buffer): ReadMessage | null {
+function readInitialMessage(bytes: Buffer): DecodedMessage | null {
   try {
     const decoded = decodeInitialMessage(bytes);
     if (decoded === null) return null;
@@ -202,18 +206,18 @@ function readIntroduction(bytes: Buffer): ReadMessage | null {
 function readVote(message: Buffer): { readonly vote: Vote | null; readonly text: string } {
   try {
     const { vote } = decodeNotification(message);
-    return { vote, text: voteText(vote) };
+    return { vote, text: formatVote(vote) };
   } catch (error) {
     if (!(error instanceof NotificationError)) throw error;
     return { vote: null, text: `no notification: ${error.message}` };
   }
 }
 
-function whoText(entry: ElectionEntry): string {
+function formatSource(entry: ElectionEntry): string {
   if (entry.kind === 'message') return `${entry.from} -> ${entry.to}`;
   return entry.kind === 'server' || entry.to === null ? entry.machine : `${entry.machine} -> ${entry.to}`;
 }
 
-function lineText(entry: ElectionEntry): string {
+function formatEntry(entry: ElectionEntry): string {
   return entry.kind === 'message' && entry.arrivedMs === null ? `${entry.text}  (has not arrived)` : entry.text;
 }

@@ -19,7 +19,7 @@ export interface SimulatedLogState {
   epoch: bigint;
 }
 
-export interface AllegianceOptions {
+export interface FakeRoleOptions {
   readonly world: World;
   readonly id: ServerId;
   readonly verifier: QuorumVerifier;
@@ -27,52 +27,52 @@ export interface AllegianceOptions {
   /** Where leaders listen for followers. */
   readonly quorumPort: number;
   /** Leader and follower are in step, in this epoch. Called once. */
-  readonly established: (epoch: bigint) => void;
+  readonly onEstablished: (epoch: bigint) => void;
   /** It is over: time to look for a leader again. Called once. */
-  readonly over: (why: string) => void;
+  readonly onShutdown: (reason: string) => void;
 }
 
 export const TICK_MS = 2000;
 const INIT_LIMIT_TICKS = 5;
 const SYNC_LIMIT_TICKS = 2;
 /** A follower tries so often to reach its leader. */
-const MOST_ATTEMPTS = 5;
-const ATTEMPT_PAUSE_MS = 1000;
+const MAX_CONNECT_ATTEMPTS = 5;
+const RETRY_DELAY_MS = 1000;
 
 const HELLO = 1;
 const PING = 2;
 const MESSAGE_BYTES = 17;
 
 /** Under a leader, or as one, until something goes wrong. */
-export abstract class Allegiance {
-  protected readonly options: AllegianceOptions;
+export abstract class FakeRole {
+  protected readonly options: FakeRoleOptions;
   private readonly timers = new Set<Timer>();
-  private isOver = false;
+  private isStopped = false;
 
-  constructor(options: AllegianceOptions) {
+  constructor(options: FakeRoleOptions) {
     this.options = options;
   }
 
   /** Ends it without a word. */
   stop(): void {
-    this.isOver = true;
+    this.isStopped = true;
     for (const timer of this.timers) timer.cancel();
     this.closeConnections();
   }
 
   protected abstract closeConnections(): void;
 
-  protected giveUp(why: string): void {
-    if (this.isOver) return;
+  protected shutdown(reason: string): void {
+    if (this.isStopped) return;
     this.stop();
-    this.options.over(why);
+    this.options.onShutdown(reason);
   }
 
   protected get isRunning(): boolean {
-    return !this.isOver;
+    return !this.isStopped;
   }
 
-  protected after(delayMs: number, run: () => void): Timer {
+  protected schedule(delayMs: number, run: () => void): Timer {
     const timer = this.options.world.clock.schedule(delayMs, () => {
       this.timers.delete(timer);
       run();
@@ -86,16 +86,16 @@ export abstract class Allegiance {
   }
 }
 
-export class Leadership extends Allegiance {
-  private readonly followers = new Map<Connection, { id: ServerId | null; epoch: bigint; heardMs: number }>();
+export class FakeLeader extends FakeRole {
+  private readonly followers = new Map<Connection, { id: ServerId | null; epoch: bigint; lastHeardMs: number }>();
   private listener: Listener | null = null;
   private isEstablished = false;
 
-  constructor(options: AllegianceOptions) {
+  constructor(options: FakeRoleOptions) {
     super(options);
     void this.listen();
-    this.after(INIT_LIMIT_TICKS * TICK_MS, () => {
-      if (!this.isEstablished) this.giveUp('too few followers came');
+    this.schedule(INIT_LIMIT_TICKS * TICK_MS, () => {
+      if (!this.isEstablished) this.shutdown('too few followers came');
     });
   }
 
@@ -111,18 +111,18 @@ export class Leadership extends Allegiance {
       if (this.isRunning) this.listener = listener;
       else void listener.close();
     } catch {
-      this.giveUp('the port for followers is taken');
+      this.shutdown('the port for followers is taken');
     }
   }
 
   private accept(connection: Connection): void {
-    const follower = { id: null as ServerId | null, epoch: 0n, heardMs: this.nowMs() };
+    const follower = { id: null as ServerId | null, epoch: 0n, lastHeardMs: this.nowMs() };
     this.followers.set(connection, follower);
     connection.setHandler(
-      messagesOf(
+      createMessageHandler(
         (kind, first, second) => {
           if (!this.isRunning) return;
-          follower.heardMs = this.nowMs();
+          follower.lastHeardMs = this.nowMs();
           if (kind !== HELLO) return;
           follower.id = serverId(first);
           follower.epoch = second;
@@ -137,48 +137,48 @@ export class Leadership extends Allegiance {
 
   private hasQuorum(): boolean {
     const { id, verifier } = this.options;
-    const silentSinceMs = this.nowMs() - SYNC_LIMIT_TICKS * TICK_MS;
-    const present = [...this.followers.values()].filter(({ heardMs }) => heardMs >= silentSinceMs);
-    return verifier.containsQuorum(new Set([id, ...present.flatMap((follower) => follower.id ?? [])]));
+    const cutoffMs = this.nowMs() - SYNC_LIMIT_TICKS * TICK_MS;
+    const live = [...this.followers.values()].filter(({ lastHeardMs }) => lastHeardMs >= cutoffMs);
+    return verifier.containsQuorum(new Set([id, ...live.flatMap((follower) => follower.id ?? [])]));
   }
 
   /** A new epoch, later than any that a follower has seen. */
   private establish(): void {
-    const { log, established } = this.options;
+    const { log, onEstablished } = this.options;
     const epochs = [log.epoch, ...[...this.followers.values()].map(({ epoch }) => epoch)];
     this.isEstablished = true;
     log.epoch = epochs.reduce((latest, epoch) => (epoch > latest ? epoch : latest)) + 1n;
     log.zxid = zxid(log.epoch << 32n);
-    established(log.epoch);
+    onEstablished(log.epoch);
     this.tick();
   }
 
   /** Writes something now and then, which followers get with the next ping. A leader that dies before has it alone. */
   private tick(): void {
-    if (!this.hasQuorum()) this.giveUp('the quorum of followers is gone');
+    if (!this.hasQuorum()) this.shutdown('the quorum of followers is gone');
     if (!this.isRunning) return;
     for (const connection of this.followers.keys()) this.ping(connection);
     const { world, log } = this.options;
-    this.after(world.random.integer(TICK_MS / 4), () => {
+    this.schedule(world.random.integer(TICK_MS / 4), () => {
       log.zxid = zxid(log.zxid + BigInt(world.random.integer(3)));
     });
-    this.after(TICK_MS / 2, () => this.tick());
+    this.schedule(TICK_MS / 2, () => this.tick());
   }
 
   private ping(connection: Connection): void {
     const { log } = this.options;
-    connection.write(message(PING, log.epoch, log.zxid));
+    connection.write(encodeMessage(PING, log.epoch, log.zxid));
   }
 }
 
-export class Followership extends Allegiance {
+export class FakeFollower extends FakeRole {
   private readonly leader: Address;
   private connection: Connection | null = null;
   private attempts = 0;
   private isEstablished = false;
-  private silence: Timer | null = null;
+  private pingTimer: Timer | null = null;
 
-  constructor(options: AllegianceOptions, leader: Address) {
+  constructor(options: FakeRoleOptions, leader: Address) {
     super(options);
     this.leader = leader;
     this.waitForPing(INIT_LIMIT_TICKS);
@@ -192,39 +192,39 @@ export class Followership extends Allegiance {
   private connect(): void {
     const { world, id, log } = this.options;
     this.attempts++;
-    const handler = messagesOf(
+    const handler = createMessageHandler(
       (kind, first, second) => {
-        if (kind === PING && this.isRunning) this.hear(first, zxid(second));
+        if (kind === PING && this.isRunning) this.onPing(first, zxid(second));
       },
-      () => this.lost(),
+      () => this.onConnectionLost(),
     );
     this.connection = world.network.connect(this.leader, handler);
-    this.connection.write(message(HELLO, id, log.epoch));
+    this.connection.write(encodeMessage(HELLO, id, log.epoch));
   }
 
-  private lost(): void {
+  private onConnectionLost(): void {
     if (!this.isRunning) return;
-    if (this.isEstablished || this.attempts === MOST_ATTEMPTS) this.giveUp('the leader is gone');
-    else this.after(ATTEMPT_PAUSE_MS, () => this.connect());
+    if (this.isEstablished || this.attempts === MAX_CONNECT_ATTEMPTS) this.shutdown('the leader is gone');
+    else this.schedule(RETRY_DELAY_MS, () => this.connect());
   }
 
-  private hear(epoch: bigint, lastZxid: Zxid): void {
-    const { log, established } = this.options;
+  private onPing(epoch: bigint, lastZxid: Zxid): void {
+    const { log, onEstablished } = this.options;
     log.epoch = epoch;
     log.zxid = lastZxid;
-    if (!this.isEstablished) established(epoch);
+    if (!this.isEstablished) onEstablished(epoch);
     this.isEstablished = true;
     this.waitForPing(SYNC_LIMIT_TICKS);
-    this.connection?.write(message(PING, epoch, lastZxid));
+    this.connection?.write(encodeMessage(PING, epoch, lastZxid));
   }
 
   private waitForPing(ticks: number): void {
-    this.silence?.cancel();
-    this.silence = this.after(ticks * TICK_MS, () => this.giveUp('the leader is silent'));
+    this.pingTimer?.cancel();
+    this.pingTimer = this.schedule(ticks * TICK_MS, () => this.shutdown('the leader is silent'));
   }
 }
 
-function message(kind: number, first: bigint, second: bigint): Buffer {
+function encodeMessage(kind: number, first: bigint, second: bigint): Buffer {
   const bytes = Buffer.alloc(4 + MESSAGE_BYTES);
   bytes.writeInt32BE(MESSAGE_BYTES, 0);
   bytes.writeUInt8(kind, 4);
@@ -233,8 +233,8 @@ function message(kind: number, first: bigint, second: bigint): Buffer {
   return bytes;
 }
 
-function messagesOf(
-  hear: (kind: number, first: bigint, second: bigint) => void,
+function createMessageHandler(
+  onMessage: (kind: number, first: bigint, second: bigint) => void,
   closed: () => void,
 ): ConnectionHandler {
   const parser = new FrameParser(MESSAGE_BYTES);
@@ -242,10 +242,10 @@ function messagesOf(
     data: (chunk) => {
       parser.push(chunk);
       while (parser.next()) {
-        const { memory, start } = parser;
-        hear(memory.readUInt8(start), memory.readBigInt64BE(start + 1), memory.readBigInt64BE(start + 9));
+        const { buffer, start } = parser;
+        onMessage(buffer.readUInt8(start), buffer.readBigInt64BE(start + 1), buffer.readBigInt64BE(start + 9));
       }
-      parser.holdRest();
+      parser.saveRemainder();
     },
     closed,
   };

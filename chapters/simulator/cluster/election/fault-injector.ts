@@ -6,51 +6,51 @@ import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 
 /** Servers that something can go wrong with: those of an election, or of a whole ensemble. */
-export interface FaultyServers {
+export interface FaultTargetCluster {
   readonly simulation: Simulation;
-  readonly servers: ReadonlyMap<ServerId, FaultyServer>;
-  readonly leader: FaultyServer | null;
+  readonly servers: ReadonlyMap<ServerId, FaultTarget>;
+  readonly leader: FaultTarget | null;
   /** @throws {Error} there is none */
-  server(id: number): FaultyServer;
+  server(id: number): FaultTarget;
 }
 
-export interface FaultyServer {
+export interface FaultTarget {
   readonly id: ServerId;
   readonly machine: SimulatedMachine;
   /** Does nothing when it runs. */
   start(): void;
   crash(): void;
   /** Forgets its leader, and what else it has not written down. */
-  startOver(): void;
+  resetVolatileState(): void;
 }
 
 /** Faults may overlap: a link is open again when none of them holds it. */
-export class PlannedFaults {
-  private readonly zoo: FaultyServers;
+export class FaultInjector {
+  private readonly zoo: FaultTargetCluster;
   /** How many faults hold a link, by its two ends. */
-  private readonly cuts = new Map<string, number>();
+  private readonly blockCounts = new Map<string, number>();
   /** What has to be undone still. */
-  private readonly undoes = new Set<() => void>();
+  private readonly pendingUndos = new Set<() => void>();
 
-  constructor(zoo: FaultyServers) {
+  constructor(zoo: FaultTargetCluster) {
     this.zoo = zoo;
   }
 
-  strike(fault: PlannedFault): void {
-    for (const undo of this.begin(fault)) this.later(fault.forMs, undo);
+  inject(fault: PlannedFault): void {
+    for (const undo of this.apply(fault)) this.scheduleUndo(fault.forMs, undo);
   }
 
   /** Opens all links and starts all servers, but for those that are lost for good. */
-  mendAll(lost: readonly number[]): void {
-    for (const undo of [...this.undoes]) this.undo(undo);
+  healAll(permanentlyDown: readonly number[]): void {
+    for (const undo of [...this.pendingUndos]) this.undo(undo);
     for (const server of this.zoo.servers.values()) {
-      if (lost.includes(Number(server.id))) server.crash();
+      if (permanentlyDown.includes(Number(server.id))) server.crash();
       else server.start();
     }
   }
 
   /** @returns what undoes it */
-  private begin(fault: PlannedFault): (() => void)[] {
+  private apply(fault: PlannedFault): (() => void)[] {
     const { zoo } = this;
     switch (fault.kind) {
       case 'crash':
@@ -61,7 +61,7 @@ export class PlannedFaults {
         zoo.server(fault.server).machine.freeze(fault.forMs);
         return [];
       case 'start over':
-        zoo.server(fault.server).startOver();
+        zoo.server(fault.server).resetVolatileState();
         return [];
       case 'clock jump':
         zoo.server(fault.server).machine.jumpWallClock(fault.byMs);
@@ -75,7 +75,7 @@ export class PlannedFaults {
       case 'flapping partition':
         return this.flap(fault.side, fault.everyMs);
       case 'one-way partition':
-        return this.cut(fault.from, fault.to);
+        return this.blockLink(fault.from, fault.to);
       case 'break connections':
         zoo.simulation.network.breakConnections(
           zoo.server(fault.one).machine.name,
@@ -83,7 +83,7 @@ export class PlannedFaults {
         );
         return [];
       case 'slow server':
-        return this.othersThan([fault.server]).flatMap((other) => [
+        return this.idsOutside([fault.server]).flatMap((other) => [
           ...this.slowDown(fault.server, other, fault.latencyMs),
           ...this.slowDown(other, fault.server, fault.latencyMs),
         ]);
@@ -96,7 +96,7 @@ export class PlannedFaults {
     return this.zoo.leader ? [Number(this.zoo.leader.id)] : [];
   }
 
-  private othersThan(side: readonly number[]): number[] {
+  private idsOutside(side: readonly number[]): number[] {
     return [...this.zoo.servers.keys()].map(Number).filter((id) => !side.includes(id));
   }
 
@@ -116,53 +116,53 @@ export class PlannedFaults {
   /** Nothing passes between some and all others. */
   private partition(side: readonly number[]): (() => void)[] {
     return side.flatMap((one) =>
-      this.othersThan(side).flatMap((other) => [...this.cut(one, other), ...this.cut(other, one)]),
+      this.idsOutside(side).flatMap((other) => [...this.blockLink(one, other), ...this.blockLink(other, one)]),
     );
   }
 
   private flap(side: readonly number[], everyMs: number): (() => void)[] {
-    let isOver = false;
-    const cut = (): void => {
-      if (isOver) return;
-      for (const undo of this.partition(side)) this.later(everyMs, undo);
-      this.later(2 * everyMs, cut);
+    let isStopped = false;
+    const cycle = (): void => {
+      if (isStopped) return;
+      for (const undo of this.partition(side)) this.scheduleUndo(everyMs, undo);
+      this.scheduleUndo(2 * everyMs, cycle);
     };
-    cut();
+    cycle();
     const stop = (): void => {
-      isOver = true;
+      isStopped = true;
     };
     return [stop];
   }
 
-  private cut(from: number, to: number): (() => void)[] {
+  private blockLink(from: number, to: number): (() => void)[] {
     const { network } = this.zoo.simulation;
     const [one, other] = [this.zoo.server(from).machine.name, this.zoo.server(to).machine.name];
-    this.hold(one, other, 1);
+    this.adjustBlockCount(one, other, 1);
     network.partitionOneWay(one, other);
     return [
       () => {
-        if (this.hold(one, other, -1) > 0) return;
+        if (this.adjustBlockCount(one, other, -1) > 0) return;
         // It opens both ways.
         network.heal(one, other);
-        if (this.hold(other, one, 0) > 0) network.partitionOneWay(other, one);
+        if (this.adjustBlockCount(other, one, 0) > 0) network.partitionOneWay(other, one);
       },
     ];
   }
 
   /** @returns how many faults hold the link now */
-  private hold(from: string, to: string, change: number): number {
+  private adjustBlockCount(from: string, to: string, delta: number): number {
     const link = `${from} ${to}`;
-    const count = (this.cuts.get(link) ?? 0) + change;
-    this.cuts.set(link, count);
+    const count = (this.blockCounts.get(link) ?? 0) + delta;
+    this.blockCounts.set(link, count);
     return count;
   }
 
-  private later(delayMs: number, undo: () => void): void {
-    this.undoes.add(undo);
+  private scheduleUndo(delayMs: number, undo: () => void): void {
+    this.pendingUndos.add(undo);
     this.zoo.simulation.schedule(delayMs, () => this.undo(undo));
   }
 
   private undo(undo: () => void): void {
-    if (this.undoes.delete(undo)) undo();
+    if (this.pendingUndos.delete(undo)) undo();
   }
 }

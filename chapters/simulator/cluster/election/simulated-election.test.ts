@@ -1,9 +1,18 @@
 /** Elections under faults: from fixed seeds, and with wrong ones among them, which have to be found. */
 import { describe, expect, test } from 'vitest';
-import { emptyTally, SITUATIONS } from '#simulator/cluster/election/election-coverage.js';
+import { COVERAGE_MARKS, emptyTally } from '#simulator/cluster/election/election-coverage.js';
 import { ELECTION_DEFECTS } from '#simulator/cluster/election/election-defects.js';
-import { type FailedRun, failureText, runPlan, shrink } from '#simulator/cluster/election/election-fault-run.js';
-import { type ElectionPlan, makePlan, makeQuietPlan } from '#simulator/cluster/election/election-plan.js';
+import {
+  type FailedRun,
+  formatFailure,
+  runElectionPlan,
+  shrinkElectionPlan,
+} from '#simulator/cluster/election/election-fault-run.js';
+import {
+  createElectionPlan,
+  createFaultFreePlan,
+  type ElectionPlan,
+} from '#simulator/cluster/election/election-plan.js';
 import { SimulatedElection, type SimulatedElectionOptions } from '#simulator/cluster/election/simulated-election.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -13,12 +22,12 @@ const SEEDS = 400;
 const LEAST_OFTEN = 20;
 
 /** Quiet runs and troubled ones in turns. */
-const planOf = (seed: number): ElectionPlan => (seed % 4 === 0 ? makeQuietPlan(seed) : makePlan(seed));
+const planOf = (seed: number): ElectionPlan => (seed % 4 === 0 ? createFaultFreePlan(seed) : createElectionPlan(seed));
 
 /** @returns the first run that fails; null when none does */
 async function firstFailure(options: SimulatedElectionOptions): Promise<FailedRun | null> {
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const { failure } = await runPlan(planOf(seed), options);
+    const { failure } = await runElectionPlan(planOf(seed), options);
     if (failure) return failure;
   }
   return null;
@@ -28,18 +37,18 @@ test('a leader is elected, whatever goes wrong, and everything that could be dif
   proves('EL-01', 'EL-05', 'EL-06', 'EL-08', 'EL-09', 'QC-05', 'QC-08');
   const tally = emptyTally();
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const { zoo, failure } = await runPlan(planOf(seed));
-    if (failure) expect.fail(failureText(await shrink(failure)));
-    for (const situation of SITUATIONS) tally[situation] += zoo.counts.tally[situation];
+    const { zoo, failure } = await runElectionPlan(planOf(seed));
+    if (failure) expect.fail(formatFailure(await shrinkElectionPlan(failure)));
+    for (const situation of COVERAGE_MARKS) tally[situation] += zoo.coverage.tally[situation];
   }
-  const rare = SITUATIONS.filter((situation) => tally[situation] < LEAST_OFTEN);
+  const rare = COVERAGE_MARKS.filter((situation) => tally[situation] < LEAST_OFTEN);
   expect(rare.map((situation) => `${situation}: ${tally[situation]}`)).toEqual([]);
 });
 
 test.each([3, 5, 7])('all of %i servers agree on the greatest when nothing goes wrong', async (voters) => {
   for (let seed = 1; seed <= 40; seed++) {
-    const { zoo, failure } = await runPlan(makeQuietPlan(seed, { voters, observers: seed % 3 }));
-    if (failure) expect.fail(failureText(failure));
+    const { zoo, failure } = await runElectionPlan(createFaultFreePlan(seed, { voters, observers: seed % 3 }));
+    if (failure) expect.fail(formatFailure(failure));
     expect(zoo.isSettled()).toBe(true);
   }
 });
@@ -52,29 +61,29 @@ describe('an election is found to be wrong when it goes by:', () => {
 });
 
 test('a run that fails is made smaller, and told', async () => {
-  const defect = ELECTION_DEFECTS.find(({ belief }) => belief.startsWith('A vote is a vote'));
+  const defect = ELECTION_DEFECTS.find(({ assumption }) => assumption.startsWith('A vote is a vote'));
   const options = defect ? { Election: defect.Election } : {};
   const failure = (await firstFailure(options)) as FailedRun;
-  const smallest = await shrink(failure, options);
+  const smallest = await shrinkElectionPlan(failure, options);
   expect(smallest.invariant).toBe(failure.invariant);
   expect(smallest.plan.servers.length).toBeLessThanOrEqual(failure.plan.servers.length);
   expect(smallest.plan.faults.length).toBeLessThanOrEqual(failure.plan.faults.length);
   const size = ({ plan }: FailedRun): number => plan.servers.length + plan.faults.length;
   expect(size(smallest)).toBeLessThan(size(failure));
-  const text = failureText(smallest);
+  const text = formatFailure(smallest);
   expect(text).toContain(`${failure.invariant} does not hold`);
   expect(text).toContain(`seed ${failure.plan.seed}`);
   expect(text).toMatch(/ms +zk\d -> zk\d +round \d+, votes \d/);
   // A plan that does not fail any more would be no help.
-  const { failure: again } = await runPlan(smallest.plan, options);
+  const { failure: again } = await runElectionPlan(smallest.plan, options);
   expect(again?.invariant).toBe(failure.invariant);
 });
 
 test('the same seed gives the same run, byte by byte', async () => {
-  const [one, other] = [await runPlan(makePlan(7)), await runPlan(makePlan(7))];
+  const [one, other] = [await runElectionPlan(createElectionPlan(7)), await runElectionPlan(createElectionPlan(7))];
   expect(one.zoo.transcript.text()).toBe(other.zoo.transcript.text());
   expect(one.zoo.transcript.entries.length).toBeGreaterThan(100);
-  const another = await runPlan(makePlan(8));
+  const another = await runElectionPlan(createElectionPlan(8));
   expect(another.zoo.transcript.text()).not.toBe(one.zoo.transcript.text());
 });
 

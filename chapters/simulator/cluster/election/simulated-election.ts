@@ -2,7 +2,7 @@
  * An ensemble that elects leaders, in one simulation. What can be told, tried and proved about elections, can be told,
  * tried and proved with this; tests, the grader of the lab and the site use the same one.
  *
- *     const zoo = new SimulatedElection(makePlan(7, { voters: 5, faults: 0 }));
+ *     const zoo = new SimulatedElection(createElectionPlan(7, { voters: 5, faults: 0 }));
  *     await zoo.runUntilSettled();
  *     zoo.crash(3);
  *     await zoo.simulation.runFor(20_000);
@@ -18,21 +18,21 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { Candidate } from '#15-fast-leader-election/election-round.js';
-import type { ElectionNotice, FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
+import type { ElectionEvent, FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import type { QuorumCnxManager } from '#15-fast-leader-election/quorum-cnx-manager.js';
-import { voteText } from '#15-fast-leader-election/vote-format.js';
+import { formatVote } from '#15-fast-leader-election/vote-format.js';
 import { ElectionChecker } from '#simulator/cluster/election/election-checker.js';
-import { ElectionCounts } from '#simulator/cluster/election/election-coverage.js';
+import { ElectionCoverage } from '#simulator/cluster/election/election-coverage.js';
 import type { ElectionPlan, PlannedServer } from '#simulator/cluster/election/election-plan.js';
 import { type ElectionMessageEntry, ElectionTranscript } from '#simulator/cluster/election/election-transcript.js';
 import {
-  type Allegiance,
-  Followership,
-  Leadership,
+  FakeFollower,
+  FakeLeader,
+  type FakeRole,
   type SimulatedLogState,
 } from '#simulator/cluster/election/fake-zab.js';
 import { VotingPeer } from '#simulator/cluster/election/voting-peer.js';
-import { CALM_NETWORK, ORDINARY_NETWORK, ROUGH_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { DEFAULT_NETWORK, FAULTY_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
 
 export const ELECTION_PORT = 3888;
@@ -57,18 +57,18 @@ export class SimulatedElection {
   readonly simulation: Simulation;
   readonly transcript: ElectionTranscript;
   readonly verifier: QuorumVerifier;
-  readonly counts: ElectionCounts;
+  readonly coverage: ElectionCoverage;
   readonly servers: ReadonlyMap<ServerId, ElectionServer>;
   readonly checker: ElectionChecker;
-  private readonly speakers = new Map<ElectionMessageEntry, Candidate>();
+  private readonly senderLogs = new Map<ElectionMessageEntry, Candidate>();
 
   constructor(plan: Pick<ElectionPlan, 'seed' | 'servers' | 'network'>, options: SimulatedElectionOptions = {}) {
     this.simulation = new Simulation({ seed: plan.seed });
-    const conditions = { calm: CALM_NETWORK, ordinary: ORDINARY_NETWORK, rough: ROUGH_NETWORK }[plan.network];
+    const conditions = { calm: IDEAL_NETWORK, ordinary: DEFAULT_NETWORK, rough: FAULTY_NETWORK }[plan.network];
     Object.assign(this.simulation.network.conditions, conditions);
-    this.verifier = options.verifier ?? new QuorumMaj(plan.servers.map(quorumServer));
+    this.verifier = options.verifier ?? new QuorumMaj(plan.servers.map(toQuorumServer));
     this.checker = new ElectionChecker(this.verifier);
-    this.counts = new ElectionCounts(this.verifier);
+    this.coverage = new ElectionCoverage(this.verifier);
     this.transcript = new ElectionTranscript(this.simulation, {
       electionPort: ELECTION_PORT,
       withLogs: options.withLogs ?? false,
@@ -93,8 +93,8 @@ export class SimulatedElection {
   }
 
   /** What each of them is doing, in one line. */
-  get statesText(): string {
-    return [...this.servers.values()].map(({ id, stateText }) => `server ${id}: ${stateText}`).join('; ');
+  get stateSummary(): string {
+    return [...this.servers.values()].map(({ id, stateDescription }) => `server ${id}: ${stateDescription}`).join('; ');
   }
 
   /** All servers that run, and are reached, are in step with one leader. */
@@ -113,17 +113,17 @@ export class SimulatedElection {
   private sent(entry: ElectionMessageEntry): void {
     const server = this.serverAt(entry.from);
     if (entry.vote === null || server === null) return;
-    this.speakers.set(entry, server.candidate);
+    this.senderLogs.set(entry, server.candidate);
     this.checker.sent(server.id, entry.to, entry.atMs);
   }
 
   private arrived(entry: ElectionMessageEntry): void {
-    const speaker = this.speakers.get(entry);
+    const senderLog = this.senderLogs.get(entry);
     const [from, to] = [this.serverAt(entry.from), this.serverAt(entry.to)];
-    this.speakers.delete(entry);
-    if (entry.vote === null || speaker === undefined || from === null || to === null) return;
-    this.checker.arrived(to.id, from.id, { vote: entry.vote, speaker });
-    this.counts.heard(to.id, from.id, entry.vote);
+    this.senderLogs.delete(entry);
+    if (entry.vote === null || senderLog === undefined || from === null || to === null) return;
+    this.checker.arrived(to.id, from.id, { vote: entry.vote, senderLog });
+    this.coverage.onNotification(to.id, from.id, entry.vote);
   }
 
   private serverAt(machine: string): ElectionServer | null {
@@ -145,7 +145,7 @@ export class ElectionServer {
   private peer: VotingPeer | null = null;
   /** What it has said last in a search. */
   private ownVote: Vote | null = null;
-  private allegiance: Allegiance | null = null;
+  private fakeRole: FakeRole | null = null;
 
   constructor(
     zoo: SimulatedElection,
@@ -178,10 +178,10 @@ export class ElectionServer {
   }
 
   /** `round 2, votes 3 (…)`, `follows server 3`, `down`. */
-  get stateText(): string {
+  get stateDescription(): string {
     const { vote, proposal } = this;
     if (vote !== null) return describeState(vote);
-    return proposal === null ? 'down' : voteText(proposal);
+    return proposal === null ? 'down' : formatVote(proposal);
   }
 
   /** Under whom it is; null when it is looking. */
@@ -210,7 +210,7 @@ export class ElectionServer {
     const { zoo, options } = this;
     if (!this.machine.isRunning) {
       this.machine.restart();
-      zoo.counts.count('restart');
+      zoo.coverage.count('restart');
     }
     const peer = new VotingPeer(this.machine.world, {
       id: this.id,
@@ -219,9 +219,9 @@ export class ElectionServer {
       onElected: (vote) => this.elected(vote),
       election: {
         lastRound: this.lastRound,
-        notice: (what, vote, other) => this.noticed(what, vote, other),
+        onEvent: (event, vote, other) => this.onElectionEvent(event, vote, other),
       },
-      connections: { notice: (what) => zoo.counts.connectionNotice(what) },
+      connections: { onEvent: (event) => zoo.coverage.onConnectionEvent(event) },
       ...(options.Election ? { Election: options.Election } : {}),
       ...(options.Connections ? { Connections: options.Connections } : {}),
     });
@@ -233,41 +233,41 @@ export class ElectionServer {
   /** Cuts its power. */
   crash(): void {
     if (this.peer === null) return;
-    this.allegiance = null;
+    this.fakeRole = null;
     this.peer = null;
     this.lastRound = 0n;
     this.isEstablished = false;
     this.zoo.checker.crashed(this.id);
-    this.zoo.counts.crashed(this.id);
+    this.zoo.coverage.crashed(this.id);
     this.machine.crash();
   }
 
   /** Gives up its leader, and looks for another one. */
-  look(why: string): void {
+  restartElection(reason: string): void {
     const { peer } = this;
     if (peer === null || peer.state === 'looking') return;
     const wasObserving = peer.state === 'observing';
-    this.allegiance?.stop();
-    this.allegiance = null;
+    this.fakeRole?.stop();
+    this.fakeRole = null;
     this.isEstablished = false;
-    this.zoo.transcript.addServerEntry(this.name, `gives up: ${why}`);
+    this.zoo.transcript.addServerEntry(this.name, `gives up: ${reason}`);
     const { clock, random } = this.machine.world;
     const lookAgain = (): void => {
-      if (this.peer === peer && peer.state !== 'looking') peer.look();
+      if (this.peer === peer && peer.state !== 'looking') peer.lookForLeader();
     };
     if (wasObserving) clock.schedule(random.integer(OBSERVER_DELAY_MS), lookAgain);
     else lookAgain();
   }
 
-  startOver(): void {
-    this.look('it was asked to');
+  resetVolatileState(): void {
+    this.restartElection('it was asked to');
   }
 
-  private noticed(what: ElectionNotice, vote: Vote, other: ServerId): void {
-    const { checker, counts } = this.zoo;
-    if (what === 'begins') checker.searchBegins(this.id);
-    if (what === 'begins' || what === 'changes its vote' || what === 'leaves a round behind') this.ownVote = vote;
-    counts.notice(this.id, what, vote, other);
+  private onElectionEvent(event: ElectionEvent, vote: Vote, other: ServerId): void {
+    const { checker, coverage } = this.zoo;
+    if (event === 'begins') checker.onElectionStart(this.id);
+    if (event === 'begins' || event === 'changes its vote' || event === 'leaves a round behind') this.ownVote = vote;
+    coverage.onElectionEvent(this.id, event, vote, other);
   }
 
   private elected(vote: Vote): void {
@@ -275,21 +275,21 @@ export class ElectionServer {
     if (peer === null) return;
     zoo.transcript.addServerEntry(this.name, `${describeState(vote)}, round ${vote.electionEpoch}`);
     if (options.isChecked !== false) zoo.checker.elected(this.id, vote, this.ownVote ?? vote, this.candidate);
-    const allegiance = {
+    const roleOptions = {
       world: this.machine.world,
       id: this.id,
       verifier: zoo.verifier,
       log: this.log,
       quorumPort: QUORUM_PORT,
-      established: (epoch: bigint) => {
+      onEstablished: (epoch: bigint) => {
         this.isEstablished = true;
         peer.joinEpoch(epoch);
         zoo.transcript.addServerEntry(this.name, `is in step, epoch ${epoch}`);
       },
-      over: (why: string) => this.look(why),
+      onShutdown: (reason: string) => this.restartElection(reason),
     };
     const leader = { host: `zk${vote.leader}`, port: QUORUM_PORT };
-    this.allegiance = vote.state === 'leading' ? new Leadership(allegiance) : new Followership(allegiance, leader);
+    this.fakeRole = vote.state === 'leading' ? new FakeLeader(roleOptions) : new FakeFollower(roleOptions, leader);
   }
 }
 
@@ -298,7 +298,7 @@ function describeState(vote: Vote): string {
   return `${vote.state === 'following' ? 'follows' : 'observes'} server ${vote.leader}`;
 }
 
-function quorumServer({ id, role }: PlannedServer) {
+function toQuorumServer({ id, role }: PlannedServer) {
   const host = `zk${id}`;
   const address = { quorum: { host, port: QUORUM_PORT }, election: { host, port: ELECTION_PORT } };
   return { id: serverId(BigInt(id)), role, addresses: [address], clientAddress: null };

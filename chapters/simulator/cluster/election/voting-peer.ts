@@ -2,7 +2,7 @@
  * A server that can do nothing but vote. Elections need no more, and so they can be tried without all that comes after
  * them: in simulations, and among servers of Apache.
  *
- * What it does under a leader, or as one, is up to whoever made it: `onElected` is told, and `look` begins anew.
+ * What it does under a leader, or as one, is up to whoever made it: `onElected` is told, and `lookForLeader` begins anew.
  */
 import type { World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -40,14 +40,14 @@ export class VotingPeer implements ElectingPeer {
   /** @throws {Error} the configuration has no such server */
   constructor(world: World, options: VotingPeerOptions) {
     const { id, verifier } = options;
-    const me = verifier.allMembers.get(id);
-    if (me === undefined) throw new Error(`server ${id} is not in the configuration`);
+    const self = verifier.allMembers.get(id);
+    if (self === undefined) throw new Error(`server ${id} is not in the configuration`);
     this.id = id;
-    this.role = me.role;
+    this.role = self.role;
     this.verifier = verifier;
     this.options = options;
     const { Election = FastLeaderElection, Connections = QuorumCnxManager } = options;
-    const addresses = me.addresses.map(({ election }) => election);
+    const addresses = self.addresses.map(({ election }) => election);
     const cnxOptions = { id, electionAddresses: addresses, ...options.connections };
     this.election = new Election(
       world,
@@ -68,11 +68,11 @@ export class VotingPeer implements ElectingPeer {
   /** Listens for other servers, and looks for a leader. */
   async start(): Promise<void> {
     await this.election.start();
-    this.look();
+    this.lookForLeader();
   }
 
   /** Gives up its leader, or its own lead, and looks for another one. */
-  look(): void {
+  lookForLeader(): void {
     this.vote = null;
     void this.election.lookForLeader();
   }

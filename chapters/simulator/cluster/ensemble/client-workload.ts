@@ -12,24 +12,24 @@ import {
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const REGISTERS = ['/one', '/two', '/three'];
-const MOST_AT_ONCE = 4;
-const LONGEST_PAUSE_MS = 400;
+const MAX_CONCURRENT_REQUESTS = 4;
+const MAX_PAUSE_MS = 400;
 /** Short enough to end now and then. */
 const SESSION_TIMEOUT_MS = 4000;
 
-export class BusyClient {
+export class ClientWorkload {
   readonly name: string;
   private readonly zoo: SimulatedEnsemble;
   private readonly random: Random;
-  private readonly writes: boolean;
+  private readonly isWriter: boolean;
   private isStopped = false;
-  private written = 0;
+  private writeCount = 0;
 
-  /** @param writes false: it only looks at what others do */
-  constructor(zoo: SimulatedEnsemble, name: string, writes = true) {
+  /** @param isWriter false: it only looks at what others do */
+  constructor(zoo: SimulatedEnsemble, name: string, isWriter = true) {
     this.zoo = zoo;
     this.name = name;
-    this.writes = writes;
+    this.isWriter = isWriter;
     this.random = zoo.simulation.random.fork(name);
   }
 
@@ -40,29 +40,31 @@ export class BusyClient {
   /** @returns when it was stopped, and has looked at everything once more */
   async run(): Promise<void> {
     for (;;) {
-      const zooKeeper = await unlessGone(this.zoo.connect(this.name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }));
-      if (zooKeeper && (await this.work(zooKeeper))) return;
+      const zooKeeper = await ignoreClientErrors(this.zoo.connect(this.name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }));
+      if (zooKeeper && (await this.runSession(zooKeeper))) return;
     }
   }
 
   /** @returns false when the session has ended before */
-  private async work(zooKeeper: ZooKeeper): Promise<boolean> {
-    for (const register of REGISTERS) await unlessGone(zooKeeper.create(register));
+  private async runSession(zooKeeper: ZooKeeper): Promise<boolean> {
+    for (const register of REGISTERS) await ignoreClientErrors(zooKeeper.create(register));
     while (!this.isStopped) {
-      const answers = Array.from({ length: 1 + this.random.integer(MOST_AT_ONCE) }, () => this.ask(zooKeeper));
-      await Promise.all(answers.map(unlessGone));
-      if (isOver(zooKeeper)) return false;
+      const replies = Array.from({ length: 1 + this.random.integer(MAX_CONCURRENT_REQUESTS) }, () =>
+        this.sendRandomRequest(zooKeeper),
+      );
+      await Promise.all(replies.map(ignoreClientErrors));
+      if (isSessionEnded(zooKeeper)) return false;
       await new Promise<void>((resolve) => {
-        this.zoo.simulation.schedule(this.random.integer(LONGEST_PAUSE_MS), resolve);
+        this.zoo.simulation.schedule(this.random.integer(MAX_PAUSE_MS), resolve);
       });
     }
     const reads = REGISTERS.map((register) => zooKeeper.getData(register));
-    return (await unlessGone(Promise.all([zooKeeper.sync(), ...reads]))) !== null;
+    return (await ignoreClientErrors(Promise.all([zooKeeper.sync(), ...reads]))) !== null;
   }
 
-  private async ask(zooKeeper: ZooKeeper): Promise<unknown> {
+  private async sendRandomRequest(zooKeeper: ZooKeeper): Promise<unknown> {
     const register = REGISTERS[this.random.integer(REGISTERS.length)] as string;
-    switch (this.random.integer(this.writes ? 8 : 3)) {
+    switch (this.random.integer(this.isWriter ? 8 : 3)) {
       case 0:
         return zooKeeper.getData(register);
       case 1:
@@ -73,21 +75,21 @@ export class BusyClient {
         return zooKeeper.create(`/${this.name}-`, '', { mode: CreateMode.ephemeralSequential });
       case 4:
         return zooKeeper.multi([
-          { op: 'setData', path: register, data: `${this.name} ${++this.written}` },
+          { op: 'setData', path: register, data: `${this.name} ${++this.writeCount}` },
           { op: 'check', path: REGISTERS[0] as string, version: -1 },
         ]);
       default:
-        return zooKeeper.setData(register, `${this.name} ${++this.written}`);
+        return zooKeeper.setData(register, `${this.name} ${++this.writeCount}`);
     }
   }
 }
 
-const isOver = ({ state }: ZooKeeper): boolean => state === 'Expired' || state === 'Closed';
+const isSessionEnded = ({ state }: ZooKeeper): boolean => state === 'Expired' || state === 'Closed';
 
 /** @returns null instead of what goes wrong when servers are lost */
-async function unlessGone<T>(answer: Promise<T>): Promise<T | null> {
+async function ignoreClientErrors<T>(reply: Promise<T>): Promise<T | null> {
   try {
-    return await answer;
+    return await reply;
   } catch (error) {
     if (error instanceof KeeperException || error instanceof ConnectError) return null;
     throw error;

@@ -6,10 +6,10 @@ import type { ConnectResponse } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
-import type { PlannedEnsemble } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import type { EnsembleFaultRun } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 
-export const SITUATIONS = [
+export const COVERAGE_MARKS = [
   'a server that was away got what it lacked',
   'a server went back to what all have',
   'a server took over the whole tree',
@@ -28,27 +28,27 @@ export const SITUATIONS = [
   'an observer learned from a follower',
 ] as const;
 
-export type Situation = (typeof SITUATIONS)[number];
+export type CoverageMark = (typeof COVERAGE_MARKS)[number];
 
 /** How often each of them came up in a run. */
-export function situationsOf(run: PlannedEnsemble): ReadonlyMap<Situation, number> {
-  const counts = new Map<Situation, number>();
-  const count = (situation: Situation, times = 1): void => {
-    counts.set(situation, (counts.get(situation) ?? 0) + times);
+export function countCoverageMarks(run: EnsembleFaultRun): ReadonlyMap<CoverageMark, number> {
+  const counts = new Map<CoverageMark, number>();
+  const count = (mark: CoverageMark, times = 1): void => {
+    counts.set(mark, (counts.get(mark) ?? 0) + times);
   };
-  countServers(run, count);
-  countSessions(run, count);
+  countServerMarks(run, count);
+  countSessionMarks(run, count);
   return counts;
 }
 
-type Count = (situation: Situation, times?: number) => void;
+type MarkCounter = (mark: CoverageMark, times?: number) => void;
 
-function countServers({ plan, events, checker, zoo, faults }: PlannedEnsemble, count: Count): void {
+function countServerMarks({ plan, events, checker, zoo, faults }: EnsembleFaultRun, count: MarkCounter): void {
   let epoch = 0n;
-  const lastOf = new Map<bigint, ZabEvent>();
+  const lastEventByServer = new Map<bigint, ZabEvent>();
   for (const event of events) {
-    const before = lastOf.get(event.server);
-    lastOf.set(event.server, event);
+    const previous = lastEventByServer.get(event.server);
+    lastEventByServer.set(event.server, event);
     if (event.kind === 'leads') epoch = event.epoch;
     else if (event.kind === 'goes back') count('a server went back to what all have');
     else if (event.kind === 'takes a tree') {
@@ -57,13 +57,14 @@ function countServers({ plan, events, checker, zoo, faults }: PlannedEnsemble, c
         ({ kind, atMs }) => kind === 'proposes' && atMs < event.atMs && atMs > event.atMs - 100,
       );
       if (writes) count('a whole tree was sent while clients wrote');
-    } else if (event.kind === 'follows' && before?.kind === 'logs') count('a server that was away got what it lacked');
+    } else if (event.kind === 'follows' && previous?.kind === 'logs')
+      count('a server that was away got what it lacked');
     else if (event.kind === 'proposes' && epochOf(event.txn.zxid) < epoch) {
       count('a leader proposed when there was a later one');
     }
   }
-  count('what a lost leader had proposed was committed by the next', checker.inherited);
-  count('what a lost leader had proposed was forgotten', checker.forgotten);
+  count('what a lost leader had proposed was committed by the next', checker.inheritedCount);
+  count('what a lost leader had proposed was forgotten', checker.discardedCount);
   for (const { machine } of zoo.members) {
     const stops = machine.logEntries.filter(({ message }) =>
       message.startsWith('stopping: this server can take no part'),
@@ -71,17 +72,17 @@ function countServers({ plan, events, checker, zoo, faults }: PlannedEnsemble, c
     count('a server stopped because of its disk', stops.length);
   }
   count('a server began anew with an empty disk', faults.wipedDisks);
-  const isAboutObserver = ({ message }: { message: string }): boolean => /^server \d+ observes/.test(message);
-  if (plan.observed === 'followers') {
-    const seen = zoo.members.flatMap(({ machine }) => machine.logEntries.filter(isAboutObserver));
+  const isObserverLogEntry = ({ message }: { message: string }): boolean => /^server \d+ observes/.test(message);
+  if (plan.observerSource === 'followers') {
+    const seen = zoo.members.flatMap(({ machine }) => machine.logEntries.filter(isObserverLogEntry));
     count('an observer learned from a follower', seen.length);
   }
 }
 
-function countSessions({ conversations, checker, events }: PlannedEnsemble, count: Count): void {
+function countSessionMarks({ transcript, checker, events }: EnsembleFaultRun, count: MarkCounter): void {
   const leaders = events.filter(({ kind }) => kind === 'leads').reverse();
   const servers = new Map<bigint, string>();
-  for (const entry of conversations.entries) {
+  for (const entry of transcript.entries) {
     if (entry.kind !== 'packet') continue;
     const { packet, from, to } = entry;
     if (packet.kind === 'event') count('a client heard of a change');

@@ -1,54 +1,54 @@
 /** Servers that are wrong on purpose, each by something that somebody could believe: what the simulation has to find. */
-import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
+import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import type { Leader } from '#17-leader/leader.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import {
-  type MakeRoles,
-  type PlannedEnsemble,
+  type EnsembleFaultRun,
+  type RolesFactory,
   runEnsemblePlan,
 } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { type EnsemblePlanOptions, makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { createEnsemblePlan, type EnsemblePlanOptions } from '#simulator/cluster/ensemble/ensemble-plan.js';
 
 export interface EnsembleDefect {
   /** What somebody could believe. */
-  readonly belief: string;
+  readonly assumption: string;
   /** Where Apache ZooKeeper had it. */
   readonly apache?: string;
   /** What brings it to light soon. Default: anything does. */
   readonly plan?: EnsemblePlanOptions;
   /** Which promises are broken by it, one of these first. */
   readonly caughtBy: readonly string[];
-  readonly roles: MakeRoles;
+  readonly roles: RolesFactory;
 }
 
-interface Mistake {
+interface Mutation {
   /** What the roles are given in place of what is right. */
-  readonly given?: (member: EnsembleMember) => Partial<EnsembleMember>;
-  readonly lead?: (member: EnsembleMember) => Leader;
+  readonly overrides?: (member: EnsembleMember) => Partial<EnsembleMember>;
+  readonly createLeader?: (member: EnsembleMember) => Leader;
 }
 
 /** Servers that are right but for that. */
-export function wrong({ given = () => ({}), lead }: Mistake): MakeRoles {
+export function defectiveRoles({ overrides = () => ({}), createLeader }: Mutation): RolesFactory {
   return (peer) => {
-    const changed = {
+    const mutatedPeer = {
       get member() {
         const { member } = peer;
-        return { ...member, ...given(member) };
+        return { ...member, ...overrides(member) };
       },
     };
-    const roles = rolesOfServer(changed);
-    return lead ? { ...roles, leading: () => lead(changed.member) } : roles;
+    const roles = createServerRoles(mutatedPeer);
+    return createLeader ? { ...roles, leading: () => createLeader(mutatedPeer.member) } : roles;
   };
 }
 
 /** Of wrong servers, one of so many runs has to break a promise. */
-const SEEDS = 40;
+const MAX_SEEDS = 40;
 
 /** Runs them until a promise is broken. @returns null when they seem to be right */
-export async function findOut({ plan, roles }: EnsembleDefect, firstSeed = 1): Promise<PlannedEnsemble | null> {
-  for (let seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
-    const run = await runEnsemblePlan(makeEnsemblePlan(seed, plan), roles);
-    if (run.breach) return run;
+export async function findViolation({ plan, roles }: EnsembleDefect, firstSeed = 1): Promise<EnsembleFaultRun | null> {
+  for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed++) {
+    const run = await runEnsemblePlan(createEnsemblePlan(seed, plan), roles);
+    if (run.violation) return run;
   }
   return null;
 }

@@ -1,39 +1,44 @@
 import { expect, test } from 'vitest';
-import { findOut } from '#simulator/cluster/ensemble/defect-injection.js';
+import { findViolation } from '#simulator/cluster/ensemble/defect-injection.js';
 import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
-import { ensemblePicture } from '#simulator/cluster/ensemble/ensemble-diagram.js';
+import { formatEnsembleDiagram } from '#simulator/cluster/ensemble/ensemble-diagram.js';
 import { runEnsemblePlan, shrinkEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { type EnsembleFault, makeEnsemblePlan, planText } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { createEnsemblePlan, type EnsembleFault, formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { SESSION_DEFECTS } from '#simulator/cluster/ensemble/session-defects.js';
 
 test.each([...ENSEMBLE_DEFECTS, ...SESSION_DEFECTS])(
   'servers are found to be wrong when they go by: $belief',
   async (defect) => {
-    const run = await findOut(defect);
-    expect(defect.caughtBy).toContain(run?.breach?.promise);
+    const run = await findViolation(defect);
+    expect(defect.caughtBy).toContain(run?.violation?.invariant);
     // It was the defect, and not what went wrong besides.
-    expect(run && (await runEnsemblePlan(run.plan)).breach).toBeNull();
+    expect(run && (await runEnsemblePlan(run.plan)).violation).toBeNull();
   },
 );
 
 test('a run that breaks a promise is made smaller, and shown', async () => {
-  const defect = ENSEMBLE_DEFECTS.find(({ belief }) => belief.startsWith('What all were sent'));
+  const defect = ENSEMBLE_DEFECTS.find(({ assumption }) => assumption.startsWith('What all were sent'));
   const script: EnsembleFault[] = [
     { kind: 'slow disk', server: 1, atMs: 1000, forMs: 2000 },
     { kind: 'isolate the leader', atMs: 3000, forMs: 6000 },
     { kind: 'lost connections', atMs: 5000, forMs: 0 },
   ];
-  const plan = { ...makeEnsemblePlan(1, { script }), network: 'ordinary', disks: 'slow', lastsMs: 10_000 } as const;
+  const plan = {
+    ...createEnsemblePlan(1, { script }),
+    network: 'ordinary',
+    disks: 'slow',
+    durationMs: 10_000,
+  } as const;
   const failed = await runEnsemblePlan(plan, defect?.roles);
-  expect(failed.breach?.promise).toBe('nothing-committed-is-lost');
+  expect(failed.violation?.invariant).toBe('nothing-committed-is-lost');
   const smallest = await shrinkEnsemblePlan(failed, defect?.roles);
-  expect(smallest.breach?.promise).toBe('nothing-committed-is-lost');
+  expect(smallest.violation?.invariant).toBe('nothing-committed-is-lost');
   expect(smallest.plan).toMatchObject({ participants: 3, clients: 1, network: 'calm', disks: 'quick' });
   expect(smallest.plan.faults).toHaveLength(1);
-  expect(planText(smallest.plan)).toMatch(
+  expect(formatPlan(smallest.plan)).toMatch(
     /^seed \d+: 3 servers, 1 client, calm network, quick disks, few files\n +\d+ ms: /,
   );
-  expect(ensemblePicture(smallest)).toMatch(
+  expect(formatEnsembleDiagram(smallest)).toMatch(
     /^ +ms +zoo1 +zoo2 +zoo3\n[\s\S]* leads in epoch 1, with 0\.0\n[\s\S]* has 1\.\d+, did 1\.\d+/,
   );
 });

@@ -6,86 +6,86 @@ import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction } from '#06-network-protocol/txn.js';
 import { Leader } from '#17-leader/leader.js';
-import type { LeaderServer } from '#17-leader/leader-zookeeper-server.js';
+import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { altered } from '#29-zab/simulation/with-overrides.js';
+import { withOverrides } from '#29-zab/simulation/with-overrides.js';
 import type { Database } from '#32-storage/database.js';
-import { type EnsembleDefect, wrong } from '#simulator/cluster/ensemble/defect-injection.js';
+import { defectiveRoles, type EnsembleDefect } from '#simulator/cluster/ensemble/defect-injection.js';
 import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
 
 /** Says in some phase of a role that all is written, and only then begins to write it. */
-function hastyDisk(member: EnsembleMember, isHasty: (isServing: boolean) => boolean): Partial<EnsembleMember> {
+function ackBeforeFsync(member: EnsembleMember, skipsFsync: (isServing: boolean) => boolean): Partial<EnsembleMember> {
   const { database } = member;
   let isServing = false;
   const commit = (): Promise<void> => {
     const committed = database.commit();
-    if (!isHasty(isServing)) return committed;
+    if (!skipsFsync(isServing)) return committed;
     committed.catch(() => {});
     return Promise.resolve();
   };
   return {
-    established: (epoch) => {
+    onEpochEstablished: (epoch) => {
       isServing = true;
-      member.established(epoch);
+      member.onEpochEstablished(epoch);
     },
-    database: altered(database, { commit }),
+    database: withOverrides(database, { commit }),
   };
 }
 
 /** What a leader has, which is nobody's business but that of a wrong one. */
-interface Inside {
-  readonly leading: { readonly server: Pick<LeaderServer, 'proposals'> };
+interface LeaderInternals {
+  readonly broadcast: { readonly server: Pick<LeaderZooKeeperServer, 'proposals'> };
 }
 
 /** A server that finds another leader than server 5, which learns of it late. */
-function hearsNothingAndIsHeardLate(server: number): EnsembleFault[] {
+function staleLeaderFaults(server: number): EnsembleFault[] {
   return [2000, 11_000].flatMap((atMs) => [
     { kind: 'slow link', from: server, to: 5, latencyMs: 1100, atMs, forMs: 6000 },
     { kind: 'one-way partition', from: 5, to: server, atMs: atMs + 500, forMs: 5500 },
   ]);
 }
 
-const LOST = 'nothing-committed-is-lost';
-const LEADER = 'one-leader-an-epoch';
-const ORDER = 'total-order';
+const NO_COMMIT_LOST = 'nothing-committed-is-lost';
+const ONE_LEADER_PER_EPOCH = 'one-leader-an-epoch';
+const TOTAL_ORDER = 'total-order';
 const AGREEMENT = 'agreement';
-const SAME = 'all-servers-hold-the-same';
-const ACKNOWLEDGED = 'no-acknowledged-write-is-lost';
-const READ = 'a-read-tells-what-was-committed';
-const SYNC = 'a-read-after-sync-is-up-to-date';
-const ENDS = 'the-ensemble-comes-to-itself';
-const STOPS = 'only-a-broken-disk-stops-a-server';
+const REPLICAS_CONVERGE = 'all-servers-hold-the-same';
+const NO_ACKED_WRITE_LOST = 'no-acknowledged-write-is-lost';
+const READ_COMMITTED = 'a-read-tells-what-was-committed';
+const FRESH_READ_AFTER_SYNC = 'a-read-after-sync-is-up-to-date';
+const ENSEMBLE_RECOVERS = 'the-ensemble-comes-to-itself';
+const NO_UNEXPECTED_STOP = 'only-a-broken-disk-stops-a-server';
 
 export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   {
-    belief: 'What is on its way to the disk can be acknowledged.',
-    caughtBy: [LOST, STOPS],
+    assumption: 'What is on its way to the disk can be acknowledged.',
+    caughtBy: [NO_COMMIT_LOST, NO_UNEXPECTED_STOP],
     plan: { faults: ['power cut'] },
-    roles: wrong({ given: (member) => hastyDisk(member, (isServing) => isServing) }),
+    roles: defectiveRoles({ overrides: (member) => ackBeforeFsync(member, (isServing) => isServing) }),
   },
   {
-    belief: 'What all were sent a quorum will have, so it is as good as committed.',
-    caughtBy: [LOST],
+    assumption: 'What all were sent a quorum will have, so it is as good as committed.',
+    caughtBy: [NO_COMMIT_LOST],
     plan: { faults: ['isolate the leader', 'partition'] },
-    roles: wrong({
-      lead: ({ database, ...member }) => {
+    roles: defectiveRoles({
+      createLeader: ({ database, ...member }) => {
         const acknowledgeForAll = (zxid: Database['lastLoggedZxid']): void => {
           const ack = { type: PacketType.ack, zxid, data: null, authinfo: null };
-          for (const id of member.verifier.votingMembers.keys()) leader.take({ id, send: () => {} }, ack);
+          for (const id of member.verifier.votingMembers.keys()) leader.processPacket({ id, send: () => {} }, ack);
         };
         const appendSerialized: Database['appendSerialized'] = (txn) => {
           database.appendSerialized(txn);
           member.world.clock.atEndOfTurn(() => acknowledgeForAll(txn.zxid));
         };
-        const leader = new Leader({ ...member, database: altered(database, { appendSerialized }) });
+        const leader = new Leader({ ...member, database: withOverrides(database, { appendSerialized }) });
         return leader;
       },
     }),
   },
   {
-    belief: "To have heard the leader's history is to have it.",
-    caughtBy: [LOST, SAME, STOPS],
+    assumption: "To have heard the leader's history is to have it.",
+    caughtBy: [NO_COMMIT_LOST, REPLICAS_CONVERGE, NO_UNEXPECTED_STOP],
     apache: 'ZOOKEEPER-3911, ZOOKEEPER-4646, ZOOKEEPER-4785',
     plan: {
       ...{ participants: 3, observers: 0, clients: 1 },
@@ -103,11 +103,11 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash', server: 3, atMs: 3550, forMs: 9000 },
       ],
     },
-    roles: wrong({ given: (member) => hastyDisk(member, (isServing) => !isServing) }),
+    roles: defectiveRoles({ overrides: (member) => ackBeforeFsync(member, (isServing) => !isServing) }),
   },
   {
-    belief: "Who is with a leader is in its epoch, and may write that down before the leader's history.",
-    caughtBy: [LOST],
+    assumption: "Who is with a leader is in its epoch, and may write that down before the leader's history.",
+    caughtBy: [NO_COMMIT_LOST],
     apache: 'ZOOKEEPER-4643',
     plan: {
       ...{ participants: 3, observers: 0 },
@@ -121,31 +121,35 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash', server: 3, atMs: 9000, forMs: 15_000 },
       ],
     },
-    roles: wrong({
-      given: ({ epochs }) => ({ epochs: altered(epochs, { prepare: (epoch) => epochs.setCurrent(epoch) }) }),
+    roles: defectiveRoles({
+      overrides: ({ epochs }) => ({
+        epochs: withOverrides(epochs, { prepareCurrent: (epoch) => epochs.setCurrent(epoch) }),
+      }),
     }),
   },
   {
-    belief: 'What was never committed when a role ends is not part of the data.',
-    caughtBy: [ORDER, AGREEMENT, SAME],
+    assumption: 'What was never committed when a role ends is not part of the data.',
+    caughtBy: [TOTAL_ORDER, AGREEMENT, REPLICAS_CONVERGE],
     apache: 'ZOOKEEPER-2845',
     plan: { participants: 3, observers: 0, clients: 1 },
-    roles: wrong({
-      given: ({ database }) => ({ database: altered(database, { bringForward: () => database.commit() }) }),
+    roles: defectiveRoles({
+      overrides: ({ database }) => ({
+        database: withOverrides(database, { applyUncommitted: () => database.commit() }),
+      }),
     }),
   },
   {
-    belief: 'What this server has logged it has, whatever the leader says.',
+    assumption: 'What this server has logged it has, whatever the leader says.',
     caughtBy: [AGREEMENT],
-    roles: wrong({
-      given: ({ database }) => ({ database: altered(database, { cutBackTo: () => Promise.resolve(true) }) }),
+    roles: defectiveRoles({
+      overrides: ({ database }) => ({ database: withOverrides(database, { truncateTo: () => Promise.resolve(true) }) }),
     }),
   },
   {
-    belief: 'What is on the own disk will be committed, so its clients may see it.',
-    caughtBy: [ACKNOWLEDGED, READ, LOST, SAME],
-    roles: wrong({
-      given: ({ database }) => {
+    assumption: 'What is on the own disk will be committed, so its clients may see it.',
+    caughtBy: [NO_ACKED_WRITE_LOST, READ_COMMITTED, NO_COMMIT_LOST, REPLICAS_CONVERGE],
+    roles: defectiveRoles({
+      overrides: ({ database }) => {
         const results = new Map<Zxid, TxnResult>();
         const changes: Partial<Database> = {
           appendSerialized: (txn) => {
@@ -155,41 +159,41 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
           applyCommitted: (txn) => results.get(txn.zxid) as TxnResult,
           apply: ({ header }) => results.get(header.zxid) as TxnResult,
         };
-        return { database: altered(database, changes) };
+        return { database: withOverrides(database, changes) };
       },
     }),
   },
   {
-    belief: 'Observers are servers too, and count.',
-    caughtBy: [ENDS, SYNC, LOST, LEADER],
+    assumption: 'Observers are servers too, and count.',
+    caughtBy: [ENSEMBLE_RECOVERS, FRESH_READ_AFTER_SYNC, NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
     plan: { participants: 3, observers: 2, faults: ['partition'] },
-    roles: wrong({
-      given: ({ verifier }) => ({
-        verifier: altered(verifier, { containsQuorum: (ids) => 2 * ids.size > verifier.votingMembers.size }),
+    roles: defectiveRoles({
+      overrides: ({ verifier }) => ({
+        verifier: withOverrides(verifier, { containsQuorum: (ids) => 2 * ids.size > verifier.votingMembers.size }),
       }),
     }),
   },
   {
-    belief: 'Two servers are enough to remember something.',
-    caughtBy: [LOST, LEADER],
+    assumption: 'Two servers are enough to remember something.',
+    caughtBy: [NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
     plan: { participants: 5, faults: ['partition', 'isolate the leader'] },
-    roles: wrong({
-      given: ({ verifier }) => ({ verifier: altered(verifier, { containsQuorum: (ids) => ids.size > 1 }) }),
+    roles: defectiveRoles({
+      overrides: ({ verifier }) => ({ verifier: withOverrides(verifier, { containsQuorum: (ids) => ids.size > 1 }) }),
     }),
   },
   {
-    belief: 'Who was elected leads: the others will follow.',
-    caughtBy: [ENDS],
-    roles: wrong({
-      lead: (member) => {
+    assumption: 'Who was elected leads: the others will follow.',
+    caughtBy: [ENSEMBLE_RECOVERS],
+    roles: defectiveRoles({
+      createLeader: (member) => {
         const leader = new Leader(member);
-        leader.newEpoch.follow = () => Promise.resolve();
+        leader.newEpoch.waitForNewLeaderAck = () => Promise.resolve();
         return leader;
       },
     }),
   },
   {
-    belief: 'Who was elected knows most, so nobody need be asked what he knows.',
+    assumption: 'Who was elected knows most, so nobody need be asked what he knows.',
     plan: {
       ...{ participants: 3, observers: 0 },
       script: [
@@ -201,19 +205,19 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash', server: 3, atMs: 2995, forMs: 20 },
       ],
     },
-    caughtBy: [LOST, AGREEMENT],
-    roles: wrong({
-      lead: (member) => {
+    caughtBy: [NO_COMMIT_LOST, AGREEMENT],
+    roles: defectiveRoles({
+      createLeader: (member) => {
         const leader = new Leader(member);
         const { newEpoch } = leader;
-        const promise = newEpoch.promise.bind(newEpoch);
-        newEpoch.promise = (id, known) => promise(id, known && { epoch: 0n, zxid: zxid(0n) });
+        const promise = newEpoch.waitForEpochAck.bind(newEpoch);
+        newEpoch.waitForEpochAck = (id, summary) => promise(id, summary && { epoch: 0n, zxid: zxid(0n) });
         return leader;
       },
     }),
   },
   {
-    belief: 'A disk that has failed once will do better the next time.',
+    assumption: 'A disk that has failed once will do better the next time.',
     plan: {
       ...{ participants: 3, observers: 0 },
       script: [
@@ -224,27 +228,27 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash', server: 3, atMs: 6000, forMs: 14_000 },
       ],
     },
-    caughtBy: [LOST],
-    roles: wrong({
-      given: ({ database }) => ({
-        database: altered(database, { commit: () => database.commit().catch(() => {}) }),
+    caughtBy: [NO_COMMIT_LOST],
+    roles: defectiveRoles({
+      overrides: ({ database }) => ({
+        database: withOverrides(database, { commit: () => database.commit().catch(() => {}) }),
       }),
     }),
   },
   {
-    belief: 'Who leads knows everything: what else could a sync wait for than what is under way here?',
+    assumption: 'Who leads knows everything: what else could a sync wait for than what is under way here?',
     apache: 'seen by Jepsen',
-    plan: { participants: 5, observers: 0, clients: 2, script: [2, 3, 4].flatMap(hearsNothingAndIsHeardLate) },
-    caughtBy: [SYNC],
-    roles: wrong({
-      lead: (member) => {
+    plan: { participants: 5, observers: 0, clients: 2, script: [2, 3, 4].flatMap(staleLeaderFaults) },
+    caughtBy: [FRESH_READ_AFTER_SYNC],
+    roles: defectiveRoles({
+      createLeader: (member) => {
         const leader = new Leader(member);
         void leader.serving.then(() => {
-          const { proposals } = (leader as unknown as Inside).leading.server;
-          const whenInStep = proposals.whenInStep.bind(proposals);
-          proposals.whenInStep = (tell) => {
-            whenInStep(tell);
-            for (const id of member.verifier.votingMembers.keys()) proposals.answered(id, proposals.pingZxid);
+          const { proposals } = (leader as unknown as LeaderInternals).broadcast.server;
+          const readBarrier = proposals.readBarrier.bind(proposals);
+          proposals.readBarrier = (callback) => {
+            readBarrier(callback);
+            for (const id of member.verifier.votingMembers.keys()) proposals.onPingReply(id, proposals.pingZxid);
           };
         });
         return leader;
@@ -252,7 +256,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    belief: 'What I have learnt while I was catching up I need not be able to hand on.',
+    assumption: 'What I have learnt while I was catching up I need not be able to hand on.',
     apache: 'ZOOKEEPER-4925',
     plan: {
       ...{ participants: 5, observers: 0 },
@@ -263,16 +267,16 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash the leader', atMs: 9000, forMs: 12_000 },
       ],
     },
-    caughtBy: [ORDER, LOST, SAME],
-    roles: wrong({
-      given: ({ database, established }) => {
+    caughtBy: [TOTAL_ORDER, NO_COMMIT_LOST, REPLICAS_CONVERGE],
+    roles: defectiveRoles({
+      overrides: ({ database, onEpochEstablished }) => {
         let isServing = false;
         return {
-          established: (epoch) => {
+          onEpochEstablished: (epoch) => {
             isServing = true;
-            established(epoch);
+            onEpochEstablished(epoch);
           },
-          database: altered(database, {
+          database: withOverrides(database, {
             applyCommitted: (txn, transaction) =>
               isServing ? database.applyCommitted(txn, transaction) : database.apply(transaction),
           }),

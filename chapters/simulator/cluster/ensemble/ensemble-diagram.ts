@@ -9,7 +9,7 @@
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
-import type { PlannedEnsemble } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import type { EnsembleFaultRun } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import type { MachineEntry } from '#simulator/cluster/server/transcript.js';
 
 const COLUMN_WIDTH = 30;
@@ -17,12 +17,12 @@ const TIME_WIDTH = 8;
 
 /** How far a server is: what it has in its log, and what has taken effect for its clients. */
 interface Position {
-  readonly has: Zxid;
-  readonly did: Zxid;
+  readonly logged: Zxid;
+  readonly applied: Zxid;
 }
 
 /** A column is narrow. */
-const WORDS: Partial<Record<MachineEntry['kind'], string>> = {
+const EVENT_LABELS: Partial<Record<MachineEntry['kind'], string>> = {
   crash: 'loses its power',
   kill: 'is killed',
   restart: 'starts again',
@@ -32,89 +32,97 @@ const WORDS: Partial<Record<MachineEntry['kind'], string>> = {
   break: 'loses connection',
 };
 
-export function ensemblePicture({ zoo, events, conversations }: PlannedEnsemble): string {
-  const picture = new Picture(zoo.members.map(({ machine }) => machine.name));
-  const ofMachines = conversations.entries.filter(
+export function formatEnsembleDiagram({ zoo, events, transcript }: EnsembleFaultRun): string {
+  const diagram = new Diagram(zoo.members.map(({ machine }) => machine.name));
+  const machineEvents = transcript.entries.filter(
     (entry): entry is MachineEntry => entry.kind !== 'packet' && entry.kind !== 'log' && entry.kind !== 'refused',
   );
-  const all = [...events, ...ofMachines].sort((one, other) => one.atMs - other.atMs);
+  const all = [...events, ...machineEvents].sort((one, other) => one.atMs - other.atMs);
   for (const event of all) {
-    if ('server' in event) picture.tell(event.atMs, `zoo${event.server}`, event);
-    else if (event.to === null) picture.write(event.atMs, event.machine, WORDS[event.kind] ?? event.text);
-    else picture.write(event.atMs, event.machine, `${WORDS[event.kind] ?? event.kind}: ${event.to}`);
+    if ('server' in event) diagram.addEvent(event.atMs, `zoo${event.server}`, event);
+    else if (event.to === null) diagram.write(event.atMs, event.machine, EVENT_LABELS[event.kind] ?? event.text);
+    else diagram.write(event.atMs, event.machine, `${EVENT_LABELS[event.kind] ?? event.kind}: ${event.to}`);
   }
-  return picture.text();
+  return diagram.text();
 }
 
-class Picture {
+class Diagram {
   private readonly columns: readonly string[];
   private readonly lines: string[];
   private readonly positions = new Map<string, Position>();
   /** Of those who have moved on since it was told last. */
-  private readonly moved = new Set<string>();
+  private readonly advanced = new Set<string>();
   private row: { readonly atMs: number; readonly cells: Map<string, string> } | null = null;
 
   constructor(columns: readonly string[]) {
     this.columns = columns;
-    this.lines = [this.line('ms', (column) => column)];
+    this.lines = [this.formatRow('ms', (column) => column)];
   }
 
   text(): string {
     this.endRow();
-    this.tellPositions(null);
+    this.flushPositions(null);
     return this.lines.join('');
   }
 
-  tell(atMs: number, column: string, event: ZabEvent): void {
-    const { has, did } = this.positions.get(column) ?? { has: 0n as Zxid, did: 0n as Zxid };
-    if (event.kind === 'proposes' || event.kind === 'logs') this.move(column, { has: event.txn.zxid, did });
-    else if (event.kind === 'delivers') this.move(column, { has, did: event.zxid });
+  addEvent(atMs: number, column: string, event: ZabEvent): void {
+    const { logged, applied } = this.positions.get(column) ?? { logged: 0n as Zxid, applied: 0n as Zxid };
+    if (event.kind === 'proposes' || event.kind === 'logs')
+      this.updatePosition(column, { logged: event.txn.zxid, applied });
+    else if (event.kind === 'delivers') this.updatePosition(column, { logged, applied: event.zxid });
     else if (event.kind === 'leads' || event.kind === 'follows') {
-      this.write(atMs, column, `${event.kind} in epoch ${event.epoch}, with ${name(event.last)}`);
-      this.positions.set(column, { has: event.last, did: event.last });
-    } else this.write(atMs, column, `${event.kind}: ${name(event.kind === 'goes back' ? event.to : event.last)}`);
+      this.write(atMs, column, `${event.kind} in epoch ${event.epoch}, with ${formatEpochCounter(event.last)}`);
+      this.positions.set(column, { logged: event.last, applied: event.last });
+    } else
+      this.write(
+        atMs,
+        column,
+        `${event.kind}: ${formatEpochCounter(event.kind === 'goes back' ? event.to : event.last)}`,
+      );
   }
 
   /** @param text what is before a colon is written once for several */
   write(atMs: number, column: string, text: string): void {
     if (!this.columns.includes(column)) return;
-    const [what, whom] = text.split(': ');
+    const [label, target] = text.split(': ');
     const before = this.row?.atMs === atMs ? this.row.cells.get(column) : undefined;
-    const isMore = whom !== undefined && before?.startsWith(`${what}: `) === true;
-    if (this.row?.atMs !== atMs || (before !== undefined && !isMore)) this.endRow();
+    const isContinuation = target !== undefined && before?.startsWith(`${label}: `) === true;
+    if (this.row?.atMs !== atMs || (before !== undefined && !isContinuation)) this.endRow();
     this.row ??= { atMs, cells: new Map() };
-    if (!isMore) this.row.cells.set(column, text);
-    else if (!before.includes(whom)) this.row.cells.set(column, `${before}, ${whom}`);
+    if (!isContinuation) this.row.cells.set(column, text);
+    else if (!before.includes(target)) this.row.cells.set(column, `${before}, ${target}`);
   }
 
-  private move(column: string, position: Position): void {
+  private updatePosition(column: string, position: Position): void {
     this.positions.set(column, position);
-    this.moved.add(column);
+    this.advanced.add(column);
   }
 
   private endRow(): void {
     const { row } = this;
     if (row === null) return;
-    this.tellPositions(row.atMs);
-    this.lines.push(this.line(row.atMs.toFixed(0), (column) => row.cells.get(column) ?? ''));
+    this.flushPositions(row.atMs);
+    this.lines.push(this.formatRow(row.atMs.toFixed(0), (column) => row.cells.get(column) ?? ''));
     this.row = null;
   }
 
-  private tellPositions(atMs: number | null): void {
-    if (this.moved.size === 0) return;
+  private flushPositions(atMs: number | null): void {
+    if (this.advanced.size === 0) return;
     this.lines.push(
-      this.line(atMs?.toFixed(0) ?? 'at last', (column) => {
-        const position = this.moved.has(column) && this.positions.get(column);
-        return position ? `has ${name(position.has)}, did ${name(position.did)}` : '';
+      this.formatRow(atMs?.toFixed(0) ?? 'at last', (column) => {
+        const position = this.advanced.has(column) && this.positions.get(column);
+        return position
+          ? `has ${formatEpochCounter(position.logged)}, did ${formatEpochCounter(position.applied)}`
+          : '';
       }),
     );
-    this.moved.clear();
+    this.advanced.clear();
   }
 
-  private line(time: string, cell: (column: string) => string): string {
+  private formatRow(time: string, cell: (column: string) => string): string {
     const cells = this.columns.map((column) => cell(column).padEnd(COLUMN_WIDTH));
     return `${`${time.padStart(TIME_WIDTH)}  ${cells.join('')}`.trimEnd()}\n`;
   }
 }
 
-const name = (zxid: Zxid): string => `${epochOf(zxid)}.${zxid & 0xffff_ffffn}`;
+const formatEpochCounter = (zxid: Zxid): string => `${epochOf(zxid)}.${zxid & 0xffff_ffffn}`;

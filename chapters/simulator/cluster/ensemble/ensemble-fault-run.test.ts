@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { makeEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 
 /** Some only: coverage-marks.test.ts looks at many. */
 test('ensembles keep their promises, whatever goes wrong', async () => {
   for (let seed = 101; seed <= 106; seed++)
-    expect((await runEnsemblePlan(makeEnsemblePlan(seed, { observed: 'either' }))).breach).toBeNull();
+    expect((await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either' }))).violation).toBeNull();
 });
 
 test('the same seed gives the same run', async () => {
   const textOf = async (seed: number): Promise<string> =>
-    (await runEnsemblePlan(makeEnsemblePlan(seed, { observed: 'either' }))).conversations.text();
+    (await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either' }))).transcript.text();
   const first = await textOf(9);
   expect(await textOf(9)).toBe(first);
   expect(await textOf(10)).not.toBe(first);

@@ -12,21 +12,21 @@
 
 import { DiskError } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
-import { type QuorumPeer, rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
+import { createServerRoles, type QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { Roles } from '#08-cluster-startup/role.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
-import { type Breach, ZabChecker } from '#29-zab/simulation/zab-checker.js';
-import { witnessed, type ZabEvent } from '#29-zab/simulation/zab-event.js';
-import { BusyClient } from '#simulator/cluster/ensemble/client-workload.js';
-import { EnsembleFaults } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
-import { type EnsemblePlan, smallerPlans } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { RestlessOperator } from '#simulator/cluster/ensemble/reconfig-nemesis.js';
+import { type Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
+import { instrumentMember, type ZabEvent } from '#29-zab/simulation/zab-event.js';
+import { ClientWorkload } from '#simulator/cluster/ensemble/client-workload.js';
+import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
+import { type EnsemblePlan, shrinkCandidates } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { ReconfigNemesis } from '#simulator/cluster/ensemble/reconfig-nemesis.js';
 import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { Transcript } from '#simulator/cluster/server/transcript.js';
-import { CALM_NETWORK, ORDINARY_NETWORK, ROUGH_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { DEFAULT_NETWORK, FAULTY_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { shrinkPlan } from '#simulator/world/shrink-plan.js';
 
-export type MakeRoles = (peer: Pick<QuorumPeer, 'member'>) => Roles;
+export type RolesFactory = (peer: Pick<QuorumPeer, 'member'>) => Roles;
 
 /** Servers give each other up after a few of these: shorter than most faults, so that faults have consequences. */
 const TICK_MS = 500;
@@ -35,54 +35,54 @@ const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
 /** An ensemble that nothing is wrong with needs no longer than this. */
 const RECOVERY_LIMIT_MS = 120_000;
 
-/** @param makeRoles servers that are not right, for tests of the tests */
+/** @param createRoles servers that are not right, for tests of the tests */
 export async function runEnsemblePlan(
   plan: EnsemblePlan,
-  makeRoles: MakeRoles = rolesOfServer,
-): Promise<PlannedEnsemble> {
-  const run = new PlannedEnsemble(plan, makeRoles);
+  createRoles: RolesFactory = createServerRoles,
+): Promise<EnsembleFaultRun> {
+  const run = new EnsembleFaultRun(plan, createRoles);
   await run.run();
   return run;
 }
 
 /** Another seed for all that is left to chance: a plan that is a little smaller gives a run that is quite another one. */
-const SEEDS_APART = 1_000_003;
-const SEEDS_TRIED = 3;
+const SEED_STRIDE = 1_000_003;
+const SEEDS_PER_SHRINK = 3;
 
 /** Makes the plan of a run that has broken a promise smaller, as long as the same promise is broken. */
 export function shrinkEnsemblePlan(
-  failed: PlannedEnsemble,
-  makeRoles: MakeRoles = rolesOfServer,
-): Promise<PlannedEnsemble> {
-  return shrinkPlan(failed, smallerPlans, async (plan) => {
-    for (let i = 0; i < SEEDS_TRIED; i++) {
-      const run = await runEnsemblePlan({ ...plan, seed: plan.seed + i * SEEDS_APART }, makeRoles);
-      if (run.breach?.promise === failed.breach?.promise) return run;
+  failed: EnsembleFaultRun,
+  createRoles: RolesFactory = createServerRoles,
+): Promise<EnsembleFaultRun> {
+  return shrinkPlan(failed, shrinkCandidates, async (plan) => {
+    for (let i = 0; i < SEEDS_PER_SHRINK; i++) {
+      const run = await runEnsemblePlan({ ...plan, seed: plan.seed + i * SEED_STRIDE }, createRoles);
+      if (run.violation?.invariant === failed.violation?.invariant) return run;
     }
     return null;
   });
 }
 
-export class PlannedEnsemble {
+export class EnsembleFaultRun {
   readonly plan: EnsemblePlan;
   readonly zoo: SimulatedEnsemble;
   readonly checker = new ZabChecker();
   /** All that clients and servers have said. */
-  readonly conversations: Transcript;
-  readonly faults: EnsembleFaults;
+  readonly transcript: Transcript;
+  readonly faults: EnsembleFaultInjector;
   /** What the servers did. */
   readonly events: (ZabEvent & { readonly atMs: number })[] = [];
   /** The first promise that was not kept; null when all were. */
-  breach: Breach | null = null;
-  readonly operator: RestlessOperator | null;
-  private readonly clients: readonly BusyClient[];
+  violation: Violation | null = null;
+  readonly nemesis: ReconfigNemesis | null;
+  private readonly clients: readonly ClientWorkload[];
 
-  constructor(plan: EnsemblePlan, makeRoles: MakeRoles) {
+  constructor(plan: EnsemblePlan, createRoles: RolesFactory) {
     this.plan = plan;
     const { seed, participants, observers, clients } = plan;
-    const network = { calm: CALM_NETWORK, ordinary: ORDINARY_NETWORK, rough: ROUGH_NETWORK }[plan.network];
-    const server = { tickTimeMs: TICK_MS, skipAcl: plan.changes, ...(plan.files === 'many' && MANY_FILES) };
-    const roles = witnessedRoles(makeRoles, (event) => this.note(event));
+    const network = { calm: IDEAL_NETWORK, ordinary: DEFAULT_NETWORK, rough: FAULTY_NETWORK }[plan.network];
+    const server = { tickTimeMs: TICK_MS, skipAcl: plan.reconfig, ...(plan.files === 'many' && MANY_FILES) };
+    const roles = instrumentRoles(createRoles, (event) => this.record(event));
     this.zoo = new SimulatedEnsemble({
       seed,
       participants,
@@ -91,98 +91,101 @@ export class PlannedEnsemble {
       roles,
       server,
       peer: {
-        reconfigEnabled: plan.changes,
-        ...(plan.observed === 'followers' && { observerMasterPort: OBSERVER_MASTER_PORT }),
+        reconfigEnabled: plan.reconfig,
+        ...(plan.observerSource === 'followers' && { observerMasterPort: OBSERVER_MASTER_PORT }),
       },
     });
-    this.operator = plan.changes ? new RestlessOperator(this.zoo) : null;
-    this.conversations = new Transcript(this.zoo.simulation, CLIENT_PORT);
-    this.clients = Array.from({ length: clients }, (_, i) => new BusyClient(this.zoo, `client${i + 1}`, i !== 1));
+    this.nemesis = plan.reconfig ? new ReconfigNemesis(this.zoo) : null;
+    this.transcript = new Transcript(this.zoo.simulation, CLIENT_PORT);
+    this.clients = Array.from({ length: clients }, (_, i) => new ClientWorkload(this.zoo, `client${i + 1}`, i !== 1));
     const names = this.clients.map(({ name }) => name);
-    this.faults = new EnsembleFaults(this.zoo, plan.disks, names, () => this.isWhole);
+    this.faults = new EnsembleFaultInjector(this.zoo, plan.disks, names, () => this.isConverged);
   }
 
   async run(): Promise<void> {
     const { zoo, plan, faults, checker } = this;
-    const clients = [...this.clients, ...(this.operator ? [this.operator] : [])];
+    const clients = [...this.clients, ...(this.nemesis ? [this.nemesis] : [])];
     const { simulation } = zoo;
-    const isBroken = (): boolean => checker.breach !== null || this.wrongStop !== null;
+    const hasViolation = (): boolean => checker.violation !== null || this.unexpectedStop !== null;
     zoo.startAll().catch(() => {});
-    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.strike(fault));
-    let atWork = clients.length;
-    const work = Promise.all(clients.map((client) => client.run().then(() => atWork--)));
+    for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
+    let activeClients = clients.length;
+    const work = Promise.all(clients.map((client) => client.run().then(() => activeClients--)));
     work.catch(() => {});
-    await simulation.run({ until: isBroken, untilMs: plan.lastsMs });
-    const isDone = (): boolean => isBroken() || (atWork === 0 && this.isWhole);
+    await simulation.run({ until: hasViolation, untilMs: plan.durationMs });
+    const isDone = (): boolean => hasViolation() || (activeClients === 0 && this.isConverged);
     // What is broken by now is seen best if nothing comes after it.
-    if (!isBroken()) {
-      faults.mendAll();
+    if (!hasViolation()) {
+      faults.healAll();
       for (const client of clients) client.stop();
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
     }
-    this.breach = checker.breach ?? this.wrongStop ?? this.checkEnd(isDone());
-    this.breach ??= checkSessions(this.conversations.entries, checker.history);
+    this.violation = checker.violation ?? this.unexpectedStop ?? this.checkFinalState(isDone());
+    this.violation ??= checkSessions(this.transcript.entries, checker.history);
   }
 
-  private note(event: ZabEvent): void {
+  private record(event: ZabEvent): void {
     this.events.push(Object.assign(event, { atMs: this.zoo.simulation.nowMs }));
-    this.checker.note(event);
+    this.checker.onEvent(event);
   }
 
   /** All servers serve, and know all that was committed. */
-  private get isWhole(): boolean {
+  private get isConverged(): boolean {
     const { members } = this.zoo;
-    const { last } = this.checker.history;
+    const { lastZxid } = this.checker.history;
     // An observer that learns from a follower may take another server for the leader, and misses nothing.
     const others = members.filter(({ state }) => state !== 'observing');
     return (
       this.zoo.isAgreed(others) &&
-      members.every(({ peer }) => peer?.report.isServing && peer.database.tree.lastProcessedZxid === last)
+      members.every(({ peer }) => peer?.report.isServing && peer.database.tree.lastProcessedZxid === lastZxid)
     );
   }
 
   /** A server that has stopped itself without need. */
-  private get wrongStop(): Breach | null {
+  private get unexpectedStop(): Violation | null {
     const member = this.zoo.members.find(({ failure }) => failure !== null && !(failure instanceof DiskError));
     if (!member) return null;
-    return { promise: 'only-a-broken-disk-stops-a-server', story: `server ${member.id}: ${member.failure?.message}` };
+    return {
+      invariant: 'only-a-broken-disk-stops-a-server',
+      details: `server ${member.id}: ${member.failure?.message}`,
+    };
   }
 
-  private checkEnd(isDone: boolean): Breach | null {
+  private checkFinalState(isDone: boolean): Violation | null {
     const servers = this.zoo.members.flatMap(({ id, peer }) => (peer ? [{ id, peer }] : []));
     if (!isDone) {
       const states = servers.map(
         ({ id, peer }) => `server ${id} ${peer.state} with 0x${hex(peer.database.lastLoggedZxid)}`,
       );
-      return { promise: 'the-ensemble-comes-to-itself', story: states.join(', ') };
+      return { invariant: 'the-ensemble-comes-to-itself', details: states.join(', ') };
     }
     const trees = servers.map(({ id, peer }) => ({ id, tree: peer.database.tree, database: peer.database }));
     const contents = trees.map(
       ({ id, tree }) => `server ${id} has ${tree.nodeCount} nodes, digest ${tree.digest?.value}`,
     );
     if (new Set(contents.map((text) => text.replace(/^server \d+/, ''))).size > 1) {
-      return { promise: 'all-servers-hold-the-same', story: contents.join(', ') };
+      return { invariant: 'all-servers-hold-the-same', details: contents.join(', ') };
     }
     for (const { id, tree, database } of trees) {
       const orphan = [...tree.ephemeralOwners()].find((session) => !database.sessionTimeoutsMs.has(session));
       if (orphan === undefined) continue;
-      const story = `server ${id} has ${[...tree.ephemerals(orphan)]} of session 0x${hex(orphan)}, which has ended`;
-      return { promise: 'no-ephemeral-outlives-its-session', story };
+      const details = `server ${id} has ${[...tree.ephemerals(orphan)]} of session 0x${hex(orphan)}, which has ended`;
+      return { invariant: 'no-ephemeral-outlives-its-session', details };
     }
     return null;
   }
 }
 
 /** The same roles, which tell what they do. */
-export function witnessedRoles(makeRoles: MakeRoles, tell: (event: ZabEvent) => void): MakeRoles {
+export function instrumentRoles(createRoles: RolesFactory, onEvent: (event: ZabEvent) => void): RolesFactory {
   return (peer) => {
-    const as = (isLeader: boolean): Roles =>
-      makeRoles({
+    const rolesFor = (isLeader: boolean): Roles =>
+      createRoles({
         get member() {
-          return witnessed(peer.member, isLeader, tell);
+          return instrumentMember(peer.member, isLeader, onEvent);
         },
       });
-    const { following, observing } = as(false);
-    return { leading: as(true).leading, following, observing };
+    const { following, observing } = rolesFor(false);
+    return { leading: rolesFor(true).leading, following, observing };
   };
 }

@@ -3,7 +3,7 @@
  * from a seed, and can be made smaller when a run of it has failed.
  */
 
-import { drawFault, FAULT_KINDS, type PlannedFault } from '#simulator/cluster/election/election-plan.js';
+import { FAULT_KINDS, type PlannedFault, randomFault } from '#simulator/cluster/election/election-plan.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 export interface EnsemblePlan {
@@ -12,7 +12,7 @@ export interface EnsemblePlan {
   readonly participants: number;
   readonly observers: number;
   /** From whom those learn. */
-  readonly observed: 'leader' | 'followers';
+  readonly observerSource: 'leader' | 'followers';
   readonly clients: number;
   readonly network: 'calm' | 'ordinary' | 'rough';
   /** A slow one has much under way at any moment. */
@@ -20,9 +20,9 @@ export interface EnsemblePlan {
   /** Whether servers take snapshots and begin new logs all the time. */
   readonly files: 'few' | 'many';
   /** Whether somebody changes who is in the ensemble all the time. */
-  readonly changes: boolean;
+  readonly reconfig: boolean;
   /** So long clients work, and faults begin. */
-  readonly lastsMs: number;
+  readonly durationMs: number;
   /** In the order in which they begin. */
   readonly faults: readonly EnsembleFault[];
 }
@@ -54,25 +54,25 @@ export interface EnsemblePlanOptions {
   /** Default: none or one, by chance. */
   readonly observers?: number;
   /** Default: the leader. */
-  readonly observed?: EnsemblePlan['observed'] | 'either';
+  readonly observerSource?: EnsemblePlan['observerSource'] | 'either';
   /** Default: 1 to 3, by chance. */
   readonly clients?: number;
   /** Default: nobody changes the ensemble. */
-  readonly changes?: boolean;
+  readonly reconfig?: boolean;
   /** Default: any. */
   readonly faults?: readonly FaultKind[];
   /** Just this happens; all else is left to chance. */
   readonly script?: readonly EnsembleFault[];
 }
 
-const LASTS_MS = 20_000;
+const RUN_DURATION_MS = 20_000;
 /** An ensemble has a leader by then. */
-const SOON_MS = 1000;
-const LONGEST_FAULT_MS = 7000;
+const FIRST_ELECTION_MS = 1000;
+const MAX_FAULT_MS = 7000;
 /** Longer than `syncLimit`, so that some stalls make their server leave the ensemble. */
-const LONGEST_STALL_MS = 14_000;
-const MOST_FAULTS = 10;
-const MOST_STEPS = 40;
+const MAX_STALL_MS = 14_000;
+const MAX_FAULTS = 10;
+const MAX_STEPS = 40;
 
 const DATA_FAULTS: readonly FaultKind[] = [
   'power cut',
@@ -84,99 +84,99 @@ const DATA_FAULTS: readonly FaultKind[] = [
   'lost connections',
 ] satisfies DataFault['kind'][];
 
-export function makeEnsemblePlan(seed: number, options: EnsemblePlanOptions = {}): EnsemblePlan {
+export function createEnsemblePlan(seed: number, options: EnsemblePlanOptions = {}): EnsemblePlan {
   const random = new SeededRandom(seed).fork('plan');
   const pick = <T>(from: readonly T[]): T => from[random.integer(from.length)] as T;
-  const { observed = 'leader' } = options;
+  const { observerSource = 'leader' } = options;
   const participants = options.participants ?? pick([3, 3, 5]);
   const observers = options.observers ?? pick([0, 0, 1]);
   const ids = Array.from({ length: participants + observers }, (_, index) => index + 1);
-  const drawn = Array.from({ length: 1 + random.integer(MOST_FAULTS) }, () => {
+  const generated = Array.from({ length: 1 + random.integer(MAX_FAULTS) }, () => {
     const kind = pick(options.faults ?? pick([DATA_FAULTS, FAULT_KINDS]));
-    const fault = isOfElections(kind) ? drawFault(random, ids, [kind]) : drawDataFault(random, ids, kind);
-    return { ...fault, atMs: fault.atMs % LASTS_MS, forMs: fault.forMs % LONGEST_FAULT_MS };
+    const fault = isElectionFault(kind) ? randomFault(random, ids, [kind]) : randomDataFault(random, ids, kind);
+    return { ...fault, atMs: fault.atMs % RUN_DURATION_MS, forMs: fault.forMs % MAX_FAULT_MS };
   });
-  if (options.faults === undefined) drawn.push(...drawStalls(new SeededRandom(seed).fork('stalls'), ids));
+  if (options.faults === undefined) generated.push(...randomStalls(new SeededRandom(seed).fork('stalls'), ids));
   return {
     ...{ seed, participants, observers, clients: options.clients ?? 1 + random.integer(3) },
     network: pick(['calm', 'ordinary', 'ordinary', 'rough']),
     disks: pick(['quick', 'slow']),
     files: pick(['few', 'many']),
-    changes: options.changes ?? false,
-    lastsMs: LASTS_MS,
-    faults: options.script ?? drawn.sort((one, other) => one.atMs - other.atMs),
-    observed: observed === 'either' ? pick(['leader', 'followers']) : observed,
+    reconfig: options.reconfig ?? false,
+    durationMs: RUN_DURATION_MS,
+    faults: options.script ?? generated.sort((one, other) => one.atMs - other.atMs),
+    observerSource: observerSource === 'either' ? pick(['leader', 'followers']) : observerSource,
   };
 }
 
-const isOfElections = (kind: FaultKind): kind is PlannedFault['kind'] =>
+const isElectionFault = (kind: FaultKind): kind is PlannedFault['kind'] =>
   (FAULT_KINDS as readonly FaultKind[]).includes(kind);
 
-function drawDataFault(random: SeededRandom, ids: readonly number[], kind: DataFault['kind']): DataFault {
-  const when = { atMs: random.integer(LASTS_MS), forMs: random.integer(LONGEST_FAULT_MS) };
+function randomDataFault(random: SeededRandom, ids: readonly number[], kind: DataFault['kind']): DataFault {
+  const timing = { atMs: random.integer(RUN_DURATION_MS), forMs: random.integer(MAX_FAULT_MS) };
   const server = ids[random.integer(ids.length)] as number;
-  if (kind === 'power cut' || kind === 'lost connections') return { ...when, kind };
-  if (kind === 'interrupted start') return { ...when, kind, server, afterSteps: random.integer(MOST_STEPS) };
-  return { ...when, kind, server };
+  if (kind === 'power cut' || kind === 'lost connections') return { ...timing, kind };
+  if (kind === 'interrupted start') return { ...timing, kind, server, afterSteps: random.integer(MAX_STEPS) };
+  return { ...timing, kind, server };
 }
 
 /** One plan in three has a stalled disk. Its own random stream keeps the seed's other faults independent of it. */
-function drawStalls(random: SeededRandom, ids: readonly number[]): DataFault[] {
+function randomStalls(random: SeededRandom, ids: readonly number[]): DataFault[] {
   if (random.integer(3) > 0) return [];
-  return [{ ...drawDataFault(random, ids, 'stalled disk'), forMs: random.integer(LONGEST_STALL_MS) }];
+  return [{ ...randomDataFault(random, ids, 'stalled disk'), forMs: random.integer(MAX_STALL_MS) }];
 }
 
 /** Plans that have a little less in them, those that leave out most first. */
-export function* smallerPlans(plan: EnsemblePlan): Generator<EnsemblePlan> {
+export function* shrinkCandidates(plan: EnsemblePlan): Generator<EnsemblePlan> {
   const { faults } = plan;
   for (let size = faults.length; size >= 1; size >>= 1) {
     for (let from = 0; from + size <= faults.length; from += size) {
       yield { ...plan, faults: faults.toSpliced(from, size) };
     }
   }
-  if (faults.some(({ atMs }) => atMs > SOON_MS)) {
+  if (faults.some(({ atMs }) => atMs > FIRST_ELECTION_MS)) {
     yield { ...plan, faults: faults.map((fault) => ({ ...fault, atMs: Math.ceil(fault.atMs / 2) })) };
   }
-  for (const lastsMs of [plan.lastsMs / 2, plan.lastsMs - 2000]) {
-    if (lastsMs > 0) yield { ...plan, lastsMs, faults: faults.filter(({ atMs }) => atMs < lastsMs) };
+  for (const durationMs of [plan.durationMs / 2, plan.durationMs - 2000]) {
+    if (durationMs > 0) yield { ...plan, durationMs, faults: faults.filter(({ atMs }) => atMs < durationMs) };
   }
-  if (plan.observed === 'followers') yield { ...plan, observed: 'leader' };
-  if (plan.observers > 0) yield { ...plan, ...without(plan, plan.participants), observers: 0 };
-  if (plan.participants > 3) yield { ...plan, ...without(plan, 3), participants: 3, observers: 0 };
+  if (plan.observerSource === 'followers') yield { ...plan, observerSource: 'leader' };
+  if (plan.observers > 0) yield { ...plan, ...faultsUpToServer(plan, plan.participants), observers: 0 };
+  if (plan.participants > 3) yield { ...plan, ...faultsUpToServer(plan, 3), participants: 3, observers: 0 };
   if (plan.clients > 1) yield { ...plan, clients: plan.clients - 1 };
   if (plan.network !== 'calm') yield { ...plan, network: 'calm' };
   if (plan.disks !== 'quick') yield { ...plan, disks: 'quick' };
   if (plan.files !== 'few') yield { ...plan, files: 'few' };
-  if (plan.changes) yield { ...plan, changes: false };
+  if (plan.reconfig) yield { ...plan, reconfig: false };
 }
 
 /** The faults that concern the first servers alone. */
-function without({ faults }: EnsemblePlan, last: number): Pick<EnsemblePlan, 'faults'> {
+function faultsUpToServer({ faults }: EnsemblePlan, maxId: number): Pick<EnsemblePlan, 'faults'> {
   const idsOf = (fault: EnsembleFault): number[] =>
     Object.entries(fault).flatMap(([name, value]) =>
       ['server', 'from', 'to', 'one', 'other', 'side'].includes(name) ? (value as number | number[]) : [],
     );
-  return { faults: faults.filter((fault) => idsOf(fault).every((id) => id <= last)) };
+  return { faults: faults.filter((fault) => idsOf(fault).every((id) => id <= maxId)) };
 }
 
 /** A plan as people read it. */
-export function planText({
+export function formatPlan({
   seed,
   participants,
   observers,
-  observed,
+  observerSource,
   clients,
   network,
   disks,
   files,
-  changes,
+  reconfig,
   faults,
 }: EnsemblePlan): string {
   const lines = faults.map(({ kind, atMs, forMs, ...details }) => {
-    const about = Object.entries(details).map(([name, value]) => ` ${name} ${value}`);
-    return `  ${atMs} ms: ${kind}${about.join('')}, for ${forMs} ms\n`;
+    const parameters = Object.entries(details).map(([name, value]) => ` ${name} ${value}`);
+    return `  ${atMs} ms: ${kind}${parameters.join('')}, for ${forMs} ms\n`;
   });
-  const observing = ` and ${observers} observer${observers > 1 ? 's' : ''} of ${observed === 'leader' ? 'the leader' : 'followers'}`;
+  const observing = ` and ${observers} observer${observers > 1 ? 's' : ''} of ${observerSource === 'leader' ? 'the leader' : 'followers'}`;
   const servers = `${participants} servers${observers > 0 ? observing : ''}`;
-  return `seed ${seed}: ${servers}, ${clients} client${clients > 1 ? 's' : ''}, ${network} network, ${disks} disks, ${files} files${changes ? ', other members all the time' : ''}\n${lines.join('')}`;
+  return `seed ${seed}: ${servers}, ${clients} client${clients > 1 ? 's' : ''}, ${network} network, ${disks} disks, ${files} files${reconfig ? ', other members all the time' : ''}\n${lines.join('')}`;
 }

@@ -12,9 +12,9 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type TxnBody } from '#06-network-protocol/txn.js';
-import { SIGNATURE } from '#16-leader-follower-sync/snapshot-stream.js';
+import { SNAPSHOT_SIGNATURE } from '#16-leader-follower-sync/snapshot-stream.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import { MessagesUnderWay } from '#simulator/cluster/server/in-flight-messages.js';
+import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
@@ -32,12 +32,12 @@ export interface QuorumEntry {
   readonly text: string;
 }
 
-type Traffic = SimulationEvent & { readonly kind: 'send' | 'data' };
+type TrafficEvent = SimulationEvent & { readonly kind: 'send' | 'data' };
 
 export class QuorumTranscript {
   private readonly decoded: QuorumEntry[] = [];
-  private readonly undecoded: Traffic[] = [];
-  private readonly ways = new Map<string, Way>();
+  private readonly undecoded: TrafficEvent[] = [];
+  private readonly decoders = new Map<string, PacketStreamDecoder>();
 
   /** Writes down what is said from now on, on connections that are made from now on. */
   constructor(simulation: Pick<Simulation, 'onEvent'>, quorumPort: number) {
@@ -54,46 +54,54 @@ export class QuorumTranscript {
   get entries(): readonly QuorumEntry[] {
     for (const event of this.undecoded.splice(0)) {
       const key = `${event.connection} ${event.from}`;
-      const way = this.ways.get(key) ?? new Way();
-      this.ways.set(key, way);
-      if (event.kind === 'data') way.arrived(event.bytes.length, event.atMs);
-      else this.decoded.push(...way.sent(event));
+      const decoder = this.decoders.get(key) ?? new PacketStreamDecoder();
+      this.decoders.set(key, decoder);
+      if (event.kind === 'data') decoder.onArrived(event.bytes.length, event.atMs);
+      else this.decoded.push(...decoder.onSent(event));
     }
     return this.decoded;
   }
 }
 
 /** One direction of a connection. */
-class Way {
-  private rest: Buffer = Buffer.alloc(0);
+class PacketStreamDecoder {
+  private buffered: Buffer = Buffer.alloc(0);
   /** A tree is under way, which is no packet. */
-  private isInTree = false;
-  private readonly underWay = new MessagesUnderWay<QuorumEntry>();
+  private isInSnapshot = false;
+  private readonly inFlight = new InFlightMessages<QuorumEntry>();
 
-  sent({ atMs, from, to, bytes }: SimulationEvent & { kind: 'send' }): QuorumEntry[] {
-    this.rest = Buffer.concat([this.rest, bytes]);
+  onSent({ atMs, from, to, bytes }: SimulationEvent & { kind: 'send' }): QuorumEntry[] {
+    this.buffered = Buffer.concat([this.buffered, bytes]);
     const entries: QuorumEntry[] = [];
-    for (let packet = this.next(); packet !== null; packet = this.next()) {
+    for (let packet = this.readPacket(); packet !== null; packet = this.readPacket()) {
       const { type, sizeBytes } = packet;
-      const entry = { kind: 'quorum', atMs, arrivedMs: null, from, to, type, text: describePacket(packet) } as const;
-      this.underWay.sent(entry, sizeBytes);
+      const entry = {
+        kind: 'quorum',
+        atMs,
+        arrivedMs: null,
+        from,
+        to,
+        type,
+        text: formatPacketSafely(packet),
+      } as const;
+      this.inFlight.onSent(entry, sizeBytes);
       entries.push(entry);
     }
     return entries;
   }
 
-  arrived(sizeBytes: number, atMs: number): void {
-    this.underWay.arrived(sizeBytes, atMs);
+  onArrived(sizeBytes: number, atMs: number): void {
+    this.inFlight.onReceived(sizeBytes, atMs);
   }
 
-  private next(): (QuorumPacket & { readonly sizeBytes: number }) | null {
-    if (this.isInTree && !this.passTree()) return null;
-    const archive = new BinaryInputArchive(this.rest);
+  private readPacket(): (QuorumPacket & { readonly sizeBytes: number }) | null {
+    if (this.isInSnapshot && !this.skipSnapshot()) return null;
+    const archive = new BinaryInputArchive(this.buffered);
     try {
       const packet = QuorumPacket.read(archive);
       const sizeBytes = archive.position;
-      this.rest = this.rest.subarray(sizeBytes);
-      this.isInTree = packet.type === PacketType.snap;
+      this.buffered = this.buffered.subarray(sizeBytes);
+      this.isInSnapshot = packet.type === PacketType.snap;
       return { ...packet, sizeBytes };
     } catch (error) {
       if (error instanceof ArchiveError) return null;
@@ -101,47 +109,50 @@ class Way {
     }
   }
 
-  private passTree(): boolean {
-    const end = this.rest.indexOf(SIGNATURE);
+  private skipSnapshot(): boolean {
+    const end = this.buffered.indexOf(SNAPSHOT_SIGNATURE);
     if (end < 0) return false;
-    this.underWay.sent(null, end + SIGNATURE.length);
-    this.rest = this.rest.subarray(end + SIGNATURE.length);
-    this.isInTree = false;
+    this.inFlight.onSent(null, end + SNAPSHOT_SIGNATURE.length);
+    this.buffered = this.buffered.subarray(end + SNAPSHOT_SIGNATURE.length);
+    this.isInSnapshot = false;
     return true;
   }
 }
 
-const NAMES = new Map<number, string>(Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()]));
-const OF_EPOCHS: readonly number[] = [
+const PACKET_NAMES = new Map<number, string>(
+  Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()]),
+);
+const EPOCH_PACKET_TYPES: readonly number[] = [
   PacketType.followerInfo,
   PacketType.observerInfo,
   PacketType.leaderInfo,
   PacketType.newLeader,
 ];
-const OF_TRANSACTIONS: readonly number[] = [PacketType.proposal, PacketType.inform];
+const TXN_PACKET_TYPES: readonly number[] = [PacketType.proposal, PacketType.inform];
 /** Session and cxid, then the opcode. */
-const OPCODE_AT = 12;
+const OPCODE_OFFSET = 12;
 
 /** A lab solution may send malformed data, and the transcript of that run must still be readable. */
-function describePacket(packet: QuorumPacket): string {
+function formatPacketSafely(packet: QuorumPacket): string {
   try {
-    return packetText(packet);
+    return formatQuorumPacket(packet);
   } catch {
-    return `${packetText({ ...packet, data: null })} (malformed data)`;
+    return `${formatQuorumPacket({ ...packet, data: null })} (malformed data)`;
   }
 }
 
 /** `PROPOSAL 0x100000003 setData /payout` */
-export function packetText({ type, zxid, data }: QuorumPacket): string {
-  const name = NAMES.get(type) ?? `type ${type}`;
-  if (OF_EPOCHS.includes(type)) return `${name} epoch ${zxid >> 32n}`;
-  if (type === PacketType.request && data) return `${name} ${opCodeName(data.readInt32BE(OPCODE_AT))}`;
-  if (OF_TRANSACTIONS.includes(type) && data) return `${name} 0x${hex(zxid)} ${txnText(decodeTransaction(data).body)}`;
+export function formatQuorumPacket({ type, zxid, data }: QuorumPacket): string {
+  const name = PACKET_NAMES.get(type) ?? `type ${type}`;
+  if (EPOCH_PACKET_TYPES.includes(type)) return `${name} epoch ${zxid >> 32n}`;
+  if (type === PacketType.request && data) return `${name} ${opCodeName(data.readInt32BE(OPCODE_OFFSET))}`;
+  if (TXN_PACKET_TYPES.includes(type) && data)
+    return `${name} 0x${hex(zxid)} ${formatTxnSummary(decodeTransaction(data).body)}`;
   return zxid > 0n ? `${name} 0x${hex(zxid)}` : name;
 }
 
 /** `setData /payout` */
-export function txnText({ type, record }: TxnBody): string {
+export function formatTxnSummary({ type, record }: TxnBody): string {
   const path = record !== null && 'path' in record ? ` ${record.path}` : '';
   return `${opCodeName(type)}${path}`;
 }

@@ -13,19 +13,19 @@ import {
 
 type Reconfiguration = Parameters<ZooKeeper['reconfigure']>[0];
 
-const LONGEST_PAUSE_MS = 1500;
+const MAX_PAUSE_MS = 1500;
 
-export class RestlessOperator {
+export class ReconfigNemesis {
   static readonly machine = 'operator';
   /** How many changes were made. */
-  changes = 0;
+  reconfigCount = 0;
   private readonly zoo: SimulatedEnsemble;
   private readonly random: Random;
   private isStopped = false;
 
   constructor(zoo: SimulatedEnsemble) {
     this.zoo = zoo;
-    this.random = zoo.simulation.random.fork(RestlessOperator.machine);
+    this.random = zoo.simulation.random.fork(ReconfigNemesis.machine);
   }
 
   stop(): void {
@@ -35,16 +35,16 @@ export class RestlessOperator {
   /** @returns when it was stopped, and all servers are what they were */
   async run(): Promise<void> {
     // One at a time: the new configuration has to have a quorum of those that log already.
-    const owed = [...this.zoo.verifier.allMembers.values()];
-    while (owed.length > 0) {
+    const toRestore = [...this.zoo.verifier.allMembers.values()];
+    while (toRestore.length > 0) {
       const client = await this.connect();
-      while (client?.status === 'connected' && owed.length > 0) {
-        const [next] = owed;
+      while (client?.status === 'connected' && toRestore.length > 0) {
+        const [next] = toRestore;
         const isDone = await this.change(
           client,
-          this.isStopped && next ? { joining: [lineOf(next)] } : this.anyChange(),
+          this.isStopped && next ? { joining: [formatServerLine(next)] } : this.randomChange(),
         );
-        if (isDone && this.isStopped) owed.shift();
+        if (isDone && this.isStopped) toRestore.shift();
         await this.pause();
       }
       await client?.close();
@@ -53,7 +53,7 @@ export class RestlessOperator {
 
   private async connect(): Promise<ZooKeeper | null> {
     try {
-      return await this.zoo.connect(RestlessOperator.machine);
+      return await this.zoo.connect(ReconfigNemesis.machine);
     } catch (error) {
       if (!(error instanceof ConnectError)) throw error;
       return null;
@@ -63,7 +63,7 @@ export class RestlessOperator {
   private async change(client: ZooKeeper, change: Reconfiguration): Promise<boolean> {
     try {
       await client.reconfigure(change);
-      this.changes++;
+      this.reconfigCount++;
       return true;
     } catch (error) {
       if (error instanceof KeeperException) return false;
@@ -71,25 +71,25 @@ export class RestlessOperator {
     }
   }
 
-  private anyChange(): Reconfiguration {
+  private randomChange(): Reconfiguration {
     const servers = [...this.zoo.verifier.allMembers.values()];
-    const one = servers[this.random.integer(servers.length)] as QuorumServer;
+    const target = servers[this.random.integer(servers.length)] as QuorumServer;
     switch (this.random.integer(4)) {
       case 0:
-        return { leaving: [String(one.id)] };
+        return { leaving: [String(target.id)] };
       case 1:
-        return { members: servers.filter(() => this.random.integer(3) > 0).map((server) => lineOf(server)) };
+        return { members: servers.filter(() => this.random.integer(3) > 0).map((server) => formatServerLine(server)) };
       default:
-        return { joining: [lineOf(one, this.random.integer(3) === 0 ? 'observer' : 'participant')] };
+        return { joining: [formatServerLine(target, this.random.integer(3) === 0 ? 'observer' : 'participant')] };
     }
   }
 
   private pause(): Promise<void> {
     return new Promise((resolve) => {
-      this.zoo.simulation.schedule(this.random.integer(LONGEST_PAUSE_MS), resolve);
+      this.zoo.simulation.schedule(this.random.integer(MAX_PAUSE_MS), resolve);
     });
   }
 }
 
-const lineOf = (server: QuorumServer, role: PeerRole = server.role): string =>
+const formatServerLine = (server: QuorumServer, role: PeerRole = server.role): string =>
   `server.${server.id}=${formatQuorumServer({ ...server, role })}`;

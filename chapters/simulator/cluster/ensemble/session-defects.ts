@@ -6,45 +6,48 @@ import { type SessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import type { CnxnServer } from '#07-standalone-startup/server-cnxn.js';
-import { altered } from '#29-zab/simulation/with-overrides.js';
-import { type EnsembleDefect, wrong } from '#simulator/cluster/ensemble/defect-injection.js';
+import { withOverrides } from '#29-zab/simulation/with-overrides.js';
+import { defectiveRoles, type EnsembleDefect } from '#simulator/cluster/ensemble/defect-injection.js';
 
 /** Takes what a client says of its watches for an empty list. */
-function forgetful(server: CnxnServer): CnxnServer['submit'] {
+function dropSetWatches(server: CnxnServer): CnxnServer['submit'] {
   const submit = server.submit.bind(server);
   return (cnxn, session, xid, opcode, archive, frameBytes) => {
-    const isAboutWatches = opcode === OpCode.setWatches || opcode === OpCode.setWatches2;
-    if (!isAboutWatches) return submit(cnxn, session, xid, opcode, archive, frameBytes);
-    const none = new BinaryOutputArchive();
-    SetWatches.write(none, { relativeZxid: zxid(0n), dataWatches: [], existWatches: [], childWatches: [] });
-    submit(cnxn, session, xid, OpCode.setWatches, new BinaryInputArchive(none.bytes()), frameBytes);
+    const isSetWatches = opcode === OpCode.setWatches || opcode === OpCode.setWatches2;
+    if (!isSetWatches) return submit(cnxn, session, xid, opcode, archive, frameBytes);
+    const emptyRequest = new BinaryOutputArchive();
+    SetWatches.write(emptyRequest, { relativeZxid: zxid(0n), dataWatches: [], existWatches: [], childWatches: [] });
+    submit(cnxn, session, xid, OpCode.setWatches, new BinaryInputArchive(emptyRequest.bytes()), frameBytes);
   };
 }
 
-const NOTHING = { type: OpCode.check, record: { path: '', version: -1 } } as const;
+const NO_OP_TXN = { type: OpCode.check, record: { path: '', version: -1 } } as const;
 
 export const SESSION_DEFECTS: readonly EnsembleDefect[] = [
   {
-    belief: 'The watches of a client belong to its session, and that goes on.',
+    assumption: 'The watches of a client belong to its session, and that goes on.',
     caughtBy: ['no-watch-is-lost'],
-    roles: wrong({
-      given: ({ cnxns }) => ({
-        cnxns: altered(cnxns, { serve: (server) => cnxns.serve(Object.assign(server, { submit: forgetful(server) })) }),
+    roles: defectiveRoles({
+      overrides: ({ cnxns }) => ({
+        cnxns: withOverrides(cnxns, {
+          setZooKeeperServer: (server) =>
+            cnxns.setZooKeeperServer(Object.assign(server, { submit: dropSetWatches(server) })),
+        }),
       }),
     }),
   },
   {
-    belief: 'When a session ends its nodes go with it: nobody has to do anything.',
+    assumption: 'When a session ends its nodes go with it: nobody has to do anything.',
     caughtBy: ['no-ephemeral-outlives-its-session'],
-    roles: wrong({
-      given: ({ database }) => {
+    roles: defectiveRoles({
+      overrides: ({ database }) => {
         const apply = (transaction: Transaction): TxnResult => {
           const { header, body } = transaction;
           if (body.type !== OpCode.closeSession) return database.apply(transaction);
           (database.sessionTimeoutsMs as Map<SessionId, number>).delete(header.clientId);
-          return database.apply({ ...transaction, body: NOTHING });
+          return database.apply({ ...transaction, body: NO_OP_TXN });
         };
-        return { database: altered(database, { apply, applyCommitted: (_, transaction) => apply(transaction) }) };
+        return { database: withOverrides(database, { apply, applyCommitted: (_, transaction) => apply(transaction) }) };
       },
     }),
   },

@@ -25,9 +25,9 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { PeerState } from '#14-leader-election/vote.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { ElectionTranscript } from '#simulator/cluster/election/election-transcript.js';
-import { configurationOnDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
+import { loadConfigurationFromDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
 import type { NetworkConditions } from '#simulator/world/network/network-conditions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { type RunLimits, Simulation } from '#simulator/world/simulation.js';
@@ -184,8 +184,8 @@ export class SimulatedMember {
     this.configuration = configuration;
     this.machine = simulation.machine(`zoo${this.id}`);
     simulation.onEvent((event) => {
-      const isEnd = event.kind === 'crash' || event.kind === 'kill';
-      if (isEnd && event.machine === this.machine.name) this.process = null;
+      const isTermination = event.kind === 'crash' || event.kind === 'kill';
+      if (isTermination && event.machine === this.machine.name) this.process = null;
     });
   }
 
@@ -216,30 +216,30 @@ export class SimulatedMember {
     if (this.process) throw new Error(`server ${this.id} runs already: crash(), kill() or stop() it first`);
     if (!this.machine.isRunning) this.machine.restart();
     const { world } = this.machine;
-    const peer = new QuorumPeer(world, this.configurationNow(world), {
-      words: fourLetterWords(),
+    const peer = new QuorumPeer(world, this.loadConfiguration(world), {
+      words: createFourLetterWords(),
       ...(this.roles && { roles: this.roles }),
     });
     this.process = peer;
     this.stopReason = null;
-    const ended = (error: Error): void => {
+    const onExit = (error: Error): void => {
       if (this.process !== peer) return;
       this.process = null;
       this.stopReason = error;
     };
-    void peer.failed.then(ended);
+    void peer.failed.then(onExit);
     await peer.start().catch((error: Error) => {
-      ended(error);
+      onExit(error);
       throw error;
     });
   }
 
   /** Where clients may change the ensemble, it is read from the disk. */
-  private configurationNow({ disk }: World): PeerConfiguration {
+  private loadConfiguration({ disk }: World): PeerConfiguration {
     const { configuration } = this;
     if (!configuration.peer.reconfigEnabled) return configuration;
     try {
-      return configurationOnDisk(disk, configuration);
+      return loadConfigurationFromDisk(disk, configuration);
     } catch (error) {
       // The power may fail in the middle of this, too.
       if (this.machine.isRunning) this.stopReason = error as Error;

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { rolesOfServer } from '#08-cluster-startup/quorum-peer.js';
+import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import { Leader } from '#17-leader/leader.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { untilAnswered } from '#simulator/cluster/server/durability-workload.js';
+import { retryOnConnectionLoss } from '#simulator/cluster/server/durability-workload.js';
 import { proves } from '#testing/harness/proves.js';
 
 /** What a leader counts with, which is nobody's business but this test's: four billion writes would take too long. */
 interface Counting {
-  readonly leading: { readonly server: { readonly chain: { readonly prep: { lastZxid: Zxid } } } };
+  readonly broadcast: { readonly server: { readonly chain: { readonly prep: { lastZxid: Zxid } } } };
 }
 
 test('a leader that runs out of numbers gives up its role, and the ensemble goes on in the next epoch', async () => {
@@ -17,7 +17,7 @@ test('a leader that runs out of numbers gives up its role, and the ensemble goes
   const zoo = new SimulatedEnsemble({
     seed: 1,
     roles: (peer) => ({
-      ...rolesOfServer(peer),
+      ...createServerRoles(peer),
       leading: () => {
         leaders.push(new Leader(peer.member));
         return leaders.at(-1) as Leader;
@@ -27,7 +27,7 @@ test('a leader that runs out of numbers gives up its role, and the ensemble goes
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
   await zoo.settle((leaders[0] as Leader).serving);
-  const { prep } = (leaders[0] as unknown as Counting).leading.server.chain;
+  const { prep } = (leaders[0] as unknown as Counting).broadcast.server.chain;
   prep.lastZxid = zxid(epochZxid(1n) + 0xffff_fff0n);
 
   const client = await zoo.settle(zoo.connect('alice'));
@@ -35,7 +35,7 @@ test('a leader that runs out of numbers gives up its role, and the ensemble goes
   while (numbers.length < 30) {
     const path = `/node-${numbers.length}`;
     // Nobody has heard of what got no number: it can be asked for again.
-    const written = await zoo.settle(untilAnswered(() => client.createWithStat(path, '')));
+    const written = await zoo.settle(retryOnConnectionLoss(() => client.createWithStat(path, '')));
     numbers.push(written.stat.czxid);
   }
   const lastOfFirst = numbers.findLastIndex((number) => number >> 32n === 1n);

@@ -10,10 +10,10 @@ import type { ServerConfig } from '#07-standalone-startup/config/server-config.j
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import { createRequest, setDataRequest } from '#testing/clients/requests.js';
-import { BareClient } from '#testing/clients/simulated-raw-client.js';
+import { SimulatedRawClient } from '#testing/clients/simulated-raw-client.js';
 
 const LARGE_BYTES = 100_000;
 /** The replies that fit in the budget of 1 MiB and the network's window, with some slack. */
@@ -25,29 +25,29 @@ interface Setup {
   readonly simulation: Simulation;
   readonly server: ZooKeeperServer;
   /** Not reading its socket. */
-  readonly slow: BareClient;
+  readonly slow: SimulatedRawClient;
   readonly other: ZooKeeper;
 }
 
 async function standalone(config: Partial<ServerConfig> = {}): Promise<Setup> {
-  const zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK, config });
+  const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK, config });
   await zoo.settle(zoo.start());
   const other = await zoo.settle(zoo.connect('other'));
   await zoo.settle(other.create('/large', Buffer.alloc(LARGE_BYTES)));
-  const slow = await new BareClient(zoo, 'slow').openSession();
+  const slow = await new SimulatedRawClient(zoo, 'slow').openSession();
   slow.pause();
   return { simulation: zoo.simulation, server: zoo.server as ZooKeeperServer, slow, other };
 }
 
 async function member(state: string, localSessionsEnabled = false): Promise<Setup> {
-  const zoo = new SimulatedEnsemble({ seed: 7, observers: 1, network: CALM_NETWORK, peer: { localSessionsEnabled } });
+  const zoo = new SimulatedEnsemble({ seed: 7, observers: 1, network: IDEAL_NETWORK, peer: { localSessionsEnabled } });
   await zoo.settle(zoo.startAll());
   await zoo.simulation.runFor(3000);
   const chosen = zoo.members.find((each) => each.state === state);
   if (!chosen?.peer?.server) throw new Error(`no server is ${state}`);
   const other = await zoo.settle(zoo.connect('other', { to: Number(chosen.id) }));
   await zoo.settle(other.create('/large', Buffer.alloc(LARGE_BYTES)));
-  const slow = await new BareClient(zoo, 'slow', chosen.machine.name).openSession();
+  const slow = await new SimulatedRawClient(zoo, 'slow', chosen.machine.name).openSession();
   slow.pause();
   return { simulation: zoo.simulation, server: chosen.peer.server, slow, other };
 }
@@ -100,14 +100,14 @@ test('reads behind a sync wait for the socket too', async () => {
 describe('behind a write, back-pressure covers', () => {
   const name = 'n'.repeat(LARGE_BYTES);
   const acl = [{ perms: 31, id: { scheme: 'digest', id: `${name}:hash` } }, ...(createRequest('/').acl ?? [])];
-  const reads: [string, (client: BareClient) => void][] = [
+  const reads: [string, (client: SimulatedRawClient) => void][] = [
     ['getChildren', (client) => client.send('getChildren', ...repeated(60, { path: '/', watch: false }))],
     ['getChildren2', (client) => client.send('getChildren2', ...repeated(60, { path: '/', watch: false }))],
     ['getEphemerals', (client) => client.send('getEphemerals', ...repeated(60, { prefixPath: '/' }))],
     ['getACL', (client) => client.send('getACL', ...repeated(60, { path: '/protected' }))],
     ['multiRead', (client) => client.send('multiRead', ...repeated(60, [{ type: OpCode.getData, record: LARGE }]))],
   ];
-  const growLists = (client: BareClient): void => {
+  const growLists = (client: SimulatedRawClient): void => {
     client.send('create', createRequest(`/${name}`, { flags: CreateMode.ephemeral }));
     client.send('create', createRequest('/protected', { acl }));
   };
@@ -167,7 +167,7 @@ test('the server closes connections whose unread watch events together exceed th
   const path = `/${'n'.repeat(500_000)}`;
   await simulation.settle(other.create(path));
   for (let i = 0; i < 30; i++) {
-    const watcher = await new BareClient({ simulation }, `watcher-${i}`).openSession();
+    const watcher = await new SimulatedRawClient({ simulation }, `watcher-${i}`).openSession();
     watcher.pause();
     watcher.send('addWatch', { path: '/', mode: 1 });
   }

@@ -10,14 +10,14 @@ import { bufferSource } from '#20-data-files/io/byte-source.js';
 import type { SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
 import type { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
 
-export interface ShownNode {
+export interface NodeView {
   readonly path: string;
   readonly data: Uint8Array | null;
   readonly stat: Stat;
 }
 
 /** A log or a snapshot. */
-export interface ShownFile {
+export interface FileView {
   readonly path: string;
   readonly sizeBytes: number;
   /** One for each transaction, session or node. Of a file that is damaged: what comes before, and what is wrong. */
@@ -25,8 +25,8 @@ export interface ShownFile {
 }
 
 /** Every node, parents before children, by name. */
-export function shownNodes(tree: DataTree): ShownNode[] {
-  const nodes: ShownNode[] = [];
+export function toNodeViews(tree: DataTree): NodeView[] {
+  const nodes: NodeView[] = [];
   const visit = (path: string): void => {
     const node = tree.get(path);
     if (node === undefined) return;
@@ -38,25 +38,25 @@ export function shownNodes(tree: DataTree): ShownNode[] {
 }
 
 /** A scenario shows every file in every frame, and few of them change in between. A power cut replaces the key. */
-const shownByContent = new WeakMap<SparseBytes, { readonly changeCount: number; readonly shown: ShownFile }>();
+const fileViewCache = new WeakMap<SparseBytes, { readonly changeCount: number; readonly view: FileView }>();
 
 /** The logs and snapshots in a folder as programs see them, by name; other files are left out. */
-export function shownFiles(disk: SimulatedDisk, directory: string): ShownFile[] {
-  return disk.names.list(directory).flatMap((name) => {
+export function toFileViews(disk: SimulatedDisk, directory: string): FileView[] {
+  return disk.namespace.list(directory).flatMap((name) => {
     const path = `${directory}/${name}`;
-    const file = disk.names.get(path);
+    const file = disk.namespace.get(path);
     const dump = parseLogName(name) ? dumpLogLines : parseSnapshotName(name) ? dumpSnapshot : null;
     if (file === undefined || file === 'directory' || dump === null) return [];
     const { content, changeCount } = file;
-    const known = shownByContent.get(content);
-    if (known?.changeCount === changeCount && known.shown.path === path) return [known.shown];
-    const shown = showFile(path, disk.currentBytes(path) as Buffer, dump);
-    shownByContent.set(content, { changeCount, shown });
-    return [shown];
+    const cached = fileViewCache.get(content);
+    if (cached?.changeCount === changeCount && cached.view.path === path) return [cached.view];
+    const view = toFileView(path, disk.currentBytes(path) as Buffer, dump);
+    fileViewCache.set(content, { changeCount, view });
+    return [view];
   });
 }
 
-function showFile(path: string, bytes: Buffer, dump: typeof dumpLogLines): ShownFile {
+function toFileView(path: string, bytes: Buffer, dump: typeof dumpLogLines): FileView {
   const lines: string[] = [];
   try {
     dump(bufferSource(path, bytes), (line) => lines.push(line));

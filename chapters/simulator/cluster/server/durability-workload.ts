@@ -12,8 +12,8 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
 /** What it found cannot have come about by what it asked for. */
-export class BrokenPromise extends Error {
-  override readonly name = 'BrokenPromise';
+export class GuaranteeViolation extends Error {
+  override readonly name = 'GuaranteeViolation';
 }
 
 /** One write. Several steps are a multi. */
@@ -37,32 +37,32 @@ type ZxidRange = readonly [bigint, bigint];
 interface ExpectedTree {
   readonly nodes: ReadonlyMap<string, ExpectedNode>;
   /** How often a child of the root was created or deleted. */
-  readonly changes: number;
+  readonly childChanges: number;
 }
 
 /** What an answer told of nodes, by path. */
 type Stats = readonly (readonly [string, Stat])[];
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
-const LONGEST_BURST = 8;
-const LONGEST_PAUSE_MS = 20;
-const DEFAULT_MOST_BYTES = 1500;
+const MAX_BURST_SIZE = 8;
+const MAX_PAUSE_MS = 20;
+const DEFAULT_MAX_DATA_BYTES = 1500;
 
-export class CarefulWriter {
+export class DurabilityWorkload {
   /** How many writes were acknowledged. */
   acknowledged = 0;
   /** How many were sent and not answered, and how many of those were done all the same. */
-  unanswered = 0;
-  doneUnanswered = 0;
+  unacknowledged = 0;
+  appliedUnacknowledged = 0;
   private readonly zooKeeper: ZooKeeper;
   private readonly root: string;
   private readonly random: Random;
   private readonly clock: Clock;
-  private readonly mostBytes: number;
+  private readonly maxDataBytes: number;
   /** What all acknowledged writes have made. */
-  private certain: ExpectedTree = { nodes: new Map(), changes: 0 };
+  private confirmed: ExpectedTree = { nodes: new Map(), childChanges: 0 };
   /** Sent, and not answered yet. */
-  private uncertain: Write[] = [];
+  private indeterminate: Write[] = [];
   private lastZxid = 0n;
   private count = 0;
 
@@ -70,49 +70,49 @@ export class CarefulWriter {
    * @param root a path that nobody else writes to; it is created
    * @param random decides what is written
    * @param clock of the client's machine
-   * @param mostBytes the size of the largest data; a sector of a disk has 512 bytes
+   * @param maxDataBytes the size of the largest data; a sector of a disk has 512 bytes
    */
-  constructor(zooKeeper: ZooKeeper, root: string, random: Random, clock: Clock, mostBytes = DEFAULT_MOST_BYTES) {
+  constructor(zooKeeper: ZooKeeper, root: string, random: Random, clock: Clock, maxDataBytes = DEFAULT_MAX_DATA_BYTES) {
     this.zooKeeper = zooKeeper;
     this.root = root;
     this.random = random;
     this.clock = clock;
-    this.mostBytes = mostBytes;
+    this.maxDataBytes = maxDataBytes;
   }
 
   /**
    * Writes in bursts, without waiting for one answer before the next request, until so many were sent.
-   * @throws {BrokenPromise} (as a rejection)
+   * @throws {GuaranteeViolation} (as a rejection)
    * @throws {KeeperException} any error but ConnectionLoss
    */
   async run(writes: number): Promise<void> {
-    await untilAnswered(() => this.createRoot());
+    await retryOnConnectionLoss(() => this.createRoot());
     for (const endCount = this.count + writes; this.count < endCount; ) {
-      await this.burst(Math.min(endCount - this.count, 1 + this.random.integer(LONGEST_BURST)));
-      await new Promise<void>((resolve) => this.clock.schedule(this.random.integer(LONGEST_PAUSE_MS), resolve));
+      await this.burst(Math.min(endCount - this.count, 1 + this.random.integer(MAX_BURST_SIZE)));
+      await new Promise<void>((resolve) => this.clock.schedule(this.random.integer(MAX_PAUSE_MS), resolve));
     }
     await this.verify();
   }
 
-  /** Looks whether everything is as it must be. @throws {BrokenPromise} (as a rejection) */
+  /** Looks whether everything is as it must be. @throws {GuaranteeViolation} (as a rejection) */
   async verify(): Promise<void> {
-    await untilAnswered(async () => {
+    await retryOnConnectionLoss(async () => {
       // When this write is acknowledged, no earlier one can be under way any more.
       await this.zooKeeper.setData(this.root, '');
-      const found = await this.readTree();
-      const { length } = this.uncertain;
-      for (let done = 0; done <= length; done++) {
-        const expected = this.uncertain
-          .slice(0, done)
-          .reduce((tree, write) => applied(tree, write, this.lastZxid), this.certain);
-        if (!this.isAsExpected(found, expected)) continue;
-        this.certain = found;
-        this.uncertain = [];
-        this.unanswered += length;
-        this.doneUnanswered += done;
+      const actual = await this.readTree();
+      const { length } = this.indeterminate;
+      for (let appliedCount = 0; appliedCount <= length; appliedCount++) {
+        const expected = this.indeterminate
+          .slice(0, appliedCount)
+          .reduce((tree, write) => applyWrite(tree, write, this.lastZxid), this.confirmed);
+        if (!this.matchesExpected(actual, expected)) continue;
+        this.confirmed = actual;
+        this.indeterminate = [];
+        this.unacknowledged += length;
+        this.appliedUnacknowledged += appliedCount;
         return;
       }
-      throw new BrokenPromise(this.describe(found));
+      throw new GuaranteeViolation(this.describe(actual));
     });
   }
 
@@ -120,35 +120,35 @@ export class CarefulWriter {
     try {
       await this.zooKeeper.create(this.root);
     } catch (error) {
-      if (!isCode(error, ErrorCode.NodeExists)) throw error;
+      if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
     }
   }
 
   /** Sends several writes at once, and reads what some of them must have made. */
   private async burst(size: number): Promise<void> {
     const writes: Write[] = [];
-    const answers: Promise<Stats>[] = [];
+    const replies: Promise<Stats>[] = [];
     const reads: Promise<void>[] = [];
-    let planned = this.certain;
+    let planned = this.confirmed;
     for (let i = 0; i < size; i++) {
-      const write = this.drawWrite(planned);
-      planned = applied(planned, write, this.lastZxid);
+      const write = this.randomWrite(planned);
+      planned = applyWrite(planned, write, this.lastZxid);
       this.count++;
       writes.push(write);
-      answers.push(this.send(write));
+      replies.push(this.send(write));
       if (this.random.integer(4) === 0) reads.push(this.readBack(planned));
     }
     // Both at once: a read may fail while a write is still under way.
-    const [answered, read] = await Promise.all([Promise.allSettled(answers), Promise.allSettled(reads)]);
-    for (const [i, result] of answered.entries()) {
+    const [writeResults, readResults] = await Promise.all([Promise.allSettled(replies), Promise.allSettled(reads)]);
+    for (const [i, result] of writeResults.entries()) {
       const write = writes[i] as Write;
-      if (result.status === 'fulfilled') this.noteAnswer(write, result.value);
-      else this.noteLoss(write, result.reason);
+      if (result.status === 'fulfilled') this.recordAck(write, result.value);
+      else this.recordConnectionLoss(write, result.reason);
     }
-    for (const result of read) {
-      if (result.status === 'rejected' && !isCode(result.reason, ErrorCode.ConnectionLoss)) throw result.reason;
+    for (const result of readResults) {
+      if (result.status === 'rejected' && !hasErrorCode(result.reason, ErrorCode.ConnectionLoss)) throw result.reason;
     }
-    if (this.uncertain.length > 0) await this.verify();
+    if (this.indeterminate.length > 0) await this.verify();
   }
 
   private send(write: Write): Promise<Stats> {
@@ -168,38 +168,42 @@ export class CarefulWriter {
     return results.flatMap((result, i) => (result.op === 'setData' ? [[(steps[i] as Step).path, result.stat]] : []));
   }
 
-  private noteAnswer(write: Write, stats: Stats): void {
-    if (this.uncertain.length > 0)
-      throw new BrokenPromise(`${this.root}: a write was answered, the one before it was not`);
+  private recordAck(write: Write, stats: Stats): void {
+    if (this.indeterminate.length > 0)
+      throw new GuaranteeViolation(`${this.root}: a write was answered, the one before it was not`);
     this.acknowledged++;
-    this.certain = applied(this.certain, write, this.lastZxid);
-    for (const [path, stat] of stats) this.noteStat(path, stat);
+    this.confirmed = applyWrite(this.confirmed, write, this.lastZxid);
+    for (const [path, stat] of stats) this.recordStat(path, stat);
     this.lastZxid = stats[0]?.[1].mzxid ?? this.lastZxid;
   }
 
-  private noteLoss(write: Write, reason: unknown): void {
-    if (!isCode(reason, ErrorCode.ConnectionLoss)) throw reason;
-    this.uncertain.push(write);
+  private recordConnectionLoss(write: Write, reason: unknown): void {
+    if (!hasErrorCode(reason, ErrorCode.ConnectionLoss)) throw reason;
+    this.indeterminate.push(write);
   }
 
-  private noteStat(path: string, stat: Stat): void {
-    const node = this.certain.nodes.get(path);
-    const isAsExpected =
+  private recordStat(path: string, stat: Stat): void {
+    const node = this.confirmed.nodes.get(path);
+    const matchesExpected =
       node !== undefined &&
       node.version === stat.version &&
-      isIn(stat.czxid, node.czxid) &&
-      isIn(stat.mzxid, node.mzxid);
-    if (!isAsExpected) throw new BrokenPromise(`${path}: the answer to a write tells a stat that can't be`);
-    const nodes = new Map(this.certain.nodes).set(path, { ...node, czxid: only(stat.czxid), mzxid: only(stat.mzxid) });
-    this.certain = { ...this.certain, nodes };
+      isInRange(stat.czxid, node.czxid) &&
+      isInRange(stat.mzxid, node.mzxid);
+    if (!matchesExpected) throw new GuaranteeViolation(`${path}: the answer to a write tells a stat that can't be`);
+    const nodes = new Map(this.confirmed.nodes).set(path, {
+      ...node,
+      czxid: exactZxid(stat.czxid),
+      mzxid: exactZxid(stat.mzxid),
+    });
+    this.confirmed = { ...this.confirmed, nodes };
   }
 
   /** Whoever reads after he has written sees what he wrote. */
   private async readBack(planned: ExpectedTree): Promise<void> {
     for (const [path, { data, version }] of planned.nodes) {
-      const found = await this.zooKeeper.getData(path);
-      if (found.data?.toString() !== data || found.stat.version !== version)
-        throw new BrokenPromise(`${path}: read ${found.data?.toString()} right after writing ${data}`);
+      const actual = await this.zooKeeper.getData(path);
+      if (actual.data?.toString() !== data || actual.stat.version !== version)
+        throw new GuaranteeViolation(`${path}: read ${actual.data?.toString()} right after writing ${data}`);
       return;
     }
   }
@@ -207,34 +211,34 @@ export class CarefulWriter {
   private async readTree(): Promise<ExpectedTree> {
     const { children, stat } = await this.zooKeeper.getChildren(this.root);
     const paths = children.map((name) => `${this.root}/${name}`).sort();
-    const found = await Promise.all(paths.map((path) => this.zooKeeper.getData(path)));
-    const nodes = found.map(({ data, stat: { version, czxid, mzxid } }, i): [string, ExpectedNode] => {
-      return [paths[i] as string, { data: String(data), version, czxid: only(czxid), mzxid: only(mzxid) }];
+    const actual = await Promise.all(paths.map((path) => this.zooKeeper.getData(path)));
+    const nodes = actual.map(({ data, stat: { version, czxid, mzxid } }, i): [string, ExpectedNode] => {
+      return [paths[i] as string, { data: String(data), version, czxid: exactZxid(czxid), mzxid: exactZxid(mzxid) }];
     });
-    return { nodes: new Map(nodes), changes: stat.cversion };
+    return { nodes: new Map(nodes), childChanges: stat.cversion };
   }
 
-  private isAsExpected(found: ExpectedTree, expected: ExpectedTree): boolean {
-    if (found.changes !== expected.changes || found.nodes.size !== expected.nodes.size) return false;
-    return [...found.nodes].every(([path, { data, version, czxid, mzxid }]) => {
+  private matchesExpected(actual: ExpectedTree, expected: ExpectedTree): boolean {
+    if (actual.childChanges !== expected.childChanges || actual.nodes.size !== expected.nodes.size) return false;
+    return [...actual.nodes].every(([path, { data, version, czxid, mzxid }]) => {
       const node = expected.nodes.get(path);
       return (
         node !== undefined &&
         node.data === data &&
         node.version === version &&
-        isIn(czxid[0], node.czxid) &&
-        isIn(mzxid[0], node.mzxid)
+        isInRange(czxid[0], node.czxid) &&
+        isInRange(mzxid[0], node.mzxid)
       );
     });
   }
 
-  private drawWrite({ nodes }: ExpectedTree): Write {
+  private randomWrite({ nodes }: ExpectedTree): Write {
     const steps: Step[] = [];
     const names = [...NAMES];
-    for (let left = this.random.integer(5) === 0 ? 2 : 1; left > 0; left--) {
+    for (let remaining = this.random.integer(5) === 0 ? 2 : 1; remaining > 0; remaining--) {
       const [name] = names.splice(this.random.integer(names.length), 1);
       const path = `${this.root}/${name}`;
-      const data = this.drawData(steps.length);
+      const data = this.randomData(steps.length);
       if (!nodes.has(path)) steps.push({ op: 'create', path, data });
       else if (this.random.integer(3) === 0) steps.push({ op: 'delete', path });
       else steps.push({ op: 'setData', path, data });
@@ -243,59 +247,59 @@ export class CarefulWriter {
   }
 
   /** Like no other, and now and then long. */
-  private drawData(step: number): string {
+  private randomData(step: number): string {
     const text = `${this.count}.${step}`;
-    return this.random.integer(4) === 0 ? text.padEnd(this.random.integer(this.mostBytes), '-') : text;
+    return this.random.integer(4) === 0 ? text.padEnd(this.random.integer(this.maxDataBytes), '-') : text;
   }
 
-  private describe(found: ExpectedTree): string {
-    const writes = this.uncertain.map((steps) => steps.map((step) => `${step.op} ${step.path}`).join(' + '));
+  private describe(actual: ExpectedTree): string {
+    const writes = this.indeterminate.map((steps) => steps.map((step) => `${step.op} ${step.path}`).join(' + '));
     return (
-      `${this.root}: the server has ${treeText(found)}. What was acknowledged makes ${treeText(this.certain)}, ` +
+      `${this.root}: the server has ${formatTree(actual)}. What was acknowledged makes ${formatTree(this.confirmed)}, ` +
       `and sent without an answer was, in this order: ${writes.join(', ') || 'nothing'}.`
     );
   }
 }
 
 /** Asks again as long as the connection is lost. */
-export async function untilAnswered<T>(ask: () => Promise<T>): Promise<T> {
+export async function retryOnConnectionLoss<T>(operation: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
-      return await ask();
+      return await operation();
     } catch (error) {
-      if (!isCode(error, ErrorCode.ConnectionLoss)) throw error;
+      if (!hasErrorCode(error, ErrorCode.ConnectionLoss)) throw error;
     }
   }
 }
 
-function isCode(error: unknown, code: ErrorCode): boolean {
+function hasErrorCode(error: unknown, code: ErrorCode): boolean {
   return error instanceof KeeperException && error.code === code;
 }
 
-const only = (zxid: bigint): ZxidRange => [zxid, zxid];
-const isIn = (zxid: bigint, [least, most]: ZxidRange): boolean => zxid >= least && zxid <= most;
-const LAST_ZXID = 2n ** 63n - 1n;
+const exactZxid = (zxid: bigint): ZxidRange => [zxid, zxid];
+const isInRange = (zxid: bigint, [min, max]: ZxidRange): boolean => zxid >= min && zxid <= max;
+const MAX_ZXID = 2n ** 63n - 1n;
 
 /** The tree after a write that came after a zxid. */
-function applied(tree: ExpectedTree, steps: Write, afterZxid: bigint): ExpectedTree {
+function applyWrite(tree: ExpectedTree, steps: Write, afterZxid: bigint): ExpectedTree {
   const nodes = new Map(tree.nodes);
-  const later: ZxidRange = [afterZxid + 1n, LAST_ZXID];
-  let { changes } = tree;
+  const later: ZxidRange = [afterZxid + 1n, MAX_ZXID];
+  let { childChanges } = tree;
   for (const step of steps) {
-    if (step.op !== 'setData') changes++;
+    if (step.op !== 'setData') childChanges++;
     const before = nodes.get(step.path);
     if (step.op === 'delete') nodes.delete(step.path);
     else if (before) nodes.set(step.path, { ...before, data: step.data, version: before.version + 1, mzxid: later });
     else nodes.set(step.path, { data: step.data, version: 0, czxid: later, mzxid: later });
   }
-  return { nodes, changes };
+  return { nodes, childChanges };
 }
 
-function treeText({ nodes, changes }: ExpectedTree): string {
+function formatTree({ nodes, childChanges }: ExpectedTree): string {
   const texts = [...nodes].map(([path, { data, version, czxid, mzxid }]) => {
-    return `${path}=${data.replace(/-+$/, '…')} version ${version} czxid ${rangeText(czxid)} mzxid ${rangeText(mzxid)}`;
+    return `${path}=${data.replace(/-+$/, '…')} version ${version} czxid ${formatRange(czxid)} mzxid ${formatRange(mzxid)}`;
   });
-  return `[${texts.join(', ')}] after ${changes} creates and deletes`;
+  return `[${texts.join(', ')}] after ${childChanges} creates and deletes`;
 }
 
-const rangeText = ([least, most]: ZxidRange): string => (least === most ? `${least}` : `${least} or more`);
+const formatRange = ([min, max]: ZxidRange): string => (min === max ? `${min}` : `${min} or more`);

@@ -23,7 +23,7 @@ export interface Exchange {
   readonly zxid: Zxid;
   readonly sentMs: number;
   /** Null: the reply was sent, and has not arrived. */
-  readonly answeredMs: number | null;
+  readonly repliedMs: number | null;
   /** The reply, where it stands in the transcript. */
   readonly entry: PacketEntry;
   /** Both in a line, for messages. */
@@ -31,27 +31,27 @@ export interface Exchange {
 }
 
 /** A server said what it can't have meant. */
-export class WrongAnswer extends Error {
-  override readonly name = 'WrongAnswer';
+export class ReplyViolation extends Error {
+  override readonly name = 'ReplyViolation';
 }
 
 /**
  * All requests that a reply was sent to, in the order of the replies. Pings are left out.
- * @throws {WrongAnswer} when a reply answers no request, or not the oldest that has none
+ * @throws {ReplyViolation} when a reply answers no request, or not the oldest that has none
  */
-export function exchangesOf(entries: readonly TranscriptEntry[]): Exchange[] {
+export function extractExchanges(entries: readonly TranscriptEntry[]): Exchange[] {
   const exchanges: Exchange[] = [];
   const sessions = new Map<number, SessionId>();
-  const waiting = new Map<number, PacketEntry[]>();
+  const pending = new Map<number, PacketEntry[]>();
   for (const entry of entries) {
     if (entry.kind !== 'packet') continue;
     const { packet, connection } = entry;
-    if (packet.kind === 'undecodable') throw new WrongAnswer(`${entry.from} -> ${entry.to}: ${entry.text}`);
+    if (packet.kind === 'undecodable') throw new ReplyViolation(`${entry.from} -> ${entry.to}: ${entry.text}`);
     if (packet.kind === 'connectResponse') {
       sessions.set(connection, (packet.details.record as ConnectResponse).sessionId);
-      waiting.set(connection, []);
-    } else if (isNumbered(packet.details.header)) {
-      const requests = waiting.get(connection) as PacketEntry[];
+      pending.set(connection, []);
+    } else if (hasClientXid(packet.details.header)) {
+      const requests = pending.get(connection) as PacketEntry[];
       if (packet.kind === 'request') requests.push(entry);
       else exchanges.push(exchange(requests.shift(), entry, sessions.get(connection) as SessionId));
     }
@@ -62,47 +62,51 @@ export function exchangesOf(entries: readonly TranscriptEntry[]): Exchange[] {
 /**
  * Checks the order of what was answered: no two writes share a zxid, and who asks after someone else was answered is
  * not told of an earlier state. On a server that is alone this holds for reads too.
- * @throws {WrongAnswer}
+ * @throws {ReplyViolation}
  */
 export function checkOrder(exchanges: readonly Exchange[]): void {
   const writes = new Map<Zxid, Exchange>();
   for (const exchange of exchanges) {
     if (!exchange.isWrite) continue;
     const other = writes.get(exchange.zxid);
-    if (other) throw new WrongAnswer(`one zxid for two writes: ${other.text}; ${exchange.text}`);
+    if (other) throw new ReplyViolation(`one zxid for two writes: ${other.text}; ${exchange.text}`);
     writes.set(exchange.zxid, exchange);
   }
-  const bySending = [...exchanges].sort((one, other) => one.sentMs - other.sentMs);
-  const byArrival = exchanges.filter(isAnswered).sort((one, other) => one.answeredMs - other.answeredMs);
+  const bySendTime = [...exchanges].sort((one, other) => one.sentMs - other.sentMs);
+  const byReplyTime = exchanges.filter(hasReply).sort((one, other) => one.repliedMs - other.repliedMs);
   let next = 0;
   let newest: Exchange | null = null;
-  for (const exchange of bySending) {
-    for (let early = byArrival[next]; early && early.answeredMs < exchange.sentMs; early = byArrival[++next]) {
-      if (newest === null || early.zxid > newest.zxid) newest = early;
+  for (const exchange of bySendTime) {
+    for (
+      let earlier = byReplyTime[next];
+      earlier && earlier.repliedMs < exchange.sentMs;
+      earlier = byReplyTime[++next]
+    ) {
+      if (newest === null || earlier.zxid > newest.zxid) newest = earlier;
     }
     if (newest === null || exchange.zxid > newest.zxid || (exchange.zxid === newest.zxid && !exchange.isWrite))
       continue;
-    throw new WrongAnswer(`asked later, but of an earlier state: ${exchange.text}; answered before: ${newest.text}`);
+    throw new ReplyViolation(`asked later, but of an earlier state: ${exchange.text}; answered before: ${newest.text}`);
   }
 }
 
-function isAnswered(exchange: Exchange): exchange is Exchange & { readonly answeredMs: number } {
-  return exchange.answeredMs !== null;
+function hasReply(exchange: Exchange): exchange is Exchange & { readonly repliedMs: number } {
+  return exchange.repliedMs !== null;
 }
 
 /** Events, pings and the like have negative numbers. */
-function isNumbered(header: RequestHeader | ReplyHeader | null): boolean {
+function hasClientXid(header: RequestHeader | ReplyHeader | null): boolean {
   return header !== null && header.xid > 0;
 }
 
 function exchange(request: PacketEntry | undefined, reply: PacketEntry, session: SessionId): Exchange {
   const { xid, err, zxid } = reply.packet.details.header as ReplyHeader;
-  const asked = request?.packet.details.header as RequestHeader | undefined;
-  if (!request || asked?.xid !== xid)
-    throw new WrongAnswer(
+  const requestHeader = request?.packet.details.header as RequestHeader | undefined;
+  if (!request || requestHeader?.xid !== xid)
+    throw new ReplyViolation(
       `${reply.from} -> ${reply.to}: ${reply.text}, but due was the reply to ${request?.text ?? 'nothing'}`,
     );
-  const opcode = asked.type as OpCode;
+  const opcode = requestHeader.type as OpCode;
   return {
     session,
     opcode,
@@ -112,7 +116,7 @@ function exchange(request: PacketEntry | undefined, reply: PacketEntry, session:
     error: err,
     zxid,
     sentMs: request.atMs,
-    answeredMs: reply.arrivedMs,
+    repliedMs: reply.arrivedMs,
     entry: reply,
     text: `0x${hex(session)} ${request.text} (${request.atMs} ms): ${reply.text} (${reply.arrivedMs} ms)`,
   };

@@ -11,34 +11,34 @@ import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import type { MultiResult, MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { type CreateMode, isEphemeral, isSequential } from '#06-network-protocol/znode/create-mode.js';
-import { type Exchange, WrongAnswer } from '#simulator/cluster/server/exchanges.js';
+import { type Exchange, ReplyViolation } from '#simulator/cluster/server/exchanges.js';
 
 /**
  * @param exchanges all that a server has answered since it was new
  * @returns how many of them could be checked: those that the model knows
- * @throws {WrongAnswer} at the first one that is not right
+ * @throws {ReplyViolation} at the first one that is not right
  */
-export function checkAnswers(exchanges: readonly Exchange[]): number {
+export function checkReplies(exchanges: readonly Exchange[]): number {
   const model = new ModelServer();
   let checked = 0;
-  for (const exchange of [...exchanges].sort(inHistory)) {
-    const expected = model.answer(exchange);
+  for (const exchange of [...exchanges].sort(compareHistoryOrder)) {
+    const expected = model.execute(exchange);
     if (expected === null) continue;
     checked++;
-    const given = { error: exchange.error, reply: exchange.reply };
-    if (answerText(given) === answerText(expected)) continue;
-    throw new WrongAnswer(`${exchange.text}: expected ${answerText(expected)}, got ${answerText(given)}`);
+    const actual = { error: exchange.error, reply: exchange.reply };
+    if (formatReply(actual) === formatReply(expected)) continue;
+    throw new ReplyViolation(`${exchange.text}: expected ${formatReply(expected)}, got ${formatReply(actual)}`);
   }
   return checked;
 }
 
 /** Reads see the write of the same zxid. */
-function inHistory(one: Exchange, other: Exchange): number {
-  if (one.zxid !== other.zxid) return one.zxid < other.zxid ? -1 : 1;
-  return Number(other.isWrite) - Number(one.isWrite);
+function compareHistoryOrder(a: Exchange, b: Exchange): number {
+  if (a.zxid !== b.zxid) return a.zxid < b.zxid ? -1 : 1;
+  return Number(b.isWrite) - Number(a.isWrite);
 }
 
-interface Answer {
+interface ModelReply {
   readonly error: number;
   readonly reply: object | null;
 }
@@ -51,13 +51,13 @@ interface ModelNode {
   readonly version: number;
   /** Of the last child that came or went; how many have come. */
   readonly pzxid: bigint;
-  readonly created: number;
+  readonly childrenCreated: number;
 }
 
 /** Who asks, and which zxid the write has. */
-type Asker = Pick<Exchange, 'session' | 'zxid'>;
+type RequestContext = Pick<Exchange, 'session' | 'zxid'>;
 
-class Refusal extends Error {
+class ModelError extends Error {
   readonly code: ErrorCode;
   constructor(code: ErrorCode) {
     super(errorCodeName(code));
@@ -69,33 +69,35 @@ class ModelServer {
   private nodes = new Map<string, ModelNode>([['/', newNode(null, 0n, 0n)]]);
 
   /** @returns null for a request that it does not know */
-  answer(exchange: Exchange): Answer | null {
+  execute(exchange: Exchange): ModelReply | null {
     const before = new Map(this.nodes);
     try {
       const reply =
-        exchange.opcode === OpCode.multi ? this.multi(exchange) : this.one(exchange.opcode, exchange, exchange.request);
+        exchange.opcode === OpCode.multi
+          ? this.multi(exchange)
+          : this.executeOp(exchange.opcode, exchange, exchange.request);
       return reply === undefined ? null : { error: ErrorCode.OK, reply };
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof ModelError)) throw error;
       this.nodes = before;
       return { error: error.code, reply: null };
     }
   }
 
   /** @returns the record of the reply */
-  private one(opcode: number, asker: Asker, request: unknown): object | null | undefined {
+  private executeOp(opcode: number, context: RequestContext, request: unknown): object | null | undefined {
     const record = request as { path: string; data: Buffer | null; version: number; flags: CreateMode };
     switch (opcode) {
       case OpCode.create:
-        return { path: this.create(record, asker) };
+        return { path: this.create(record, context) };
       case OpCode.create2: {
-        const path = this.create(record, asker);
+        const path = this.create(record, context);
         return { path, stat: this.stat(path) };
       }
       case OpCode.setData:
-        return { stat: this.setData(record, asker) };
+        return { stat: this.setData(record, context) };
       case OpCode.delete:
-        return this.delete(record, asker);
+        return this.delete(record, context);
       case OpCode.check:
         return this.check(record.path, record.version) && null;
       case OpCode.exists:
@@ -105,7 +107,7 @@ class ModelServer {
       case OpCode.getChildren2:
         return { children: this.children(record.path), stat: this.stat(record.path) };
       case OpCode.closeSession:
-        return this.closeSession(asker);
+        return this.closeSession(context);
       default:
         return undefined;
     }
@@ -117,9 +119,9 @@ class ModelServer {
     const results: object[] = [];
     for (const [i, { type, record }] of steps.entries()) {
       try {
-        results.push({ type, ...this.one(type, exchange, record) });
+        results.push({ type, ...this.executeOp(type, exchange, record) });
       } catch (error) {
-        if (!(error instanceof Refusal)) throw error;
+        if (!(error instanceof ModelError)) throw error;
         this.nodes = before;
         return {
           results: steps.map((_, j) =>
@@ -134,38 +136,38 @@ class ModelServer {
   // ----------------------------------------------------------------------------------------- changes
 
   private create(
-    { path: asked, data, flags }: { path: string; data: Buffer | null; flags: CreateMode },
-    { session, zxid }: Asker,
+    { path: requestedPath, data, flags }: { path: string; data: Buffer | null; flags: CreateMode },
+    { session, zxid }: RequestContext,
   ): string {
-    const parent = this.find(parentOf(asked));
-    const path = isSequential(flags) ? asked + String(parent.created).padStart(10, '0') : asked;
-    if (this.nodes.has(path)) throw new Refusal(ErrorCode.NodeExists);
-    if (parent.owner !== 0n) throw new Refusal(ErrorCode.NoChildrenForEphemerals);
-    this.nodes.set(parentOf(path), { ...parent, pzxid: zxid, created: parent.created + 1 });
+    const parent = this.find(parentOf(requestedPath));
+    const path = isSequential(flags) ? requestedPath + String(parent.childrenCreated).padStart(10, '0') : requestedPath;
+    if (this.nodes.has(path)) throw new ModelError(ErrorCode.NodeExists);
+    if (parent.owner !== 0n) throw new ModelError(ErrorCode.NoChildrenForEphemerals);
+    this.nodes.set(parentOf(path), { ...parent, pzxid: zxid, childrenCreated: parent.childrenCreated + 1 });
     this.nodes.set(path, newNode(data, zxid, isEphemeral(flags) ? session : 0n));
     return path;
   }
 
   private setData(
     { path, data, version }: { path: string; data: Buffer | null; version: number },
-    { zxid }: Asker,
+    { zxid }: RequestContext,
   ): object {
     const node = this.check(path, version);
     this.nodes.set(path, { ...node, data, version: node.version + 1, mzxid: zxid });
     return this.stat(path);
   }
 
-  private delete({ path, version }: { path: string; version: number }, { zxid }: Asker): null {
+  private delete({ path, version }: { path: string; version: number }, { zxid }: RequestContext): null {
     this.check(path, version);
-    if (this.children(path).length > 0) throw new Refusal(ErrorCode.NotEmpty);
+    if (this.children(path).length > 0) throw new ModelError(ErrorCode.NotEmpty);
     this.nodes.delete(path);
     this.nodes.set(parentOf(path), { ...this.find(parentOf(path)), pzxid: zxid });
     return null;
   }
 
-  private closeSession(asker: Asker): null {
+  private closeSession(context: RequestContext): null {
     for (const [path, { owner }] of [...this.nodes])
-      if (owner === asker.session) this.delete({ path, version: -1 }, asker);
+      if (owner === context.session) this.delete({ path, version: -1 }, context);
     return null;
   }
 
@@ -173,13 +175,13 @@ class ModelServer {
 
   private find(path: string): ModelNode {
     const node = this.nodes.get(path);
-    if (!node) throw new Refusal(ErrorCode.NoNode);
+    if (!node) throw new ModelError(ErrorCode.NoNode);
     return node;
   }
 
   private check(path: string, version: number): ModelNode {
     const node = this.find(path);
-    if (version !== -1 && version !== node.version) throw new Refusal(ErrorCode.BadVersion);
+    if (version !== -1 && version !== node.version) throw new ModelError(ErrorCode.BadVersion);
     return node;
   }
 
@@ -190,13 +192,13 @@ class ModelServer {
   }
 
   private stat(path: string): Omit<Stat, 'ctime' | 'mtime'> {
-    const { data, owner, czxid, mzxid, version, pzxid, created } = this.find(path);
+    const { data, owner, czxid, mzxid, version, pzxid, childrenCreated } = this.find(path);
     const numChildren = this.children(path).length;
     return {
       czxid,
       mzxid,
       version,
-      cversion: 2 * created - numChildren,
+      cversion: 2 * childrenCreated - numChildren,
       aversion: 0,
       ephemeralOwner: owner,
       dataLength: data?.length ?? 0,
@@ -207,7 +209,7 @@ class ModelServer {
 }
 
 function newNode(data: Buffer | null, zxid: bigint, owner: bigint): ModelNode {
-  return { data, owner, czxid: zxid, mzxid: zxid, version: 0, pzxid: zxid, created: 0 };
+  return { data, owner, czxid: zxid, mzxid: zxid, version: 0, pzxid: zxid, childrenCreated: 0 };
 }
 
 const failedStep = (error: number): MultiResult => ({ type: OpCode.error, error });
@@ -215,15 +217,17 @@ const failedStep = (error: number): MultiResult => ({ type: OpCode.error, error 
 const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
 
 /** Equal answers have equal texts: fields by name, lists of children by content, times left out. */
-function answerText({ error, reply }: Answer): string {
-  return `${errorCodeName(error)} ${valueText(reply)}`;
+function formatReply({ error, reply }: ModelReply): string {
+  return `${errorCodeName(error)} ${formatValue(reply)}`;
 }
 
-function valueText(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === null || typeof value !== 'object') return String(value);
   if (Buffer.isBuffer(value)) return JSON.stringify(value.toString('latin1'));
-  if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
   const fields = Object.entries(value).filter(([name]) => name !== 'ctime' && name !== 'mtime');
-  const texts = fields.map(([name, field]) => `${name} ${valueText(name === 'children' ? [...field].sort() : field)}`);
+  const texts = fields.map(
+    ([name, field]) => `${name} ${formatValue(name === 'children' ? [...field].sort() : field)}`,
+  );
   return `{${texts.sort().join(', ')}}`;
 }

@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import type { ConnectResponse } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { untilAnswered } from '#simulator/cluster/server/durability-workload.js';
-import { troubledRun } from '#simulator/cluster/server/server-fault-run.js';
+import { retryOnConnectionLoss } from '#simulator/cluster/server/durability-workload.js';
+import { runServerFaults } from '#simulator/cluster/server/server-fault-run.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK, type NetworkConditions, ROUGH_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { FAULTY_NETWORK, IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 
 /** About every fortieth piece of bytes is lost, and its connection with it. */
-const BREAKING: Partial<NetworkConditions> = { ...ROUGH_NETWORK, breakChance: 1 / 40, refuseChance: 1 / 5 };
+const BREAKING: Partial<NetworkConditions> = { ...FAULTY_NETWORK, resetProbability: 1 / 40, refuseProbability: 1 / 5 };
 
 async function breakingServer(seed: number): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed, network: BREAKING });
@@ -30,7 +30,7 @@ describe('when connections break', () => {
     let breaks = 0;
     let acknowledged = 0;
     for (let seed = 1; seed <= 30; seed++) {
-      const run = await troubledRun({ seed, troubles: ['broken connections', 'partition'], network: BREAKING });
+      const run = await runServerFaults({ seed, faultTypes: ['broken connections', 'partition'], network: BREAKING });
       acknowledged += run.acknowledged;
       breaks += run.zoo.transcript.entries.filter(({ kind }) => kind === 'break').length;
       for (const name of ['alice', 'bob', 'carol']) expect(sessionsOf(run.zoo, name).size).toBe(1);
@@ -43,19 +43,19 @@ describe('when connections break', () => {
     const zoo = await breakingServer(1);
     const alice = await zoo.settle(zoo.connect('alice'));
     const { sessionId } = alice;
-    await zoo.settle(untilAnswered(() => createIfNew(alice, '/alive')));
+    await zoo.settle(retryOnConnectionLoss(() => createIfNew(alice, '/alive')));
     for (let i = 0; i < 20; i++) {
       zoo.simulation.network.breakConnections('alice', 'server');
       await zoo.simulation.runFor(2000);
     }
-    const stat = await zoo.settle(untilAnswered(() => alice.exists('/alive')));
+    const stat = await zoo.settle(retryOnConnectionLoss(() => alice.exists('/alive')));
     expect(stat).toMatchObject({ ephemeralOwner: sessionId });
     expect([alice.sessionId, alice.state]).toEqual([sessionId, 'SyncConnected']);
     expect(zoo.server?.connections).toHaveLength(1);
   });
 
   test('a write without an answer may have been done: who asks again is told', async () => {
-    const zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK });
+    const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
     await zoo.settle(alice.create('/counter', '1'));
@@ -92,14 +92,14 @@ describe('a watch', () => {
         this.fired++;
         void this.follow();
       };
-      const stat = await untilAnswered(() => this.client.exists('/n', { watch: once(watch) }));
+      const stat = await retryOnConnectionLoss(() => this.client.exists('/n', { watch: once(watch) }));
       isSet = true;
       if (stat) expect(stat.version).toBeGreaterThanOrEqual(this.version);
       this.version = stat?.version ?? -1;
     }
   }
 
-  /** Not only the watch, also the function itself may be handed over again by `untilAnswered`. */
+  /** Not only the watch, also the function itself may be handed over again by `retryOnConnectionLoss`. */
   const once = (watch: () => void) => () => watch();
 
   test('fires once for each time that it was set, and none is missed', async () => {
@@ -108,7 +108,7 @@ describe('a watch', () => {
     for (let seed = 1; seed <= 30; seed++) {
       const zoo = await breakingServer(seed);
       const alice = await zoo.settle(zoo.connect('alice'));
-      await zoo.settle(untilAnswered(() => createIfNew(alice, '/n')));
+      await zoo.settle(retryOnConnectionLoss(() => createIfNew(alice, '/n')));
       const followers: Follower[] = [];
       for (const name of ['bob', 'carol']) {
         const follower = new Follower(await zoo.settle(zoo.connect(name)));
@@ -116,10 +116,10 @@ describe('a watch', () => {
         await zoo.settle(follower.follow());
       }
       for (let i = 0; i < 30; i++) {
-        await zoo.settle(untilAnswered(() => alice.setData('/n', `${i}`)));
+        await zoo.settle(retryOnConnectionLoss(() => alice.setData('/n', `${i}`)));
         await zoo.simulation.runFor(zoo.simulation.random.integer(300));
       }
-      Object.assign(zoo.simulation.network.conditions, { breakChance: 0 });
+      Object.assign(zoo.simulation.network.conditions, { resetProbability: 0 });
       await zoo.simulation.runFor(10_000);
       const { stat } = await zoo.settle(alice.getData('/n'));
       for (const follower of followers) expect(follower.version).toBe(stat.version);

@@ -6,15 +6,15 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type TroubledRunOptions, troubledRun } from '#simulator/cluster/server/server-fault-run.js';
-import { ROUGH_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { runServerFaults, type ServerFaultRunOptions } from '#simulator/cluster/server/server-fault-run.js';
+import { FAULTY_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { bundleScript } from '#testing/harness/bundle-script.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { chromiumBinary, peers } from '#testing/peers/peers.node.js';
 
-const OPTIONS: TroubledRunOptions = {
+const OPTIONS: ServerFaultRunOptions = {
   seed: 7,
-  troubles: [
+  faultTypes: [
     'power cut',
     'killed process',
     'failing sync',
@@ -24,10 +24,10 @@ const OPTIONS: TroubledRunOptions = {
     'partition',
   ],
   rounds: 12,
-  writesEach: 100,
+  writesPerClient: 100,
   clients: ['alice', 'bob', 'carol', 'dave'],
   config: { snapCount: 20, preAllocSizeBytes: 4096 },
-  network: ROUGH_NETWORK,
+  network: FAULTY_NETWORK,
 };
 
 const ENTRY = `import { troubledRun } from '#simulator/cluster/server/server-fault-run.js';
@@ -57,7 +57,7 @@ async function transcriptOfBrowser(): Promise<string> {
 let expected: string;
 
 beforeAll(async () => {
-  expected = (await troubledRun(OPTIONS)).zoo.transcriptText();
+  expected = (await runServerFaults(OPTIONS)).zoo.formatTranscript();
 });
 
 /** The lines tell better where two long texts part. */
@@ -75,7 +75,7 @@ describe('the same seed gives the same transcript', () => {
   });
 
   test('again', async () => {
-    expectSame((await troubledRun(OPTIONS)).zoo.transcriptText());
+    expectSame((await runServerFaults(OPTIONS)).zoo.formatTranscript());
   });
 
   test('in two other processes, at other places', async () => {
@@ -84,7 +84,7 @@ describe('the same seed gives the same transcript', () => {
   });
 
   test('and another seed another one', async () => {
-    expect((await troubledRun({ ...OPTIONS, seed: 3 })).zoo.transcriptText()).not.toBe(expected);
+    expect((await runServerFaults({ ...OPTIONS, seed: 3 })).zoo.formatTranscript()).not.toBe(expected);
   });
 });
 

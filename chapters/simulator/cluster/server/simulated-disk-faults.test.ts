@@ -1,11 +1,11 @@
 /** What a server does when its disk fails: it stops before it promises anything more, and has lost nothing afterwards. */
 import { describe, expect, test, vi } from 'vitest';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { TxnLog } from '#32-storage/txn-log.js';
-import { type Trouble, troubledRun } from '#simulator/cluster/server/server-fault-run.js';
+import { runServerFaults, type ServerFault } from '#simulator/cluster/server/server-fault-run.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
-const FOLDER = `/data/${VERSION_FOLDER}`;
+const FOLDER = `/data/${VERSION_DIR}`;
 
 /** A server with one client, and some nodes. */
 async function serverWithData(seed: number, config = {}): Promise<{ zoo: SimulatedServer; alice: ZooKeeper }> {
@@ -76,7 +76,7 @@ describe('a full disk', () => {
     const { disk } = zoo.machine;
     disk.faults.limitBytes = disk.usedBytes + 100;
     for (let i = 0; i < 3; i++) await expect(zoo.settle(zoo.restart())).rejects.toThrow(/ENOSPC/);
-    expect(disk.names.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
+    expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
     // Nor with those that a crash has left.
     disk.faults.limitBytes = Number.POSITIVE_INFINITY;
     const starting = zoo.restart();
@@ -84,12 +84,12 @@ describe('a full disk', () => {
       if (event.kind === 'write' && event.path.includes('unfinished')) zoo.kill();
     });
     await expect(zoo.settle(starting)).rejects.toThrow('went down');
-    expect(disk.names.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toHaveLength(1);
+    expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toHaveLength(1);
     stop();
     // This one has the number of another transaction: the next snapshot would not overwrite it.
     zoo.machine.restart().disk.open(`${FOLDER}/unfinished.snapshot.777`, 'create').close();
     await zoo.settle(zoo.start());
-    expect(disk.names.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
+    expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
   });
 });
 
@@ -105,7 +105,7 @@ describe('a disk that fails', () => {
     expect(zoo.failure).toMatchObject({ code: 'ENOSPC' });
   });
 
-  test.each<[Trouble, Trouble[]]>([
+  test.each<[ServerFault, ServerFault[]]>([
     ['failing sync', []],
     ['failing write', []],
     ['failing folder sync', []],
@@ -118,7 +118,7 @@ describe('a disk that fails', () => {
     let acknowledged = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const config = { snapCount: 10, preAllocSizeBytes: 4096 };
-      const run = await troubledRun({ seed, troubles: [trouble, ...others], config, rounds: 6 });
+      const run = await runServerFaults({ seed, faultTypes: [trouble, ...others], config, rounds: 6 });
       failures += run.failures;
       acknowledged += run.acknowledged;
     }

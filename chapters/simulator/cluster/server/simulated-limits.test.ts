@@ -7,22 +7,22 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { RequestOf } from '#testing/clients/operations.js';
 import { createRequest, setDataRequest } from '#testing/clients/requests.js';
-import { BareClient } from '#testing/clients/simulated-raw-client.js';
+import { SimulatedRawClient } from '#testing/clients/simulated-raw-client.js';
 import { proves } from '#testing/harness/proves.js';
 
 async function startedServer(config: Partial<ServerConfig> = {}): Promise<SimulatedServer> {
-  const zoo = new SimulatedServer({ seed: 1, network: CALM_NETWORK, config });
+  const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK, config });
   await zoo.settle(zoo.start());
   return zoo;
 }
 
 /** One after the other. */
-async function openSessions(zoo: SimulatedServer, ...names: string[]): Promise<BareClient[]> {
-  const clients: BareClient[] = [];
-  for (const name of names) clients.push(await new BareClient(zoo, name).openSession());
+async function openSessions(zoo: SimulatedServer, ...names: string[]): Promise<SimulatedRawClient[]> {
+  const clients: SimulatedRawClient[] = [];
+  for (const name of names) clients.push(await new SimulatedRawClient(zoo, name).openSession());
   return clients;
 }
 
@@ -43,7 +43,7 @@ async function withLargeNode(
 describe('a client that asks for far more than it reads', () => {
   test('is not read from any more when a MiB waits for it; others are; later it gets everything', async () => {
     const { zoo, alice } = await withLargeNode(500);
-    const greedy = await new BareClient(zoo, 'greedy').openSession();
+    const greedy = await new SimulatedRawClient(zoo, 'greedy').openSession();
     greedy.pause();
     const asked = 60;
     greedy.send('getData', ...numbers(asked).map(() => ({ path: '/large', watch: false })));
@@ -61,7 +61,7 @@ describe('a client that asks for far more than it reads', () => {
 
   test('keeps its session while it reads slowly, as long as it pings', async () => {
     const { zoo } = await withLargeNode(1000);
-    const slow = await new BareClient(zoo, 'slow').openSession();
+    const slow = await new SimulatedRawClient(zoo, 'slow').openSession();
     slow.pause();
     slow.send('getData', ...numbers(14).map(() => ({ path: '/large', watch: false })));
     for (let i = 0; i < 10; i++) {
@@ -75,7 +75,7 @@ describe('a client that asks for far more than it reads', () => {
 
   test('in one request is refused', async () => {
     const { zoo } = await withLargeNode(1000);
-    const greedy = await new BareClient(zoo, 'greedy').openSession();
+    const greedy = await new SimulatedRawClient(zoo, 'greedy').openSession();
     const step = { type: OpCode.getData, record: { path: '/large', watch: false } } as const;
     greedy.send('multiRead', Array(10_000).fill(step), Array(10).fill(step));
     await zoo.simulation.runUntil(() => greedy.replies.length === 2);
@@ -107,8 +107,8 @@ describe('request_throttle_max_requests', () => {
   test('and what has waited for too long is not done', async () => {
     const zoo = await startedServer({ requestThrottleMaxRequests: 1, throttledOpWaitTimeMs: 40 });
     zoo.machine.disk.faults.syncMs = [30, 30];
-    const client = await new BareClient(zoo, 'alice').openSession();
-    const reader = await new BareClient(zoo, 'bob').openSession();
+    const client = await new SimulatedRawClient(zoo, 'alice').openSession();
+    const reader = await new SimulatedRawClient(zoo, 'bob').openSession();
     // Where others read, syncs take their time.
     reader.send('exists', { path: '/', watch: false });
     client.send('create', ...numbers(6).map((n) => createRequest(`/n-${n}`)));
@@ -151,7 +151,7 @@ describe('globalOutstandingLimit', () => {
         client.send('create', ...numbers(20).map((n) => createRequest(`/${i}-${round}-${n}`)));
       }
       await zoo.simulation.runFor(1);
-      paused += zoo.server?.connections.filter(({ isRead }) => !isRead).length ?? 0;
+      paused += zoo.server?.connections.filter(({ isReading }) => !isReading).length ?? 0;
     }
     await zoo.simulation.runUntil(() => clients.every(({ replies }) => replies.length === 200));
     expect(paused).toBeGreaterThan(3);
@@ -191,7 +191,7 @@ test('connection_throttle_tokens: who comes too soon is cut off, and may try aga
   expect(clients.map(({ isClosed }) => isClosed)).toEqual([false, false, false, true, true, true]);
   expect(zoo.server?.stats.connectionsThrottled).toBe(3);
   await zoo.simulation.runFor(1500);
-  expect((await new BareClient(zoo, 'later').openSession()).isClosed).toBe(false);
+  expect((await new SimulatedRawClient(zoo, 'later').openSession()).isClosed).toBe(false);
   // A real client goes on trying.
   expect((await zoo.settle(zoo.connect('alice'))).state).toBe('SyncConnected');
   proves('CT-01', 'CF-56', 'HS-4');
@@ -199,7 +199,7 @@ test('connection_throttle_tokens: who comes too soon is cut off, and may try aga
 
 test('closeSessionTxn.enabled=false: the end of a session does not name its nodes, and takes them along all the same', async () => {
   const zoo = await startedServer({ closeSessionTxnEnabled: false });
-  const client = await new BareClient(zoo, 'alice').openSession();
+  const client = await new SimulatedRawClient(zoo, 'alice').openSession();
   client.send('create', createRequest('/mine', { flags: 1 }));
   client.send('closeSession', null);
   await zoo.simulation.runUntil(() => client.isClosed);
@@ -216,7 +216,7 @@ test('closeSessionTxn.enabled=false: the end of a session does not name its node
 // Apache's server would take a digest for the list.
 test('the end of a session names its nodes only while the list is one that every server reads', async () => {
   const zoo = await startedServer();
-  const client = await new BareClient(zoo, 'alice').openSession();
+  const client = await new SimulatedRawClient(zoo, 'alice').openSession();
   client.send('create', ...numbers(33).map((n) => createRequest(`/${'x'.repeat(30_000)}-${n}`, { flags: 1 })));
   client.send('closeSession', null);
   await zoo.simulation.runUntil(() => client.isClosed);
@@ -232,7 +232,7 @@ describe('an access list', () => {
 
   test('that stands for far more than was sent is refused, in all steps of a multi together', async () => {
     const zoo = await startedServer();
-    const client = await new BareClient(zoo, 'alice').openSession();
+    const client = await new SimulatedRawClient(zoo, 'alice').openSession();
     client.send('auth', { type: 0, scheme: 'digest', auth: Buffer.from(`${'u'.repeat(50_000)}:p`) });
     const step = { type: OpCode.create, record: createRequest('/n', { acl: [AUTH] }) } as const;
     client.send(
@@ -246,7 +246,7 @@ describe('an access list', () => {
 
   test('names no more than 64 identities of a client', async () => {
     const zoo = await startedServer();
-    const client = await new BareClient(zoo, 'alice').openSession();
+    const client = await new SimulatedRawClient(zoo, 'alice').openSession();
     const proofs = numbers(64).map((n) => ({ type: 0, scheme: 'digest', auth: Buffer.from(`u${n}:p`) }));
     client.send('auth', ...proofs.slice(0, 63));
     client.send('create', createRequest('/mine', { acl: [AUTH, AUTH] }));
@@ -275,7 +275,7 @@ test('thousands of sessions that expire at once are closed in portions', async (
 
 test('a session expires in its time, however busy the server is', async () => {
   const zoo = await startedServer({ globalOutstandingLimit: 100_000 });
-  const [lazy, busy] = (await openSessions(zoo, 'lazy', 'busy')) as [BareClient, BareClient];
+  const [lazy, busy] = (await openSessions(zoo, 'lazy', 'busy')) as [SimulatedRawClient, SimulatedRawClient];
   lazy.send('create', createRequest('/lock', { flags: 1 }));
   // It is due at 42 s.
   await zoo.simulation.runFor(41_950 - zoo.simulation.nowMs);
@@ -302,7 +302,7 @@ test('who comes back while its expired session waits to be closed does not find 
   zoo.simulation.machine('broker').crash();
   await zoo.settle(zoo.restart());
   // Where others read, syncs take their time.
-  const reader = await new BareClient(zoo, 'reader').openSession();
+  const reader = await new SimulatedRawClient(zoo, 'reader').openSession();
   reader.send('exists', { path: '/', watch: false });
   zoo.machine.disk.faults.syncMs = [500, 500];
   await zoo.simulation.runUntil(() => zoo.machine.logEntries.some(({ message }) => message.includes('expired')));
@@ -318,8 +318,8 @@ test('who comes back while its expired session waits to be closed does not find 
 describe('a connection', () => {
   test('without a session is closed after nio.sessionlessCnxnTimeout, whatever else it has sent', async () => {
     const zoo = await startedServer({ sessionlessConnectionTimeoutMs: 3000 });
-    const mute = new BareClient(zoo, 'mute');
-    const slow = new BareClient(zoo, 'slow');
+    const mute = new SimulatedRawClient(zoo, 'mute');
+    const slow = new SimulatedRawClient(zoo, 'slow');
     slow.sendBytes(Buffer.from([0, 0, 0]));
     await zoo.simulation.runFor(2990);
     slow.sendBytes(Buffer.from([45]));
@@ -333,7 +333,7 @@ describe('a connection', () => {
 
   test('whose client ended its session and reads no more is closed, too', async () => {
     const { zoo } = await withLargeNode(1000, { sessionlessConnectionTimeoutMs: 3000 });
-    const mute = await new BareClient(zoo, 'mute').openSession();
+    const mute = await new SimulatedRawClient(zoo, 'mute').openSession();
     mute.pause();
     mute.send('getData', { path: '/large', watch: false });
     mute.send('closeSession', null);
@@ -346,7 +346,7 @@ describe('a connection', () => {
 
   test('that is silent is closed with its session', async () => {
     const zoo = await startedServer({ tickTimeMs: 1000 });
-    const silent = await new BareClient(zoo, 'silent').openSession();
+    const silent = await new SimulatedRawClient(zoo, 'silent').openSession();
     await zoo.simulation.runFor(19_000);
     expect(silent.isClosed).toBe(false);
     await zoo.simulation.runFor(2500);

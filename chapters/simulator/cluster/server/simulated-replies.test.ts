@@ -6,10 +6,10 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import { checkOrder, type Exchange, exchangesOf, WrongAnswer } from '#simulator/cluster/server/exchanges.js';
-import { checkAnswers } from '#simulator/cluster/server/model-checker.js';
+import { checkOrder, type Exchange, extractExchanges, ReplyViolation } from '#simulator/cluster/server/exchanges.js';
+import { checkReplies } from '#simulator/cluster/server/model-checker.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { type NetworkConditions, ROUGH_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { FAULTY_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 
 const CLIENTS = ['alice', 'bob', 'carol', 'dave'];
 const REQUESTS_EACH = 120;
@@ -80,7 +80,7 @@ async function anythingRun(seed: number, network: Partial<NetworkConditions>, is
     work.push(doAnything(client, zoo.simulation.random.fork(name), name));
   }
   await zoo.settle(Promise.all(work));
-  return exchangesOf(zoo.transcript.entries);
+  return extractExchanges(zoo.transcript.entries);
 }
 
 /** All answers of some runs are right, and together they had some of each kind. */
@@ -93,7 +93,7 @@ async function expectRightAnswers(
   for (let seed = 1; seed <= seeds; seed++) {
     const exchanges = await anythingRun(seed, network, isDiskSlow);
     checkOrder(exchanges);
-    expect(checkAnswers(exchanges)).toBe(exchanges.length);
+    expect(checkReplies(exchanges)).toBe(exchanges.length);
     expect(exchanges.length).toBeGreaterThanOrEqual(CLIENTS.length * REQUESTS_EACH);
     for (const { error } of exchanges) errors.add(error);
   }
@@ -106,15 +106,15 @@ describe('each answer is the one right answer', () => {
 
   test('when everything comes late and in pieces', () =>
     expectRightAnswers(10, {
-      ...ROUGH_NETWORK,
-      breakChance: 0,
-      refuseChance: 0,
-      splitChance: 0.7,
-      singleByteChance: 0.1,
+      ...FAULTY_NETWORK,
+      resetProbability: 0,
+      refuseProbability: 0,
+      splitProbability: 0.7,
+      singleByteProbability: 0.1,
     }));
 
   test('when writes are held, and little fits on the way', () =>
-    expectRightAnswers(10, { holdWriteChance: 0.5, windowBytes: 100 }));
+    expectRightAnswers(10, { deferWriteProbability: 0.5, windowBytes: 100 }));
 
   test('when the disk is slow', () => expectRightAnswers(6, {}, true));
 });
@@ -152,7 +152,7 @@ describe('a wrong answer is found', () => {
     ['a node that was made twice', (e: Exchange) => e.error === ErrorCode.NodeExists, () => ({ error: 0 })],
   ])('%s', async (_what, isIt, change) => {
     const exchanges = await withOneChanged(isIt, change);
-    expect(() => checkAnswers(exchanges)).toThrow(WrongAnswer);
+    expect(() => checkReplies(exchanges)).toThrow(ReplyViolation);
   });
 
   test('reading an earlier state than someone else was told of before', async () => {

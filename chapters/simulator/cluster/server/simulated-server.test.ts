@@ -4,11 +4,11 @@ import { hex } from '#06-network-protocol/ids.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
-import { CALM_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 /** A server that serves, on a network that keeps no surprises. */
 async function calmServer(seed = 7): Promise<SimulatedServer> {
-  const zoo = new SimulatedServer({ seed, network: CALM_NETWORK });
+  const zoo = new SimulatedServer({ seed, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
   return zoo;
 }
@@ -77,7 +77,10 @@ describe('a transcript', () => {
   });
 
   test('knows a packet that came in pieces, and one that shared a piece with others', async () => {
-    const zoo = new SimulatedServer({ seed: 3, network: { splitChance: 1, joinChance: 0.2, singleByteChance: 0.5 } });
+    const zoo = new SimulatedServer({
+      seed: 3,
+      network: { splitProbability: 1, coalesceProbability: 0.2, singleByteProbability: 0.5 },
+    });
     await zoo.settle(zoo.start());
     const bytesAt: { atMs: number; from: string; sumBytes: number }[] = [];
     const sums: Record<string, number> = { alice: 0, server: 0 };
@@ -157,7 +160,7 @@ describe('a transcript', () => {
       'server  crash: what was not synced is lost',
       'alice -> server  connection refused',
     ]);
-    expect(zoo.transcriptText()).toContain(
+    expect(zoo.formatTranscript()).toContain(
       'log error: stopping: nothing can be acknowledged any more (DiskError: cannot sync /data/version-2/log.1',
     );
   });
@@ -196,7 +199,7 @@ describe('a transcript', () => {
         isNew = entries.length > 0;
       }
       if (isStepping) expect(seen).toEqual(zoo.transcript.entries);
-      return zoo.transcriptText();
+      return zoo.formatTranscript();
     };
     expect(await run(true)).toBe(await run(false));
   });

@@ -8,7 +8,7 @@
  *     await zoo.settle(alice.create('/a', 'x'));
  *     zoo.crash();
  *     await zoo.settle(zoo.restart());
- *     console.log(zoo.transcriptText());
+ *     console.log(zoo.formatTranscript());
  *
  * Nothing happens unless the simulation runs: `settle` runs it until a promise is settled, `step` until there is
  * something new to see, and `zoo.simulation` in all other ways. Faults are asked for where they belong:
@@ -21,9 +21,9 @@ import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { VERSION_FOLDER } from '#20-data-files/file-names.js';
-import { fourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
-import { type ShownFile, type ShownNode, shownFiles, shownNodes } from '#simulator/cluster/server/data-views.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
+import { type FileView, type NodeView, toFileViews, toNodeViews } from '#simulator/cluster/server/data-views.js';
 import { Transcript, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import type { NetworkConditions } from '#simulator/world/network/network-conditions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
@@ -46,7 +46,7 @@ const SERVER_NAME = 'server';
 const SIMULATED_CONFIG = { dataDir: '/data', clientPort: 2181, preAllocSizeBytes: 0x1_0000 };
 
 /** So much time may pass in which there is nothing to see. */
-const LONGEST_STEP_MS = 60_000;
+const MAX_STEP_MS = 60_000;
 
 export class SimulatedServer {
   readonly simulation: Simulation;
@@ -67,7 +67,7 @@ export class SimulatedServer {
     this.connectString = `${SERVER_NAME}:${this.config.clientPort}`;
     this.transcript = new Transcript(this.simulation, this.config.clientPort);
     this.simulation.onEvent((event) => {
-      if ((event.kind === 'crash' || event.kind === 'kill') && event.machine === SERVER_NAME) this.processEnded(null);
+      if ((event.kind === 'crash' || event.kind === 'kill') && event.machine === SERVER_NAME) this.onProcessExit(null);
     });
   }
 
@@ -90,18 +90,18 @@ export class SimulatedServer {
   start(): Promise<void> {
     if (this.process) throw new Error('the server runs already: crash(), kill() or stop() it first');
     return new Promise((resolve, reject) => {
-      const server = new StandaloneServer(this.machine.world, this.config, { words: fourLetterWords() });
-      const process: ServerProcess = { server, isServing: false, giveUpStart: reject };
+      const server = new StandaloneServer(this.machine.world, this.config, { words: createFourLetterWords() });
+      const process: ServerProcess = { server, isServing: false, rejectStart: reject };
       this.process = process;
       this.stopReason = null;
-      const ended = (error: Error): void => {
-        if (this.process === process) this.processEnded(error);
+      const onExit = (error: Error): void => {
+        if (this.process === process) this.onProcessExit(error);
       };
-      void server.failed.then(ended);
+      void server.failed.then(onExit);
       server.start().then(() => {
         process.isServing = true;
         resolve();
-      }, ended);
+      }, onExit);
     });
   }
 
@@ -154,35 +154,35 @@ export class SimulatedServer {
   /** Runs until there is something new in the transcript. @returns it; nothing when nothing comes for a minute */
   async step(): Promise<TranscriptEntry[]> {
     const { entries } = this.transcript;
-    const known = entries.length;
-    const untilMs = this.simulation.nowMs + LONGEST_STEP_MS;
-    await this.simulation.run({ until: () => entries.length > known, untilMs });
-    return entries.slice(known);
+    const previousLength = entries.length;
+    const untilMs = this.simulation.nowMs + MAX_STEP_MS;
+    await this.simulation.run({ until: () => entries.length > previousLength, untilMs });
+    return entries.slice(previousLength);
   }
 
   // --------------------------------------------------------------------------------------- what is seen
 
   /** What happened so far, a line for each entry. */
-  transcriptText(): string {
+  formatTranscript(): string {
     return this.transcript.text();
   }
 
   /** The tree of the running server; nothing when none runs. */
-  nodes(): ShownNode[] {
-    return this.server ? shownNodes(this.server.tree) : [];
+  nodes(): NodeView[] {
+    return this.server ? toNodeViews(this.server.tree) : [];
   }
 
   /** Logs and snapshots as they are on the disk, whether a server runs or not. */
-  dataFiles(): ShownFile[] {
+  dataFiles(): FileView[] {
     const { dataDir, dataLogDir } = this.config;
-    const directories = new Set([dataDir, dataLogDir].map((directory) => `${directory}/${VERSION_FOLDER}`));
-    return [...directories].flatMap((directory) => shownFiles(this.machine.disk, directory));
+    const directories = new Set([dataDir, dataLogDir].map((directory) => `${directory}/${VERSION_DIR}`));
+    return [...directories].flatMap((directory) => toFileViews(this.machine.disk, directory));
   }
 
   /** @param error null when the machine went down with it */
-  private processEnded(error: Error | null): void {
+  private onProcessExit(error: Error | null): void {
     if (this.process === null) return;
-    this.process.giveUpStart(error ?? new Error('the machine went down before the server served'));
+    this.process.rejectStart(error ?? new Error('the machine went down before the server served'));
     this.process = null;
     this.stopReason = error;
   }
@@ -193,5 +193,5 @@ interface ServerProcess {
   readonly server: StandaloneServer;
   isServing: boolean;
   /** Rejects the promise of a start that is under way; harmless later. */
-  readonly giveUpStart: (reason: Error) => void;
+  readonly rejectStart: (reason: Error) => void;
 }

@@ -180,7 +180,7 @@ describe('a frozen machine', () => {
       zoo.machine.freeze(TIMEOUT_MS + 1000);
       await zoo.simulation.runFor(3 * TIMEOUT_MS);
       expect([alice.state, alice.sessionId, exists(zoo, '/alice')]).toEqual(['SyncConnected', sessionId, true]);
-      expect(zoo.transcriptText()).toContain('not a word from the server');
+      expect(zoo.formatTranscript()).toContain('not a word from the server');
     }
   });
 

@@ -11,7 +11,7 @@
  */
 
 import { type Packet, PacketDecoder } from '#06-network-protocol/packet-decoder.js';
-import { MessagesUnderWay } from '#simulator/cluster/server/in-flight-messages.js';
+import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { NetworkEvent, SimulationEvent } from '#simulator/world/simulation-event.js';
 
@@ -61,7 +61,7 @@ export type MachineEntryKind =
 export class Transcript {
   /** Oldest first. */
   readonly entries: readonly TranscriptEntry[] = [];
-  private readonly conversations = new Map<number, Conversation>();
+  private readonly traces = new Map<number, ConnectionTrace>();
 
   /**
    * Writes down what happens from now on.
@@ -70,13 +70,13 @@ export class Transcript {
   constructor(simulation: Pick<Simulation, 'onEvent'>, clientPort: number) {
     simulation.onEvent((event) => {
       if (event.kind === 'connect') {
-        if (event.port === clientPort) this.conversations.set(event.connection, new Conversation(event.from));
+        if (event.port === clientPort) this.traces.set(event.connection, new ConnectionTrace(event.from));
       } else if (event.kind === 'send') {
-        this.noteSent(event);
+        this.recordSend(event);
       } else if (event.kind === 'data') {
-        this.conversations.get(event.connection)?.arrived(event.from, event.bytes.length, event.atMs);
+        this.traces.get(event.connection)?.onReceived(event.from, event.bytes.length, event.atMs);
       } else {
-        const entry = machineEntry(event);
+        const entry = toMachineEntry(event);
         if (entry !== null) this.add(entry);
       }
     });
@@ -84,17 +84,21 @@ export class Transcript {
 
   /** The lines of the entries, or of some of them. */
   text(entries: readonly TranscriptEntry[] = this.entries): string {
-    const rows = entries.map((entry) => [`${entry.atMs.toFixed(3)} ms`, whoText(entry), lineText(entry)] as const);
+    const rows = entries.map(
+      (entry) => [`${entry.atMs.toFixed(3)} ms`, formatSource(entry), formatEntry(entry)] as const,
+    );
     const timeWidth = Math.max(0, ...rows.map(([time]) => time.length));
-    const whoWidth = Math.max(0, ...rows.map(([, who]) => who.length));
-    return rows.map(([time, who, line]) => `${time.padStart(timeWidth)}  ${who.padEnd(whoWidth)}  ${line}\n`).join('');
+    const sourceWidth = Math.max(0, ...rows.map(([, source]) => source.length));
+    return rows
+      .map(([time, source, line]) => `${time.padStart(timeWidth)}  ${source.padEnd(sourceWidth)}  ${line}\n`)
+      .join('');
   }
 
-  private noteSent(event: NetworkEvent & { kind: 'send' } & { readonly atMs: number }): void {
-    const conversation = this.conversations.get(event.connection);
-    if (conversation === undefined) return;
+  private recordSend(event: NetworkEvent & { kind: 'send' } & { readonly atMs: number }): void {
+    const trace = this.traces.get(event.connection);
+    if (trace === undefined) return;
     const { atMs, from, to, connection } = event;
-    for (const packet of conversation.sent(from, event.bytes)) {
+    for (const packet of trace.decode(from, event.bytes)) {
       const entry = {
         kind: 'packet',
         atMs,
@@ -106,7 +110,7 @@ export class Transcript {
         text: packet.summary,
       } as const;
       this.add(entry);
-      conversation.awaitArrival(entry);
+      trace.trackInFlight(entry);
     }
   }
 
@@ -121,29 +125,29 @@ export function isPing(entry: TranscriptEntry): boolean {
 }
 
 /** One connection: what both sides have said, and how much of it has arrived. */
-class Conversation {
+class ConnectionTrace {
   private readonly client: string;
   private readonly decoder = new PacketDecoder();
-  private readonly toServer = new MessagesUnderWay<PacketEntry>();
-  private readonly toClient = new MessagesUnderWay<PacketEntry>();
+  private readonly toServer = new InFlightMessages<PacketEntry>();
+  private readonly toClient = new InFlightMessages<PacketEntry>();
 
   constructor(client: string) {
     this.client = client;
   }
 
-  sent(from: string, bytes: SendEvent['bytes']): Packet[] {
+  decode(from: string, bytes: SendEvent['bytes']): Packet[] {
     return from === this.client ? this.decoder.feedClientBytes(bytes) : this.decoder.feedServerBytes(bytes);
   }
 
-  awaitArrival(entry: PacketEntry): void {
-    this.wayFrom(entry.from).sent(entry, entry.packet.sizeBytes);
+  trackInFlight(entry: PacketEntry): void {
+    this.streamFrom(entry.from).onSent(entry, entry.packet.sizeBytes);
   }
 
-  arrived(from: string, sizeBytes: number, atMs: number): void {
-    this.wayFrom(from).arrived(sizeBytes, atMs);
+  onReceived(from: string, sizeBytes: number, atMs: number): void {
+    this.streamFrom(from).onReceived(sizeBytes, atMs);
   }
 
-  private wayFrom(machine: string): MessagesUnderWay<PacketEntry> {
+  private streamFrom(machine: string): InFlightMessages<PacketEntry> {
     return machine === this.client ? this.toServer : this.toClient;
   }
 }
@@ -151,31 +155,35 @@ class Conversation {
 type SendEvent = Extract<NetworkEvent, { kind: 'send' }>;
 
 /** What people want to read of an event; null when it is nothing of that kind. */
-export function machineEntry(event: SimulationEvent): MachineEntry | null {
+export function toMachineEntry(event: SimulationEvent): MachineEntry | null {
   const { atMs } = event;
-  const at = (kind: MachineEntryKind, machine: string, text: string): MachineEntry => {
+  const createEntry = (kind: MachineEntryKind, machine: string, text: string): MachineEntry => {
     return { kind, atMs, machine, to: null, text };
   };
   switch (event.kind) {
     case 'crash':
-      return at('crash', event.machine, 'crash: what was not synced is lost');
+      return createEntry('crash', event.machine, 'crash: what was not synced is lost');
     case 'kill':
-      return at('kill', event.machine, 'killed: what was written stays');
+      return createEntry('kill', event.machine, 'killed: what was written stays');
     case 'restart':
-      return at('restart', event.machine, 'restart');
+      return createEntry('restart', event.machine, 'restart');
     case 'freeze':
-      return at('freeze', event.machine, `freezes for ${event.forMs} ms`);
+      return createEntry('freeze', event.machine, `freezes for ${event.forMs} ms`);
     case 'wall-clock':
-      return at('wall-clock', event.machine, `the clock on the wall jumps by ${event.byMs} ms`);
+      return createEntry('wall-clock', event.machine, `the clock on the wall jumps by ${event.byMs} ms`);
     case 'log': {
       const cause = event.cause === null ? '' : ` (${event.cause})`;
-      return at('log', event.machine, `log ${event.level}: ${event.message}${cause}`);
+      return createEntry('log', event.machine, `log ${event.level}: ${event.message}${cause}`);
     }
     case 'fault':
-      return at('disk-fault', event.machine, `disk fault: ${event.action} ${event.path} fails with ${event.error}`);
+      return createEntry(
+        'disk-fault',
+        event.machine,
+        `disk fault: ${event.action} ${event.path} fails with ${event.error}`,
+      );
     case 'sync':
       if (event.error === null) return null;
-      return at('disk-fault', event.machine, `disk fault: sync ${event.path} fails with ${event.error}`);
+      return createEntry('disk-fault', event.machine, `disk fault: sync ${event.path} fails with ${event.error}`);
     case 'refused':
       return { kind: 'refused', atMs, machine: event.from, to: event.to, text: 'connection refused' };
     case 'break':
@@ -189,11 +197,11 @@ export function machineEntry(event: SimulationEvent): MachineEntry | null {
   }
 }
 
-function whoText(entry: TranscriptEntry): string {
+function formatSource(entry: TranscriptEntry): string {
   if (entry.kind === 'packet') return `${entry.from} -> ${entry.to}`;
   return entry.to === null ? entry.machine : `${entry.machine} -> ${entry.to}`;
 }
 
-function lineText(entry: TranscriptEntry): string {
+function formatEntry(entry: TranscriptEntry): string {
   return entry.kind === 'packet' && entry.arrivedMs === null ? `${entry.text}  (has not arrived)` : entry.text;
 }

@@ -4,61 +4,61 @@ import { gzipSync } from 'fflate/browser';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import type { CountedFault, SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
 import { SimulatedFile } from '#simulator/world/disk/simulated-file.js';
-import { type NameEntry, parentOf } from '#simulator/world/disk/simulated-namespace.js';
-import type { MachineLife } from '#simulator/world/machine-incarnation.js';
+import { type DirectoryEntry, parentOf } from '#simulator/world/disk/simulated-namespace.js';
+import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import type { DiskEvent } from '#simulator/world/simulation-event.js';
 
 export class MachineDisk implements Disk {
   private readonly access: DiskAccess;
 
-  constructor(disk: SimulatedDisk, life: MachineLife) {
-    this.access = new DiskAccess(disk, life);
+  constructor(disk: SimulatedDisk, incarnation: MachineIncarnation) {
+    this.access = new DiskAccess(disk, incarnation);
   }
 
   exists(path: string): boolean {
-    this.access.life.checkAlive();
-    return this.access.names.get(normal(path)) !== undefined;
+    this.access.incarnation.checkAlive();
+    return this.access.namespace.get(normalizePath(path)) !== undefined;
   }
 
   list(directory: string): string[] {
     const path = this.access.begin('list', directory, 'failReads');
-    this.directoryAt('list', path);
-    return this.access.names.list(path);
+    this.requireDirectory('list', path);
+    return this.access.namespace.list(path);
   }
 
   makeDirectories(directory: string): void {
     const path = this.access.begin('make directory', directory);
-    for (const step of stepsTo(path)) {
-      const entry = this.access.names.get(step);
+    for (const prefix of pathPrefixes(path)) {
+      const entry = this.access.namespace.get(prefix);
       if (entry === 'directory') continue;
-      if (entry !== undefined) throw diskError(step === path ? 'EEXIST' : 'ENOTDIR', 'make directory', path);
-      this.access.failOn('failNameChanges', 'make directory', path);
-      this.access.names.add(step, 'directory');
-      this.access.tell({ kind: 'make-directory', machine: this.access.life.name, path: step });
+      if (entry !== undefined) throw diskError(prefix === path ? 'EEXIST' : 'ENOTDIR', 'make directory', path);
+      this.access.injectFault('failNameChanges', 'make directory', path);
+      this.access.namespace.add(prefix, 'directory');
+      this.access.emit({ kind: 'make-directory', machine: this.access.incarnation.name, path: prefix });
     }
   }
 
   open(path: string, mode: 'read' | 'write' | 'create'): DiskFile {
     const name = this.access.begin('open', path);
-    const entry = this.access.names.get(name);
+    const entry = this.access.namespace.get(name);
     if (entry === 'directory') throw diskError('EISDIR', 'open', name);
     if (entry !== undefined) {
       const file = new MachineFile(this.access, name, entry, mode !== 'read');
       if (mode === 'create') file.truncate(0);
       return file;
     }
-    this.directoryAt('open', parentOf(name), name);
+    this.requireDirectory('open', parentOf(name), name);
     if (mode !== 'create') throw diskError('ENOENT', 'open', name);
-    this.access.failOn('failNameChanges', 'open', name);
+    this.access.injectFault('failNameChanges', 'open', name);
     const created = new SimulatedFile();
-    this.access.names.add(name, created);
-    this.access.tell({ kind: 'create', machine: this.access.life.name, path: name });
+    this.access.namespace.add(name, created);
+    this.access.emit({ kind: 'create', machine: this.access.incarnation.name, path: name });
     return new MachineFile(this.access, name, created, true);
   }
 
   readFile(path: string, range?: ByteRange): Buffer {
     const name = this.access.begin('read', path, 'failReads');
-    const { content } = this.fileAt('read', name);
+    const { content } = this.requireFile('read', name);
     const { startBytes, endBytes } = range ?? { startBytes: 0, endBytes: content.sizeBytes };
     const bytes = Buffer.alloc(Math.max(0, Math.min(endBytes, content.sizeBytes) - startBytes));
     content.read(bytes, startBytes);
@@ -67,75 +67,78 @@ export class MachineDisk implements Disk {
 
   rename(from: string, to: string): void {
     const path = this.access.begin('rename', from, 'failNameChanges');
-    const target = normal(to);
-    if (this.access.names.get(path) === undefined) throw diskError('ENOENT', 'rename', path, `${path} to ${target}`);
-    this.directoryAt('rename', parentOf(target), `${path} to ${target}`);
-    if (this.access.names.get(target) === 'directory')
+    const target = normalizePath(to);
+    if (this.access.namespace.get(path) === undefined)
+      throw diskError('ENOENT', 'rename', path, `${path} to ${target}`);
+    this.requireDirectory('rename', parentOf(target), `${path} to ${target}`);
+    if (this.access.namespace.get(target) === 'directory')
       throw diskError('EISDIR', 'rename', path, `${path} to ${target}`);
     if (path === target) return;
-    this.access.names.rename(path, target);
-    this.access.tell({ kind: 'rename', machine: this.access.life.name, path, to: target });
+    this.access.namespace.rename(path, target);
+    this.access.emit({ kind: 'rename', machine: this.access.incarnation.name, path, to: target });
   }
 
   remove(path: string): void {
     const name = this.access.begin('remove', path, 'failNameChanges');
-    this.fileAt('remove', name);
-    this.access.names.remove(name);
-    this.access.tell({ kind: 'remove', machine: this.access.life.name, path: name });
+    this.requireFile('remove', name);
+    this.access.namespace.remove(name);
+    this.access.emit({ kind: 'remove', machine: this.access.incarnation.name, path: name });
   }
 
   syncDirectory(directory: string): void {
     const path = this.access.begin('sync directory', directory);
-    this.directoryAt('sync directory', path);
-    const fails = this.access.disk.takeFault('failDirectorySyncs');
-    if (!fails) this.access.names.syncDirectory(path);
-    this.access.tell({ kind: 'sync', machine: this.access.life.name, path, error: fails ? 'EIO' : null });
+    this.requireDirectory('sync directory', path);
+    const fails = this.access.disk.consumeFault('failDirectorySyncs');
+    if (!fails) this.access.namespace.syncDirectory(path);
+    this.access.emit({ kind: 'sync', machine: this.access.incarnation.name, path, error: fails ? 'EIO' : null });
     if (fails) throw diskError('EIO', 'sync directory', path);
   }
 
   listAsync(directory: string): Promise<string[]> {
-    return this.access.instantly(() => this.list(directory));
+    return this.access.readWithoutDelay(() => this.list(directory));
   }
 
   sizeAsync(path: string): Promise<number> {
-    return this.access.instantly(() => this.fileAt('look up', this.access.begin('look up', path)).content.sizeBytes);
+    return this.access.readWithoutDelay(
+      () => this.requireFile('look up', this.access.begin('look up', path)).content.sizeBytes,
+    );
   }
 
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer> {
-    return this.access.instantly(() => this.readFile(path, range));
+    return this.access.readWithoutDelay(() => this.readFile(path, range));
   }
 
   openAsync(path: string, mode: 'read' | 'write' | 'create'): Promise<DiskFile> {
-    return this.access.later(0, `${path} is opened`, () => this.open(path, mode));
+    return this.access.runAsync(0, `${path} is opened`, () => this.open(path, mode));
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    return this.access.later(0, `${from} is renamed`, () => this.rename(from, to));
+    return this.access.runAsync(0, `${from} is renamed`, () => this.rename(from, to));
   }
 
   removeAsync(path: string): Promise<void> {
-    return this.access.later(0, `${path} is removed`, () => this.remove(path));
+    return this.access.runAsync(0, `${path} is removed`, () => this.remove(path));
   }
 
   syncDirectoryAsync(directory: string): Promise<void> {
-    return this.access.later(0, `${directory} is synced`, () => this.syncDirectory(directory));
+    return this.access.runAsync(0, `${directory} is synced`, () => this.syncDirectory(directory));
   }
 
   async gzip(bytes: Uint8Array): Promise<Uint8Array> {
-    this.access.life.checkAlive();
+    this.access.incarnation.checkAlive();
     // Without the time of day, which would be that of the real world.
     return gzipSync(bytes, { mtime: 0 });
   }
 
-  private fileAt(action: string, path: string): SimulatedFile {
-    const entry: NameEntry | undefined = this.access.names.get(path);
+  private requireFile(action: string, path: string): SimulatedFile {
+    const entry: DirectoryEntry | undefined = this.access.namespace.get(path);
     if (entry === undefined) throw diskError('ENOENT', action, path);
     if (entry === 'directory') throw diskError('EISDIR', action, path);
     return entry;
   }
 
-  private directoryAt(action: string, directory: string, target = directory): void {
-    const entry = this.access.names.get(directory);
+  private requireDirectory(action: string, directory: string, target = directory): void {
+    const entry = this.access.namespace.get(directory);
     if (entry === undefined) throw diskError('ENOENT', action, target);
     if (entry !== 'directory') throw diskError('ENOTDIR', action, target);
   }
@@ -146,7 +149,7 @@ class MachineFile implements DiskFile {
   private readonly access: DiskAccess;
   private readonly file: SimulatedFile;
   private readonly isWritable: boolean;
-  private readonly syncWhat: string;
+  private readonly syncDescription: string;
   private isOpen = true;
 
   constructor(access: DiskAccess, path: string, file: SimulatedFile, isWritable: boolean) {
@@ -154,32 +157,32 @@ class MachineFile implements DiskFile {
     this.path = path;
     this.file = file;
     this.isWritable = isWritable;
-    this.syncWhat = `${path} is synced`;
+    this.syncDescription = `${path} is synced`;
   }
 
   sizeBytes(): number {
-    this.check('look up');
+    this.checkOpen('look up');
     return this.file.content.sizeBytes;
   }
 
   read(into: Uint8Array, positionBytes: number): number {
-    this.check('read');
-    this.access.failOn('failReads', 'read', this.path);
+    this.checkOpen('read');
+    this.access.injectFault('failReads', 'read', this.path);
     return this.file.content.read(into, positionBytes);
   }
 
   readAsync(into: Uint8Array, positionBytes: number): Promise<number> {
-    return this.access.instantly(() => this.read(into, positionBytes));
+    return this.access.readWithoutDelay(() => this.read(into, positionBytes));
   }
 
   writeNow(bytes: Uint8Array, positionBytes: number): void {
-    this.check('write');
+    this.checkOpen('write');
     this.store(bytes, positionBytes);
   }
 
   write(bytes: Uint8Array, positionBytes: number): Promise<void> {
     const { faults, random } = this.access.disk;
-    return this.later('write', random.betweenMs(faults.writeMs), `${bytes.length} bytes are written`, () =>
+    return this.runAsync('write', random.betweenMs(faults.writeMs), `${bytes.length} bytes are written`, () =>
       this.store(bytes, positionBytes),
     );
   }
@@ -187,20 +190,22 @@ class MachineFile implements DiskFile {
   sync(): Promise<void> {
     const { faults, random } = this.access.disk;
     const upToChange = this.file.changeCount;
-    return this.later('sync', random.betweenMs(faults.syncMs), this.syncWhat, () => this.finishSync(upToChange));
+    return this.runAsync('sync', random.betweenMs(faults.syncMs), this.syncDescription, () =>
+      this.finishSync(upToChange),
+    );
   }
 
   syncNow(): void {
-    this.check('sync');
+    this.checkOpen('sync');
     this.finishSync(this.file.changeCount);
   }
 
   truncate(sizeBytes: number): void {
-    this.check('truncate');
+    this.checkOpen('truncate');
     if (!this.isWritable) throw diskError('EBADF', 'truncate', this.path);
-    this.access.failOn('failWrites', 'truncate', this.path);
+    this.access.injectFault('failWrites', 'truncate', this.path);
     this.file.resize(sizeBytes);
-    this.access.tell({ kind: 'truncate', machine: this.access.life.name, path: this.path, sizeBytes });
+    this.access.emit({ kind: 'truncate', machine: this.access.incarnation.name, path: this.path, sizeBytes });
   }
 
   close(): void {
@@ -210,7 +215,7 @@ class MachineFile implements DiskFile {
   private store(bytes: Uint8Array, positionBytes: number): void {
     const { access, path, file } = this;
     if (!this.isWritable) throw diskError('EBADF', 'write', path);
-    access.failOn('failWrites', 'write', path);
+    access.injectFault('failWrites', 'write', path);
     const growthBytes = positionBytes + bytes.length - file.content.sizeBytes;
     const { limitBytes } = access.disk.faults;
     if (
@@ -221,25 +226,25 @@ class MachineFile implements DiskFile {
       access.fail('ENOSPC', 'write', path);
     }
     file.write(bytes, positionBytes);
-    access.tell({ kind: 'write', machine: access.life.name, path, positionBytes, sizeBytes: bytes.length });
+    access.emit({ kind: 'write', machine: access.incarnation.name, path, positionBytes, sizeBytes: bytes.length });
   }
 
   private finishSync(upToChange: number): void {
     const { access, path, file } = this;
-    const fails = access.disk.takeFault('failSyncs');
+    const fails = access.disk.consumeFault('failSyncs');
     if (fails) file.failSync(upToChange, access.disk.random);
     else file.sync(upToChange);
-    access.tell({ kind: 'sync', machine: access.life.name, path, error: fails ? 'EIO' : null });
+    access.emit({ kind: 'sync', machine: access.incarnation.name, path, error: fails ? 'EIO' : null });
     if (fails) throw diskError('EIO', 'sync', path);
   }
 
-  private later(action: string, delayMs: number, what: string, run: () => void): Promise<void> {
-    if (!this.isOpen && !this.access.life.isOver) return Promise.reject(diskError('EBADF', action, this.path));
-    return this.access.later(delayMs, what, run);
+  private runAsync(action: string, delayMs: number, description: string, run: () => void): Promise<void> {
+    if (!this.isOpen && !this.access.incarnation.hasEnded) return Promise.reject(diskError('EBADF', action, this.path));
+    return this.access.runAsync(delayMs, description, run);
   }
 
-  private check(action: string): void {
-    this.access.life.checkAlive();
+  private checkOpen(action: string): void {
+    this.access.incarnation.checkAlive();
     if (!this.isOpen) throw diskError('EBADF', action, this.path);
   }
 }
@@ -247,85 +252,85 @@ class MachineFile implements DiskFile {
 /** A disk in the hands of one life of its machine. */
 class DiskAccess {
   readonly disk: SimulatedDisk;
-  readonly life: MachineLife;
+  readonly incarnation: MachineIncarnation;
 
-  constructor(disk: SimulatedDisk, life: MachineLife) {
+  constructor(disk: SimulatedDisk, incarnation: MachineIncarnation) {
     this.disk = disk;
-    this.life = life;
+    this.incarnation = incarnation;
   }
 
-  get names(): SimulatedDisk['names'] {
-    return this.disk.names;
+  get namespace(): SimulatedDisk['namespace'] {
+    return this.disk.namespace;
   }
 
   /** @returns the path in its plain form */
   begin(action: string, path: string, fault?: CountedFault): string {
-    this.life.checkAlive();
-    const name = normal(path);
-    if (fault !== undefined) this.failOn(fault, action, name);
+    this.incarnation.checkAlive();
+    const name = normalizePath(path);
+    if (fault !== undefined) this.injectFault(fault, action, name);
     return name;
   }
 
   /** Runs an operation off the event loop. After a crash the promise never settles: no program is left to notice. */
-  later<T>(delayMs: number, what: string, run: () => T): Promise<T> {
-    const { life } = this;
+  runAsync<T>(delayMs: number, description: string, run: () => T): Promise<T> {
+    const { incarnation } = this;
     return new Promise((resolve, reject) => {
       const complete = (): void => {
-        if (this.stallLeftMs > 0) {
-          life.later(this.stallLeftMs, what, complete);
+        if (this.stallRemainingMs > 0) {
+          incarnation.schedule(this.stallRemainingMs, description, complete);
           return;
         }
         try {
           resolve(run());
         } catch (error) {
-          if (!life.isOver) reject(error);
+          if (!incarnation.hasEnded) reject(error);
         }
       };
-      life.later(delayMs, what, complete);
+      incarnation.schedule(delayMs, description, complete);
     });
   }
 
   /** Runs an asynchronous read. Reads take no simulated time. After a crash the promise never settles, as with `later`. */
-  instantly<T>(read: () => T): Promise<T> {
+  readWithoutDelay<T>(read: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
       try {
         resolve(read());
       } catch (error) {
-        if (!this.life.isOver) reject(error);
+        if (!this.incarnation.hasEnded) reject(error);
       }
     });
   }
 
-  private get stallLeftMs(): number {
-    return this.disk.faults.stalledUntilMs - this.life.timeline.nowMs;
+  private get stallRemainingMs(): number {
+    return this.disk.faults.stalledUntilMs - this.incarnation.timeline.nowMs;
   }
 
-  failOn(fault: CountedFault, action: string, path: string): void {
-    if (this.disk.takeFault(fault)) this.fail('EIO', action, path);
+  injectFault(fault: CountedFault, action: string, path: string): void {
+    if (this.disk.consumeFault(fault)) this.fail('EIO', action, path);
   }
 
-  fail(code: keyof typeof PLAIN_WORDS, action: string, path: string): never {
-    this.tell({ kind: 'fault', machine: this.life.name, path, action, error: code });
+  fail(code: keyof typeof ERROR_MESSAGES, action: string, path: string): never {
+    this.emit({ kind: 'fault', machine: this.incarnation.name, path, action, error: code });
     throw diskError(code, action, path);
   }
 
   /** A listener may crash the machine at this very point; then the program must not go on. */
-  tell(event: DiskEvent): void {
+  emit(event: DiskEvent): void {
     // Only a blocking call changes a stalled disk. The caller's current turn still finishes, but its next one waits.
-    if (this.stallLeftMs > 0) this.life.freeze(this.stallLeftMs);
-    if (!this.life.timeline.isWatched) return;
-    this.life.timeline.emit(event);
-    this.life.checkAlive();
+    if (this.stallRemainingMs > 0) this.incarnation.freeze(this.stallRemainingMs);
+    if (!this.incarnation.timeline.hasListeners) return;
+    this.incarnation.timeline.emit(event);
+    this.incarnation.checkAlive();
   }
 }
 
-function normal(path: string): string {
+function normalizePath(path: string): string {
   if (!path.startsWith('/')) throw new RangeError(`a path on a disk is absolute, ${path} is not`);
   return `/${path.split('/').filter(Boolean).join('/')}`;
 }
 
 /** `/a`, `/a/b` and `/a/b/c` for the last of them. */
-function stepsTo(path: string): string[] {
+function pathPrefixes(path: string): string[] {
   return path
     .split('/')
     .slice(1)
@@ -333,7 +338,7 @@ function stepsTo(path: string): string[] {
 }
 
 /** The words are those of the real disk. */
-const PLAIN_WORDS = {
+const ERROR_MESSAGES = {
   EBADF: 'bad file descriptor',
   EEXIST: 'file already exists',
   EIO: 'i/o error',
@@ -343,6 +348,6 @@ const PLAIN_WORDS = {
   ENOTDIR: 'not a directory',
 } as const;
 
-function diskError(code: keyof typeof PLAIN_WORDS, action: string, path: string, target = path): DiskError {
-  return new DiskError(code, path, `cannot ${action} ${target}: ${PLAIN_WORDS[code]} (${code})`);
+function diskError(code: keyof typeof ERROR_MESSAGES, action: string, path: string, target = path): DiskError {
+  return new DiskError(code, path, `cannot ${action} ${target}: ${ERROR_MESSAGES[code]} (${code})`);
 }

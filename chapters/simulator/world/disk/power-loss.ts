@@ -21,7 +21,7 @@ const SECTOR_BYTES = 512;
  * - `torn`: all are there, but of each file the last write ends in its middle
  * - `reordered`: the latest is there, and those before it are not
  */
-export type UnsyncedFate = 'any' | 'lost' | 'emptied' | 'torn' | 'reordered';
+export type PowerLossMode = 'any' | 'lost' | 'emptied' | 'torn' | 'reordered';
 
 export type FileChange =
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
@@ -37,29 +37,29 @@ interface LastWrite {
  * Adds to the durable content what happens to survive of the changes since.
  * @param changes all that were made since the last sync, oldest first
  */
-export function surviveInPart(
+export function applySurvivingChanges(
   durable: SparseBytes,
   changes: readonly FileChange[],
   random: SeededRandom,
-  fate: UnsyncedFate = 'any',
+  lossMode: PowerLossMode = 'any',
 ): void {
   if (changes.length === 0) return;
   const fullSizeBytes = sizeAfter(durable.sizeBytes, changes);
-  const fates =
-    fate === 'any'
-      ? drawFates(changes, random)
-      : changes.map((change, i) => fateOf(change, i === changes.length - 1, fate));
+  const outcomes =
+    lossMode === 'any'
+      ? randomOutcomes(changes, random)
+      : changes.map((change, i) => outcomeOf(change, i === changes.length - 1, lossMode));
   const lastWrites = new Map<number, LastWrite>();
   changes.forEach((change, index) => {
     if (change.kind !== 'write') return;
     forEachSector(change, (sector, _start, end) => {
-      const survivesTo = fates[index]?.(sector, end) ?? 0;
-      if (survivesTo > 0) lastWrites.set(sector, { change: index, end: survivesTo });
+      const persistedEnd = outcomes[index]?.(sector, end) ?? 0;
+      if (persistedEnd > 0) lastWrites.set(sector, { change: index, end: persistedEnd });
     });
   });
   changes.forEach((change, index) => {
     if (change.kind === 'resize') {
-      if (fates[index]?.(0, 1) === 1) durable.resize(change.sizeBytes);
+      if (outcomes[index]?.(0, 1) === 1) durable.resize(change.sizeBytes);
       return;
     }
     forEachSector(change, (sector, start, end) => {
@@ -71,7 +71,7 @@ export function surviveInPart(
     });
   });
   // The size of a file is kept elsewhere than its bytes: it may have grown before they were there.
-  if (fate === 'any' && random.integer(4) === 0) durable.resize(Math.max(durable.sizeBytes, fullSizeBytes));
+  if (lossMode === 'any' && random.integer(4) === 0) durable.resize(Math.max(durable.sizeBytes, fullSizeBytes));
 }
 
 function sizeAfter(sizeBytes: number, changes: readonly FileChange[]): number {
@@ -83,51 +83,53 @@ function sizeAfter(sizeBytes: number, changes: readonly FileChange[]): number {
 }
 
 /** How far a write got in a sector: the position up to which it is there, 0 when not at all. */
-type Fate = (sector: number, endOfPiece: number) => number;
+type WriteOutcome = (sector: number, endOfPiece: number) => number;
 
-const KEPT: Fate = (_sector, endOfPiece) => endOfPiece;
-const LOST: Fate = () => 0;
+const PERSISTED: WriteOutcome = (_sector, endOfPiece) => endOfPiece;
+const LOST: WriteOutcome = () => 0;
 
-function fateOf(change: FileChange, isLast: boolean, fate: Exclude<UnsyncedFate, 'any'>): Fate {
-  if (fate === 'lost' || fate === 'emptied') return LOST;
-  if (fate === 'reordered') return isLast ? KEPT : LOST;
-  if (!isLast || change.kind === 'resize') return KEPT;
+function outcomeOf(change: FileChange, isLast: boolean, lossMode: Exclude<PowerLossMode, 'any'>): WriteOutcome {
+  if (lossMode === 'lost' || lossMode === 'emptied') return LOST;
+  if (lossMode === 'reordered') return isLast ? PERSISTED : LOST;
+  if (!isLast || change.kind === 'resize') return PERSISTED;
   const middle = change.position + Math.floor(change.bytes.length / 2);
   return (_sector, end) => Math.min(end, middle);
 }
 
 /** All lost, all kept, kept up to a point in time, or each write for itself. */
-function drawFates(changes: readonly FileChange[], random: SeededRandom): Fate[] {
+function randomOutcomes(changes: readonly FileChange[], random: SeededRandom): WriteOutcome[] {
   const mode = random.integer(5);
   if (mode === 0) return changes.map(() => LOST);
-  if (mode === 1) return changes.map(() => KEPT);
+  if (mode === 1) return changes.map(() => PERSISTED);
   if (mode === 2) {
-    const lastKept = random.integer(changes.length);
-    return changes.map((change, i) => (i < lastKept ? KEPT : i > lastKept ? LOST : drawTornFate(change, random)));
+    const tornIndex = random.integer(changes.length);
+    return changes.map((change, i) =>
+      i < tornIndex ? PERSISTED : i > tornIndex ? LOST : randomTornWrite(change, random),
+    );
   }
-  return changes.map((change) => [KEPT, LOST, drawTornFate(change, random)][random.integer(3)] ?? LOST);
+  return changes.map((change) => [PERSISTED, LOST, randomTornWrite(change, random)][random.integer(3)] ?? LOST);
 }
 
-function drawTornFate(change: FileChange, random: SeededRandom): Fate {
-  if (change.kind === 'resize') return random.integer(2) === 0 ? KEPT : LOST;
+function randomTornWrite(change: FileChange, random: SeededRandom): WriteOutcome {
+  if (change.kind === 'resize') return random.integer(2) === 0 ? PERSISTED : LOST;
   const { position, bytes } = change;
-  const cut = position + random.integer(bytes.length + 1);
+  const tearPosition = position + random.integer(bytes.length + 1);
   switch (random.integer(3)) {
     case 0: // a first part, in whole sectors
-      return (_sector, end) => (end <= cut ? end : 0);
+      return (_sector, end) => (end <= tearPosition ? end : 0);
     case 1: // a first part, up to any byte
-      return (_sector, end) => Math.min(end, cut);
+      return (_sector, end) => Math.min(end, tearPosition);
     default: // any of its sectors
-      return scattered(change, random);
+      return randomSectorSubset(change, random);
   }
 }
 
-function scattered(change: FileChange & { kind: 'write' }, random: SeededRandom): Fate {
-  const kept = new Set<number>();
+function randomSectorSubset(change: FileChange & { kind: 'write' }, random: SeededRandom): WriteOutcome {
+  const persistedSectors = new Set<number>();
   forEachSector(change, (sector) => {
-    if (random.integer(2) === 0) kept.add(sector);
+    if (random.integer(2) === 0) persistedSectors.add(sector);
   });
-  return (sector, end) => (kept.has(sector) ? end : 0);
+  return (sector, end) => (persistedSectors.has(sector) ? end : 0);
 }
 
 function forEachSector(

@@ -5,8 +5,8 @@
  *     machine.disk.faults.limitBytes = 1 << 20;   // a small disk
  */
 import { Buffer } from 'node:buffer';
-import type { UnsyncedFate } from '#simulator/world/disk/power-loss.js';
-import { SimulatedNames } from '#simulator/world/disk/simulated-namespace.js';
+import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
+import { SimulatedNamespace } from '#simulator/world/disk/simulated-namespace.js';
 import type { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
@@ -47,7 +47,7 @@ export interface DiskFaults {
 }
 
 /** A disk without a fault: the default. */
-export const SOUND_DISK: Readonly<DiskFaults> = {
+export const HEALTHY_DISK: Readonly<DiskFaults> = {
   limitBytes: Number.POSITIVE_INFINITY,
   failReads: 0,
   failWrites: 0,
@@ -63,8 +63,8 @@ export const SOUND_DISK: Readonly<DiskFaults> = {
 export type CountedFault = 'failReads' | 'failWrites' | 'failSyncs' | 'failDirectorySyncs' | 'failNameChanges';
 
 export class SimulatedDisk {
-  readonly faults: DiskFaults = { ...SOUND_DISK };
-  names = new SimulatedNames();
+  readonly faults: DiskFaults = { ...HEALTHY_DISK };
+  namespace = new SimulatedNamespace();
   readonly random: SeededRandom;
 
   constructor(random: SeededRandom) {
@@ -72,7 +72,7 @@ export class SimulatedDisk {
   }
 
   get usedBytes(): number {
-    return this.names.usedBytes;
+    return this.namespace.usedBytes;
   }
 
   /**
@@ -80,34 +80,34 @@ export class SimulatedDisk {
    * A power cut may leave more.
    */
   durableBytes(path: string): Buffer | null {
-    const entry = this.names.getDurable(path);
-    return entry === undefined || entry === 'directory' ? null : allBytes(entry.durable);
+    const entry = this.namespace.getDurable(path);
+    return entry === undefined || entry === 'directory' ? null : toBuffer(entry.durable);
   }
 
   /** What programs read in a file, whether the machine runs or not; null when there is none. */
   currentBytes(path: string): Buffer | null {
-    const entry = this.names.get(path);
-    return entry === undefined || entry === 'directory' ? null : allBytes(entry.content);
+    const entry = this.namespace.get(path);
+    return entry === undefined || entry === 'directory' ? null : toBuffer(entry.content);
   }
 
   /** Loses what was not synced, in part or whole. */
-  cutPower(fate: UnsyncedFate = 'any'): void {
-    this.names.cutPower(this.random, fate);
+  losePower(lossMode: PowerLossMode = 'any'): void {
+    this.namespace.losePower(this.random, lossMode);
   }
 
   /** Another disk takes its place, with nothing on it. The machine has to be off. */
   replace(): void {
-    this.names = new SimulatedNames();
+    this.namespace = new SimulatedNamespace();
   }
 
-  takeFault(fault: CountedFault): boolean {
+  consumeFault(fault: CountedFault): boolean {
     if (this.faults[fault] <= 0) return false;
     this.faults[fault]--;
     return true;
   }
 }
 
-function allBytes(content: SparseBytes): Buffer {
+function toBuffer(content: SparseBytes): Buffer {
   const bytes = Buffer.alloc(content.sizeBytes);
   content.read(bytes, 0);
   return bytes;

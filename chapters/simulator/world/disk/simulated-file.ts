@@ -1,7 +1,7 @@
 /**
  * The content of a file on a simulated disk, twice: as programs see it, and as it would be after a power cut.
  */
-import { type FileChange, surviveInPart, type UnsyncedFate } from '#simulator/world/disk/power-loss.js';
+import { applySurvivingChanges, type FileChange, type PowerLossMode } from '#simulator/world/disk/power-loss.js';
 import { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
@@ -33,7 +33,7 @@ export class SimulatedFile {
 
   /** Makes the first changes durable, up to a count; those that came while the sync ran are not among them. */
   sync(upToChange: number): void {
-    for (const change of this.takeChanges(upToChange)) {
+    for (const change of this.drainChanges(upToChange)) {
       if (change.kind === 'write') this.durable.write(change.bytes, change.position);
       else this.durable.resize(change.sizeBytes);
     }
@@ -44,15 +44,15 @@ export class SimulatedFile {
    * later sync will try again. Programs go on reading what they wrote.
    */
   failSync(upToChange: number, random: SeededRandom): void {
-    surviveInPart(this.durable, this.takeChanges(upToChange), random);
+    applySurvivingChanges(this.durable, this.drainChanges(upToChange), random);
   }
 
-  cutPower(random: SeededRandom, fate: UnsyncedFate): void {
-    surviveInPart(this.durable, this.takeChanges(this.changeCount), random, fate);
+  losePower(random: SeededRandom, lossMode: PowerLossMode): void {
+    applySurvivingChanges(this.durable, this.drainChanges(this.changeCount), random, lossMode);
     this.content = this.durable.clone();
   }
 
-  private takeChanges(upToChange: number): FileChange[] {
+  private drainChanges(upToChange: number): FileChange[] {
     const count = Math.max(0, upToChange - this.syncedChanges);
     this.syncedChanges += count;
     return this.unsynced.splice(0, count);

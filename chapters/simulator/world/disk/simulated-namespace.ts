@@ -2,27 +2,27 @@
  * The names on a simulated disk, twice: as programs see them, and as they would be after a power cut. A change of a name
  * becomes certain when its folder is synced.
  */
-import type { UnsyncedFate } from '#simulator/world/disk/power-loss.js';
+import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
 import type { SimulatedFile } from '#simulator/world/disk/simulated-file.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
-export type NameEntry = SimulatedFile | 'directory';
+export type DirectoryEntry = SimulatedFile | 'directory';
 
-type NameChange =
-  | { readonly kind: 'add'; readonly path: string; readonly entry: NameEntry }
+type NamespaceChange =
+  | { readonly kind: 'add'; readonly path: string; readonly entry: DirectoryEntry }
   | { readonly kind: 'remove'; readonly path: string }
   | { readonly kind: 'rename'; readonly path: string; readonly to: string };
 
-export class SimulatedNames {
-  private entries = new Map<string, NameEntry>();
-  private durable = new Map<string, NameEntry>();
-  private unsynced: NameChange[] = [];
+export class SimulatedNamespace {
+  private entries = new Map<string, DirectoryEntry>();
+  private durable = new Map<string, DirectoryEntry>();
+  private unsynced: NamespaceChange[] = [];
 
-  get(path: string): NameEntry | undefined {
+  get(path: string): DirectoryEntry | undefined {
     return path === '/' ? 'directory' : this.entries.get(path);
   }
 
-  getDurable(path: string): NameEntry | undefined {
+  getDurable(path: string): DirectoryEntry | undefined {
     return this.durable.get(path);
   }
 
@@ -35,7 +35,7 @@ export class SimulatedNames {
     return names.sort();
   }
 
-  add(path: string, entry: NameEntry): void {
+  add(path: string, entry: DirectoryEntry): void {
     this.change({ kind: 'add', path, entry });
   }
 
@@ -57,7 +57,7 @@ export class SimulatedNames {
   /** Makes the changes in a folder certain, with the earlier changes that they build on. */
   syncDirectory(directory: string): void {
     const paths = new Set<string>();
-    const synced = new Set<NameChange>();
+    const synced = new Set<NamespaceChange>();
     for (const change of [...this.unsynced].reverse()) {
       const touched = pathsOf(change);
       if (!touched.some((path) => parentOf(path) === directory || paths.has(path))) continue;
@@ -69,31 +69,31 @@ export class SimulatedNames {
   }
 
   /** Of the changes that are not certain any may be lost, but none is kept that builds on a lost one. */
-  cutPower(random: SeededRandom, fate: UnsyncedFate): void {
-    const isKeptByFate = this.drawFate(random, fate);
+  losePower(random: SeededRandom, lossMode: PowerLossMode): void {
+    const survives = this.createSurvivalFilter(random, lossMode);
     const lostPaths = new Set<string>();
     for (const change of this.unsynced) {
       const touched = pathsOf(change);
-      const isKept = isKeptByFate(change);
-      if (isKept && !touched.some((path) => lostPaths.has(path))) apply(this.durable, change);
+      const isPersisted = survives(change);
+      if (isPersisted && !touched.some((path) => lostPaths.has(path))) apply(this.durable, change);
       else for (const path of touched) lostPaths.add(path);
     }
     this.unsynced = [];
     dropOrphans(this.durable);
-    for (const entry of new Set(this.durable.values())) if (entry !== 'directory') entry.cutPower(random, fate);
+    for (const entry of new Set(this.durable.values())) if (entry !== 'directory') entry.losePower(random, lossMode);
     this.entries = new Map(this.durable);
   }
 
-  private drawFate(random: SeededRandom, fate: UnsyncedFate): (change: NameChange) => boolean {
-    if (fate === 'any') {
+  private createSurvivalFilter(random: SeededRandom, lossMode: PowerLossMode): (change: NamespaceChange) => boolean {
+    if (lossMode === 'any') {
       const mode = random.integer(3);
       return () => mode === 0 || (mode === 1 && random.integer(2) === 0);
     }
     const last = this.unsynced.at(-1);
-    return (change) => (fate === 'reordered' ? change === last : fate !== 'lost');
+    return (change) => (lossMode === 'reordered' ? change === last : lossMode !== 'lost');
   }
 
-  private change(change: NameChange): void {
+  private change(change: NamespaceChange): void {
     apply(this.entries, change);
     this.unsynced.push(change);
   }
@@ -104,11 +104,11 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(1, path.lastIndexOf('/')));
 }
 
-function pathsOf(change: NameChange): string[] {
+function pathsOf(change: NamespaceChange): string[] {
   return change.kind === 'rename' ? [change.path, change.to] : [change.path];
 }
 
-function apply(entries: Map<string, NameEntry>, change: NameChange): void {
+function apply(entries: Map<string, DirectoryEntry>, change: NamespaceChange): void {
   if (change.kind === 'add') entries.set(change.path, change.entry);
   else if (change.kind === 'remove') entries.delete(change.path);
   else {
@@ -121,7 +121,7 @@ function apply(entries: Map<string, NameEntry>, change: NameChange): void {
 }
 
 /** A file is lost with its folder. */
-function dropOrphans(entries: Map<string, NameEntry>): void {
+function dropOrphans(entries: Map<string, DirectoryEntry>): void {
   for (const path of [...entries.keys()].sort()) {
     const parent = parentOf(path);
     if (parent !== '/' && entries.get(parent) !== 'directory') entries.delete(path);

@@ -4,37 +4,37 @@
  */
 import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Connection, ConnectionHandler, Listener, Network } from '#00-introduction/world.js';
-import { addressText, isWildcard, networkError } from '#runtime/network-error.js';
-import type { MachineLife } from '#simulator/world/machine-incarnation.js';
+import { formatAddress, isWildcard, networkError } from '#runtime/network-error.js';
+import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import { SimulatedConnection } from '#simulator/world/network/simulated-connection.js';
-import type { SimulatedNetwork, SimulatedPort } from '#simulator/world/network/simulated-network.js';
+import type { SimulatedListener, SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 import { SimulatedPipe } from '#simulator/world/network/simulated-pipe.js';
 
 const LOOPBACK_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
 export class MachineNetwork implements Network {
   private readonly network: SimulatedNetwork;
-  private readonly life: MachineLife;
+  private readonly incarnation: MachineIncarnation;
 
-  constructor(network: SimulatedNetwork, life: MachineLife) {
+  constructor(network: SimulatedNetwork, incarnation: MachineIncarnation) {
     this.network = network;
-    this.life = life;
+    this.incarnation = incarnation;
   }
 
   listen(address: Address, accept: (connection: Connection) => void): Promise<Listener> {
-    const { life, network } = this;
+    const { incarnation, network } = this;
     // A machine that has crashed waits for ever, like every call that was under way.
-    if (life.isOver) return new Promise(() => {});
-    const isOwn = isWildcard(address.host) || this.machineAt(address.host) === life.name;
-    const port = address.port === 0 ? network.freePort(life.name) : address.port;
-    const entry: SimulatedPort = { life, accept };
-    if (!isOwn || !network.bind(port, entry)) {
-      const code = isOwn ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
-      return Promise.reject(networkError(code, `cannot listen on ${addressText(address)}`));
+    if (incarnation.hasEnded) return new Promise(() => {});
+    const isLocal = isWildcard(address.host) || this.resolveMachine(address.host) === incarnation.name;
+    const port = address.port === 0 ? network.freePort(incarnation.name) : address.port;
+    const entry: SimulatedListener = { incarnation, accept };
+    if (!isLocal || !network.bind(port, entry)) {
+      const code = isLocal ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
+      return Promise.reject(networkError(code, `cannot listen on ${formatAddress(address)}`));
     }
-    if (network.timeline.isWatched) network.timeline.emit({ kind: 'listen', machine: life.name, port });
+    if (network.timeline.hasListeners) network.timeline.emit({ kind: 'listen', machine: incarnation.name, port });
     return Promise.resolve({
-      address: { host: life.name, port },
+      address: { host: incarnation.name, port },
       close: () => {
         network.unbind(port, entry);
         return Promise.resolve();
@@ -43,11 +43,11 @@ export class MachineNetwork implements Network {
   }
 
   connect(address: Address, handler: ConnectionHandler): Connection {
-    const { life, network } = this;
-    const from = life.name;
-    const to = this.machineAt(address.host);
+    const { incarnation, network } = this;
+    const from = incarnation.name;
+    const to = this.resolveMachine(address.host);
     const peerMachine = to ?? address.host;
-    const connection = new SimulatedConnection(network, life, 'connecting', {
+    const connection = new SimulatedConnection(network, incarnation, 'connecting', {
       number: network.nextConnectionNumber(),
       local: { host: from, port: network.freePort(from) },
       remote: { host: peerMachine, port: address.port },
@@ -56,61 +56,65 @@ export class MachineNetwork implements Network {
       outgoing: new SimulatedPipe(network, from, peerMachine),
     });
     connection.setHandler(handler);
-    if (life.isOver) return connection;
-    this.tell('connect', connection);
-    const latencyMs = network.drawLatencyMs(from, peerMachine);
+    if (incarnation.hasEnded) return connection;
+    this.emit('connect', connection);
+    const latencyMs = network.sampleLatencyMs(from, peerMachine);
     if (to === null) {
-      life.later(latencyMs, 'a host is not found', () => connection.fail('ENOTFOUND'));
+      incarnation.schedule(latencyMs, 'a host is not found', () => connection.fail('ENOTFOUND'));
     } else {
       const atMs = network.timeline.nowMs + latencyMs;
-      network.carry(from, to, atMs, `${from} asks ${to} for a connection`, null, () => this.request(connection));
+      network.deliver(from, to, atMs, `${from} asks ${to} for a connection`, null, () =>
+        this.onConnectRequest(connection),
+      );
     }
     return connection;
   }
 
   /** The request has arrived. */
-  private request(client: SimulatedConnection): void {
+  private onConnectRequest(client: SimulatedConnection): void {
     if (!client.isConnecting) return;
-    const { network, life } = this;
+    const { network, incarnation } = this;
     const { peerMachine, remote } = client;
     const listener = network.listenerAt(peerMachine, remote.port);
-    if (listener === undefined || network.random.chance(network.conditions.refuseChance)) {
-      this.tell('refused', client);
-      const atMs = network.timeline.nowMs + network.drawLatencyMs(peerMachine, life.name);
-      network.carry(peerMachine, life.name, atMs, 'a connection is refused', life, () => client.fail('ECONNREFUSED'));
+    if (listener === undefined || network.random.withProbability(network.conditions.refuseProbability)) {
+      this.emit('refused', client);
+      const atMs = network.timeline.nowMs + network.sampleLatencyMs(peerMachine, incarnation.name);
+      network.deliver(peerMachine, incarnation.name, atMs, 'a connection is refused', incarnation, () =>
+        client.fail('ECONNREFUSED'),
+      );
       return;
     }
     this.accept(client, listener);
   }
 
   /** The connection is open before the program hears of it, as in TCP. */
-  private accept(client: SimulatedConnection, listener: SimulatedPort): void {
-    this.tell('open', client);
+  private accept(client: SimulatedConnection, listener: SimulatedListener): void {
+    this.emit('open', client);
     client.incoming.send('accepted');
-    const server = new SimulatedConnection(this.network, listener.life, 'open', {
+    const server = new SimulatedConnection(this.network, listener.incarnation, 'open', {
       number: client.number,
       local: client.remote,
       remote: client.local,
-      peerMachine: this.life.name,
+      peerMachine: this.incarnation.name,
       incoming: client.outgoing,
       outgoing: client.incoming,
     });
-    listener.life.later(0, `a connection from ${this.life.name} is accepted`, () => {
+    listener.incarnation.schedule(0, `a connection from ${this.incarnation.name} is accepted`, () => {
       if (server.isClosed) return;
       listener.accept(server);
       invariant('accepted-connection-has-a-handler', server.hasHandler || server.isClosed);
     });
   }
 
-  private machineAt(host: string): string | null {
-    if (LOOPBACK_HOSTS.includes(host)) return this.life.name;
+  private resolveMachine(host: string): string | null {
+    if (LOOPBACK_HOSTS.includes(host)) return this.incarnation.name;
     return this.network.hasMachine(host) ? host : null;
   }
 
-  private tell(kind: 'connect' | 'refused' | 'open', connection: SimulatedConnection): void {
+  private emit(kind: 'connect' | 'refused' | 'open', connection: SimulatedConnection): void {
     const { timeline } = this.network;
-    if (!timeline.isWatched) return;
+    if (!timeline.hasListeners) return;
     const { number, peerMachine, remote } = connection;
-    timeline.emit({ kind, connection: number, from: this.life.name, to: peerMachine, port: remote.port });
+    timeline.emit({ kind, connection: number, from: this.incarnation.name, to: peerMachine, port: remote.port });
   }
 }

@@ -7,18 +7,18 @@
 import { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Connection, ConnectionHandler } from '#00-introduction/world.js';
-import { addressText, networkError } from '#runtime/network-error.js';
-import type { MachineLife } from '#simulator/world/machine-incarnation.js';
+import { formatAddress, networkError } from '#runtime/network-error.js';
+import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import type { ConnectionEnd, SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
-import type { Parcel, PipeReader, PipeWriter, SimulatedPipe } from '#simulator/world/network/simulated-pipe.js';
+import type { PipeReader, PipeWriter, Segment, SimulatedPipe } from '#simulator/world/network/simulated-pipe.js';
 
 /** How long the memory of a held write may go unread, when there is room. */
-const HELD_WRITE_MS = [0, 1] as const;
+const DEFERRED_WRITE_MS = [0, 1] as const;
 
 /** What a chunk is overwritten with. */
 const POISON = 0xdb;
 
-export interface ConnectionParts {
+export interface ConnectionOptions {
   /** The same at both ends. */
   readonly number: number;
   readonly local: Address;
@@ -33,7 +33,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
   readonly local: Address;
   readonly remote: Address;
   readonly peerMachine: string;
-  readonly life: MachineLife;
+  readonly incarnation: MachineIncarnation;
   readonly incoming: SimulatedPipe;
   readonly outgoing: SimulatedPipe;
   private readonly network: SimulatedNetwork;
@@ -41,31 +41,36 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
   private state: 'connecting' | 'open' | 'closed';
   private paused = false;
   private ended = false;
-  private held: Uint8Array[] = [];
+  private pendingWrites: Uint8Array[] = [];
   /** How much of the first held write has been sent. */
-  private heldOffset = 0;
-  private heldBytes = 0;
-  private flushIsScheduled = false;
+  private pendingOffset = 0;
+  private pendingBytes = 0;
+  private isFlushScheduled = false;
 
-  constructor(network: SimulatedNetwork, life: MachineLife, state: 'connecting' | 'open', parts: ConnectionParts) {
+  constructor(
+    network: SimulatedNetwork,
+    incarnation: MachineIncarnation,
+    state: 'connecting' | 'open',
+    options: ConnectionOptions,
+  ) {
     this.network = network;
-    this.life = life;
-    this.state = life.isOver ? 'closed' : state;
-    this.number = parts.number;
-    this.local = parts.local;
-    this.remote = parts.remote;
-    this.peerMachine = parts.peerMachine;
-    this.incoming = parts.incoming;
-    this.outgoing = parts.outgoing;
+    this.incarnation = incarnation;
+    this.state = incarnation.hasEnded ? 'closed' : state;
+    this.number = options.number;
+    this.local = options.local;
+    this.remote = options.remote;
+    this.peerMachine = options.peerMachine;
+    this.incoming = options.incoming;
+    this.outgoing = options.outgoing;
     this.outgoing.attachWriter(this);
     this.incoming.attachReader(this);
-    if (!life.isOver) network.add(this);
+    if (!incarnation.hasEnded) network.register(this);
   }
 
   // --------------------------------------------------------------------------- what the program calls
 
   get unsentBytes(): number {
-    return this.heldBytes;
+    return this.pendingBytes;
   }
 
   setHandler(handler: ConnectionHandler): void {
@@ -76,14 +81,19 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
   write(bytes: Uint8Array): boolean {
     if (this.ended || this.state === 'closed' || bytes.length === 0) return true;
     const { random, conditions } = this.network;
-    const isHeld = random.chance(conditions.holdWriteChance);
-    if (!isHeld && this.state === 'open' && this.heldBytes === 0 && bytes.length <= this.outgoing.roomBytes) {
+    const isDeferred = random.withProbability(conditions.deferWriteProbability);
+    if (
+      !isDeferred &&
+      this.state === 'open' &&
+      this.pendingBytes === 0 &&
+      bytes.length <= this.outgoing.availableWindowBytes
+    ) {
       this.send(Buffer.from(bytes));
       return true;
     }
-    this.held.push(bytes);
-    this.heldBytes += bytes.length;
-    this.flushLater();
+    this.pendingWrites.push(bytes);
+    this.pendingBytes += bytes.length;
+    this.scheduleFlush();
     return false;
   }
 
@@ -100,15 +110,15 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
     if (this.ended || this.state === 'closed') return;
     this.ended = true;
     this.incoming.resume();
-    if (this.state === 'open' && this.heldBytes === 0) this.finish();
+    if (this.state === 'open' && this.pendingBytes === 0) this.finish();
   }
 
   destroy(): void {
     if (this.state === 'closed') return;
     // As TCP has it: closing a connection with bytes unread tells the peer that they were never read.
-    if (this.incoming.hasUnread) this.refuseBytes();
+    if (this.incoming.hasUnread) this.sendReset();
     else this.outgoing.send('end');
-    this.closeLater();
+    this.scheduleClose();
   }
 
   // --------------------------------------------------------------------------- what the network calls
@@ -130,108 +140,108 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
     return this.paused && !this.ended && this.state === 'open';
   }
 
-  receive(parcel: Parcel): void {
+  receive(segment: Segment): void {
     if (this.state === 'closed') {
-      if (parcel.kind === 'data' && !this.ended) this.refuseBytes();
-    } else if (parcel.kind === 'data') {
-      this.receiveBytes(parcel.bytes);
-    } else if (parcel.kind === 'accepted') {
-      this.opened();
-    } else if (parcel.kind === 'reset') {
+      if (segment.kind === 'data' && !this.ended) this.sendReset();
+    } else if (segment.kind === 'data') {
+      this.receiveBytes(segment.bytes);
+    } else if (segment.kind === 'accepted') {
+      this.onOpened();
+    } else if (segment.kind === 'reset') {
       this.fail('ECONNRESET');
     } else {
       this.ended = true;
-      if (this.heldBytes === 0) this.finish();
+      if (this.pendingBytes === 0) this.finish();
     }
   }
 
-  roomGrew(): void {
+  onWindowUpdate(): void {
     this.flush();
   }
 
   /** The connection can't be made, or is lost. */
   fail(code: string): void {
     if (this.state === 'closed') return;
-    const what = this.state === 'connecting' ? 'cannot connect to' : 'lost the connection to';
+    const context = this.state === 'connecting' ? 'cannot connect to' : 'lost the connection to';
     this.close();
-    this.report(code, networkError(code, `${what} ${addressText(this.remote)}`));
+    this.notifyClosed(code, networkError(code, `${context} ${formatAddress(this.remote)}`));
   }
 
   break(): void {
-    if (this.outgoing.isCut && this.incoming.isCut) return;
+    if (this.outgoing.isBroken && this.incoming.isBroken) return;
     const { timeline } = this.network;
-    if (timeline.isWatched) {
-      timeline.emit({ kind: 'break', connection: this.number, from: this.life.name, to: this.peerMachine });
+    if (timeline.hasListeners) {
+      timeline.emit({ kind: 'break', connection: this.number, from: this.incarnation.name, to: this.peerMachine });
     }
-    this.outgoing.breakOff();
-    this.incoming.breakOff();
+    this.outgoing.reset();
+    this.incoming.reset();
   }
 
-  vanish(): void {
+  abort(): void {
     this.incoming.discard();
-    this.outgoing.breakOff();
+    this.outgoing.reset();
     this.close();
   }
 
   // ------------------------------------------------------------------------------------------ helpers
 
-  private opened(): void {
+  private onOpened(): void {
     this.state = 'open';
     if (!this.ended) this.handler?.opened?.();
     if (this.isClosed) return;
-    if (this.heldBytes > 0) this.flushLater();
+    if (this.pendingBytes > 0) this.scheduleFlush();
     else if (this.ended) this.finish();
   }
 
   private receiveBytes(bytes: Buffer): void {
     const { timeline, random, conditions } = this.network;
-    if (random.chance(conditions.breakChance)) {
+    if (random.withProbability(conditions.resetProbability)) {
       this.break();
-      this.incoming.loseRest();
+      this.incoming.dropPendingData();
       return;
     }
     if (this.ended) return;
-    if (timeline.isWatched) {
-      timeline.emitBytes('data', this.number, this.peerMachine, this.life.name, Buffer.from(bytes));
+    if (timeline.hasListeners) {
+      timeline.emitBytes('data', this.number, this.peerMachine, this.incarnation.name, Buffer.from(bytes));
       if (this.isClosed) return;
     }
     this.handler?.data(bytes);
     bytes.fill(POISON);
   }
 
-  private refuseBytes(): void {
+  private sendReset(): void {
     this.outgoing.send('reset');
     this.incoming.discard();
   }
 
   private send(bytes: Buffer): void {
     const { timeline } = this.network;
-    if (timeline.isWatched)
-      timeline.emitBytes('send', this.number, this.life.name, this.peerMachine, Buffer.from(bytes));
+    if (timeline.hasListeners)
+      timeline.emitBytes('send', this.number, this.incarnation.name, this.peerMachine, Buffer.from(bytes));
     this.outgoing.sendBytes(bytes);
   }
 
-  private flushLater(): void {
-    if (this.flushIsScheduled || this.state !== 'open') return;
-    this.flushIsScheduled = true;
-    this.life.later(this.network.random.betweenMs(HELD_WRITE_MS), 'a held write is sent', () => {
-      this.flushIsScheduled = false;
+  private scheduleFlush(): void {
+    if (this.isFlushScheduled || this.state !== 'open') return;
+    this.isFlushScheduled = true;
+    this.incarnation.schedule(this.network.random.betweenMs(DEFERRED_WRITE_MS), 'a held write is sent', () => {
+      this.isFlushScheduled = false;
       this.flush();
     });
   }
 
   /** Sends as much as there is room for. Only here is the memory of a held write read. */
   private flush(): void {
-    if (this.state !== 'open' || this.heldBytes === 0) return;
-    while (this.heldBytes > 0) {
-      const bytes = this.held[0] as Uint8Array;
-      const part = bytes.subarray(this.heldOffset, this.heldOffset + this.outgoing.roomBytes);
+    if (this.state !== 'open' || this.pendingBytes === 0) return;
+    while (this.pendingBytes > 0) {
+      const bytes = this.pendingWrites[0] as Uint8Array;
+      const part = bytes.subarray(this.pendingOffset, this.pendingOffset + this.outgoing.availableWindowBytes);
       if (part.length === 0) return;
-      this.heldOffset += part.length;
-      this.heldBytes -= part.length;
-      if (this.heldOffset === bytes.length) {
-        this.held.shift();
-        this.heldOffset = 0;
+      this.pendingOffset += part.length;
+      this.pendingBytes -= part.length;
+      if (this.pendingOffset === bytes.length) {
+        this.pendingWrites.shift();
+        this.pendingOffset = 0;
       }
       this.send(Buffer.from(part));
     }
@@ -241,27 +251,27 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
 
   private finish(): void {
     this.outgoing.send('end');
-    this.closeLater();
+    this.scheduleClose();
   }
 
-  private closeLater(): void {
+  private scheduleClose(): void {
     this.close();
-    this.life.later(0, 'a connection is closed', () => this.report(null, null));
+    this.incarnation.schedule(0, 'a connection is closed', () => this.notifyClosed(null, null));
   }
 
   private close(): void {
     this.state = 'closed';
-    this.held = [];
-    this.heldBytes = 0;
-    this.network.forget(this);
+    this.pendingWrites = [];
+    this.pendingBytes = 0;
+    this.network.unregister(this);
     this.incoming.resume();
   }
 
-  private report(code: string | null, error: Error | null): void {
+  private notifyClosed(code: string | null, error: Error | null): void {
     const { timeline } = this.network;
-    if (timeline.isWatched) {
-      timeline.emit({ kind: 'close', connection: this.number, machine: this.life.name, error: code });
+    if (timeline.hasListeners) {
+      timeline.emit({ kind: 'close', connection: this.number, machine: this.incarnation.name, error: code });
     }
-    if (!this.life.isOver) this.handler?.closed(error);
+    if (!this.incarnation.hasEnded) this.handler?.closed(error);
   }
 }

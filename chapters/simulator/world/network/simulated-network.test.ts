@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Connection, ConnectionHandler } from '#00-introduction/world.js';
-import { CALM_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
+import { IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
@@ -12,7 +12,7 @@ beforeEach(() => begin(1));
 
 function begin(seed: number, conditions: Partial<NetworkConditions> = {}): void {
   simulation = new Simulation({ seed });
-  Object.assign(simulation.network.conditions, CALM_NETWORK, conditions);
+  Object.assign(simulation.network.conditions, IDEAL_NETWORK, conditions);
   events = [];
   simulation.onEvent((event) => events.push(event));
 }
@@ -139,7 +139,7 @@ describe('a connection', () => {
 
   test('is refused by chance although someone listens, when that is asked for', async () => {
     await pair();
-    simulation.network.conditions.refuseChance = 1;
+    simulation.network.conditions.refuseProbability = 1;
     const recorder = new Recorder();
     simulation.machine('client').world.network.connect({ host: 'server', port: 2181 }, recorder);
     await simulation.runFor(10);
@@ -300,27 +300,33 @@ describe('chunks', () => {
   });
 
   test('are cut at random places', async () => {
-    const sizes = await sizesOf({ splitChance: 1 });
+    const sizes = await sizesOf({ splitProbability: 1 });
     expect(sizes).toHaveLength(200);
     expect(new Set(sizes).size).toBeGreaterThan(10);
   });
 
   test('are single bytes', async () => {
-    expect(await sizesOf({ singleByteChance: 1 })).toEqual(Array.from({ length: 2000 }, () => 1));
+    expect(await sizesOf({ singleByteProbability: 1 })).toEqual(Array.from({ length: 2000 }, () => 1));
   });
 
   test('are joined', async () => {
-    const sizes = await sizesOf({ joinChance: 0.9 });
+    const sizes = await sizesOf({ coalesceProbability: 0.9 });
     expect(sizes.length).toBeLessThan(50);
     expect(Math.max(...sizes)).toBeGreaterThan(100);
   });
 
   test('arrive in order whatever their delays', async () => {
-    await sizesOf({ latencyMs: [0, 50], slowChance: 0.2, splitChance: 0.5, joinChance: 0.5, holdWriteChance: 0.5 });
+    await sizesOf({
+      latencyMs: [0, 50],
+      slowProbability: 0.2,
+      splitProbability: 0.5,
+      coalesceProbability: 0.5,
+      deferWriteProbability: 0.5,
+    });
   });
 
   test('are late when the network is slow', async () => {
-    begin(1, { slowChance: 1, slowMs: [500, 600] });
+    begin(1, { slowProbability: 1, slowMs: [500, 600] });
     const { client, atServer } = await pair();
     const sentAtMs = simulation.nowMs;
     client.write(Buffer.from('x'));
@@ -359,7 +365,7 @@ describe('chunks', () => {
 
 describe('memory and room', () => {
   test('memory may be reused after `write` returned true, and a reuse after false is found out', async () => {
-    begin(1, { holdWriteChance: 0.5 });
+    begin(1, { deferWriteProbability: 0.5 });
     const { client, atServer } = await pair();
     const memory = Buffer.alloc(1);
     const results: boolean[] = [];
@@ -379,7 +385,7 @@ describe('memory and room', () => {
   });
 
   test('a held write drains, and then the memory is free again', async () => {
-    begin(1, { holdWriteChance: 1 });
+    begin(1, { deferWriteProbability: 1 });
     const { client, atClient, atServer } = await pair();
     expect(client.write(Buffer.from('abc'))).toBe(false);
     expect(client.write(Buffer.from('def'))).toBe(false);
@@ -404,7 +410,7 @@ describe('memory and room', () => {
   });
 
   test('a reader may pause and resume inside `data`', async () => {
-    begin(4, { splitChance: 1, latencyMs: [0, 1] });
+    begin(4, { splitProbability: 1, latencyMs: [0, 1] });
     const chunks: Buffer[] = [];
     const { clock, network } = simulation.machine('server').world;
     await network.listen({ host: '', port: 1 }, (connection) =>
@@ -491,7 +497,7 @@ describe('broken connections', () => {
   });
 
   test('happen by chance when that is asked for', async () => {
-    begin(1, { breakChance: 0.1 });
+    begin(1, { resetProbability: 0.1 });
     const { client, atClient, atServer } = await pair();
     const writeOn = (): void => {
       client.write(Buffer.from('x'));
@@ -505,7 +511,7 @@ describe('broken connections', () => {
   test('by chance never leave a hole: after a chunk that was lost nothing arrives, and the end is no good one', async () => {
     let losses = 0;
     for (let seed = 1; seed <= 60; seed++) {
-      begin(seed, { breakChance: 0.1, latencyMs: [0.1, 2] });
+      begin(seed, { resetProbability: 0.1, latencyMs: [0.1, 2] });
       const { client, atClient, server, atServer } = await pair();
       for (let i = 0; i < 20; i++) {
         client.write(Buffer.from([i]));

@@ -5,198 +5,201 @@
  * reader has paused stays here and takes up room, and so slows the writer down.
  */
 import { Buffer } from 'node:buffer';
-import type { MachineLife } from '#simulator/world/machine-incarnation.js';
+import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import type { SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 
 /**
  * Besides bytes: the connection was accepted, the writer has closed it in good order, or it is broken. `atMs` is when a
  * parcel arrives, unless one before it is later.
  */
-export type Parcel =
+export type Segment =
   | { readonly kind: 'data'; readonly atMs: number; readonly bytes: Buffer }
   | { readonly kind: 'accepted' | 'end' | 'reset'; readonly atMs: number };
 
 export interface PipeReader {
-  readonly life: MachineLife;
+  readonly incarnation: MachineIncarnation;
   readonly isPaused: boolean;
-  receive(parcel: Parcel): void;
+  receive(segment: Segment): void;
 }
 
 export interface PipeWriter {
-  readonly life: MachineLife;
+  readonly incarnation: MachineIncarnation;
   readonly unsentBytes: number;
   /** The reader has taken something, and the news of it has come back. */
-  roomGrew(): void;
+  onWindowUpdate(): void;
 }
 
 /** How many bytes may come one by one, when they do. */
-const SINGLE_BYTES = 32;
+const MAX_SINGLE_BYTE_SEGMENTS = 32;
 
 export class SimulatedPipe {
   private readonly network: SimulatedNetwork;
   private readonly from: string;
   private readonly to: string;
-  private readonly what: string;
+  private readonly description: string;
   private reader: PipeReader | null = null;
   private writer: PipeWriter | null = null;
-  private parcels: Parcel[] = [];
-  private bytesInside = 0;
+  private segments: Segment[] = [];
+  private bufferedBytes = 0;
   /** The first parcel has an event. */
-  private moving = false;
+  private isDeliveryScheduled = false;
   /** The first parcel has arrived and waits for the reader. */
   private stalled = false;
-  private roomIsAnnounced = false;
-  private cut = false;
+  private isWindowUpdatePending = false;
+  private broken = false;
 
   constructor(network: SimulatedNetwork, from: string, to: string) {
     this.network = network;
     this.from = from;
     this.to = to;
-    this.what = `something arrives from ${from}`;
+    this.description = `something arrives from ${from}`;
   }
 
   /** There is a reader only when the connection has been accepted. */
   attachReader(reader: PipeReader): void {
     this.reader = reader;
-    this.move();
+    this.scheduleDelivery();
   }
 
   attachWriter(writer: PipeWriter): void {
     this.writer = writer;
   }
 
-  get roomBytes(): number {
-    return Math.max(0, this.network.conditions.windowBytes - this.bytesInside);
+  get availableWindowBytes(): number {
+    return Math.max(0, this.network.conditions.windowBytes - this.bufferedBytes);
   }
 
   /** Bytes have arrived that the reader did not want yet. */
   get hasUnread(): boolean {
-    return this.stalled && this.bytesInside > 0;
+    return this.stalled && this.bufferedBytes > 0;
   }
 
-  get isCut(): boolean {
-    return this.cut;
+  get isBroken(): boolean {
+    return this.broken;
   }
 
   send(kind: 'accepted' | 'end' | 'reset'): void {
-    if (this.cut) return;
-    this.parcels.push({ kind, atMs: this.arrivalMs() });
-    this.move();
+    if (this.broken) return;
+    this.segments.push({ kind, atMs: this.arrivalMs() });
+    this.scheduleDelivery();
   }
 
   /** @param bytes are the pipe's own from now on */
   sendBytes(bytes: Buffer): void {
-    if (this.cut) return;
-    this.bytesInside += bytes.length;
-    for (const piece of this.pieces(bytes)) this.parcels.push({ kind: 'data', atMs: this.arrivalMs(), bytes: piece });
-    this.move();
+    if (this.broken) return;
+    this.bufferedBytes += bytes.length;
+    for (const piece of this.pieces(bytes)) this.segments.push({ kind: 'data', atMs: this.arrivalMs(), bytes: piece });
+    this.scheduleDelivery();
   }
 
   /** The reader reads again. */
   resume(): void {
     if (!this.stalled) return;
     this.stalled = false;
-    this.move();
+    this.scheduleDelivery();
   }
 
   /** Breaks it: something of what was on the way still arrives, then the reader finds out. */
-  breakOff(): void {
-    if (this.cut) return;
-    this.dropAfter(this.network.random.integer(this.parcels.length + 1));
+  reset(): void {
+    if (this.broken) return;
+    this.dropAfter(this.network.random.integer(this.segments.length + 1));
     this.send('reset');
-    this.cut = true;
+    this.broken = true;
     this.resume();
   }
 
   /** A piece of what arrived on a broken connection is lost: then so is all that comes after it, but for the bad news. */
-  loseRest(): void {
-    this.parcels = this.parcels.filter(({ kind }) => kind === 'reset');
-    this.bytesInside = 0;
+  dropPendingData(): void {
+    this.segments = this.segments.filter(({ kind }) => kind === 'reset');
+    this.bufferedBytes = 0;
   }
 
   /** There is no reader any more. */
   discard(): void {
-    this.cut = true;
+    this.broken = true;
     this.dropAfter(0);
   }
 
   private dropAfter(count: number): void {
-    this.parcels.length = Math.min(count, this.parcels.length);
-    this.bytesInside = this.parcels.reduce((sum, parcel) => sum + sizeOf(parcel), 0);
+    this.segments.length = Math.min(count, this.segments.length);
+    this.bufferedBytes = this.segments.reduce((sum, segment) => sum + sizeOf(segment), 0);
   }
 
   private arrivalMs(): number {
-    return this.network.timeline.nowMs + this.network.drawLatencyMs(this.from, this.to);
+    return this.network.timeline.nowMs + this.network.sampleLatencyMs(this.from, this.to);
   }
 
   private pieces(bytes: Buffer): Buffer[] {
     const { random, conditions } = this.network;
     if (bytes.length < 2) return [bytes];
-    if (random.chance(conditions.singleByteChance)) {
-      const pieces = Array.from(bytes.subarray(0, SINGLE_BYTES), (_, i) => bytes.subarray(i, i + 1));
-      return bytes.length > SINGLE_BYTES ? [...pieces, bytes.subarray(SINGLE_BYTES)] : pieces;
+    if (random.withProbability(conditions.singleByteProbability)) {
+      const pieces = Array.from(bytes.subarray(0, MAX_SINGLE_BYTE_SEGMENTS), (_, i) => bytes.subarray(i, i + 1));
+      return bytes.length > MAX_SINGLE_BYTE_SEGMENTS ? [...pieces, bytes.subarray(MAX_SINGLE_BYTE_SEGMENTS)] : pieces;
     }
-    if (!random.chance(conditions.splitChance)) return [bytes];
+    if (!random.withProbability(conditions.splitProbability)) return [bytes];
     const at = 1 + random.integer(bytes.length - 1);
     return [bytes.subarray(0, at), bytes.subarray(at)];
   }
 
-  private move(): void {
+  private scheduleDelivery(): void {
     const { reader } = this;
-    const [first] = this.parcels;
-    if (first === undefined || reader === null || this.moving || this.stalled) return;
-    this.moving = true;
-    this.network.carry(this.from, this.to, first.atMs, this.what, reader.life, this.arrive);
+    const [first] = this.segments;
+    if (first === undefined || reader === null || this.isDeliveryScheduled || this.stalled) return;
+    this.isDeliveryScheduled = true;
+    this.network.deliver(this.from, this.to, first.atMs, this.description, reader.incarnation, this.onArrival);
   }
 
-  private readonly arrive = (): void => {
-    this.moving = false;
+  private readonly onArrival = (): void => {
+    this.isDeliveryScheduled = false;
     const { reader } = this;
     if (reader === null) return;
     if (reader.isPaused) {
-      const resetAt = this.parcels.findIndex(({ kind }) => kind === 'reset');
-      if (resetAt === -1) {
+      const resetIndex = this.segments.findIndex(({ kind }) => kind === 'reset');
+      if (resetIndex === -1) {
         this.stalled = true;
         return;
       }
       // A broken connection is noticed even by those who don't read; what they have not read is lost.
-      this.parcels.splice(0, resetAt);
+      this.segments.splice(0, resetIndex);
     }
-    const parcel = this.takeFirst();
-    this.move();
-    if (parcel === undefined) return;
-    reader.receive(parcel);
-    if (!this.cut) this.announceRoom();
+    const segment = this.dequeue();
+    this.scheduleDelivery();
+    if (segment === undefined) return;
+    reader.receive(segment);
+    if (!this.broken) this.sendWindowUpdate();
   };
 
-  private takeFirst(): Parcel | undefined {
-    const first = this.parcels.shift();
+  private dequeue(): Segment | undefined {
+    const first = this.segments.shift();
     if (first?.kind !== 'data') return first;
     const { random, conditions } = this.network;
     const joined = [first.bytes];
-    for (let next = this.parcels[0]; next?.kind === 'data' && random.chance(conditions.joinChance); ) {
+    for (
+      let next = this.segments[0];
+      next?.kind === 'data' && random.withProbability(conditions.coalesceProbability);
+    ) {
       joined.push(next.bytes);
-      this.parcels.shift();
-      next = this.parcels[0];
+      this.segments.shift();
+      next = this.segments[0];
     }
     const bytes = joined.length === 1 ? first.bytes : Buffer.concat(joined);
-    this.bytesInside -= bytes.length;
+    this.bufferedBytes -= bytes.length;
     return { kind: 'data', atMs: first.atMs, bytes };
   }
 
   /** Only a writer that waits for room is told. */
-  private announceRoom(): void {
+  private sendWindowUpdate(): void {
     const { writer, network } = this;
-    if (writer === null || writer.unsentBytes === 0 || this.roomIsAnnounced) return;
-    this.roomIsAnnounced = true;
-    const atMs = network.timeline.nowMs + network.drawLatencyMs(this.to, this.from);
-    network.carry(this.to, this.from, atMs, `${this.to} has read something`, writer.life, () => {
-      this.roomIsAnnounced = false;
-      writer.roomGrew();
+    if (writer === null || writer.unsentBytes === 0 || this.isWindowUpdatePending) return;
+    this.isWindowUpdatePending = true;
+    const atMs = network.timeline.nowMs + network.sampleLatencyMs(this.to, this.from);
+    network.deliver(this.to, this.from, atMs, `${this.to} has read something`, writer.incarnation, () => {
+      this.isWindowUpdatePending = false;
+      writer.onWindowUpdate();
     });
   }
 }
 
-function sizeOf(parcel: Parcel): number {
-  return parcel.kind === 'data' ? parcel.bytes.length : 0;
+function sizeOf(segment: Segment): number {
+  return segment.kind === 'data' ? segment.bytes.length : 0;
 }

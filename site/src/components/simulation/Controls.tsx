@@ -9,7 +9,7 @@ interface Props {
   readonly seed: number;
   readonly choices: Readonly<Record<string, readonly string[]>>;
   readonly chosen: Readonly<Record<string, string>>;
-  readonly onMove: (frame: number) => void;
+  readonly onSeek: (frame: number) => void;
   readonly onPlay: () => void;
   readonly onSeed: (seed: number) => void;
   readonly onChoose: (name: string, value: string) => void;
@@ -17,24 +17,24 @@ interface Props {
 
 /** Where in the run one is, and which run it is. */
 export default function Controls(props: Props): ReactNode {
-  const { cursor, last, atMs, isPlaying, seed, choices, chosen, onMove, onPlay, onSeed, onChoose } = props;
+  const { cursor, last, atMs, isPlaying, seed, choices, chosen, onSeek, onPlay, onSeed, onChoose } = props;
   const id = useId();
   return (
     <div className={styles.controls}>
       <div className={styles.transport}>
-        <button type="button" className={styles.button} onClick={() => onMove(0)} aria-label="To the beginning">
+        <button type="button" className={styles.button} onClick={() => onSeek(0)} aria-label="To the beginning">
           <Icon path="M5 4v12M16 4l-8 6 8 6z" />
         </button>
-        <button type="button" className={styles.button} onClick={() => onMove(cursor - 1)} aria-label="Step back">
+        <button type="button" className={styles.button} onClick={() => onSeek(cursor - 1)} aria-label="Step back">
           <Icon path="M14 4l-8 6 8 6z" />
         </button>
         <button type="button" className={styles.play} onClick={onPlay}>
           {isPlaying ? 'Pause' : 'Play'}
         </button>
-        <button type="button" className={styles.button} onClick={() => onMove(cursor + 1)} aria-label="Step forward">
+        <button type="button" className={styles.button} onClick={() => onSeek(cursor + 1)} aria-label="Step forward">
           <Icon path="M6 4l8 6-8 6z" />
         </button>
-        <button type="button" className={styles.button} onClick={() => onMove(last)} aria-label="To the end">
+        <button type="button" className={styles.button} onClick={() => onSeek(last)} aria-label="To the end">
           <Icon path="M15 4v12M4 4l8 6-8 6z" />
         </button>
       </div>
@@ -44,7 +44,7 @@ export default function Controls(props: Props): ReactNode {
           min={0}
           max={last}
           value={cursor}
-          onChange={(event) => onMove(Number(event.target.value))}
+          onChange={(event) => onSeek(Number(event.target.value))}
           aria-label="Step"
           aria-valuetext={`step ${cursor} of ${last}, ${atMs.toFixed(1)} ms`}
         />

@@ -6,32 +6,32 @@ import styles from './styles.module.css';
 interface Props {
   readonly servers: readonly ServerFrame[];
   /** A step earlier. What the step has changed is marked. */
-  readonly before: readonly ServerFrame[];
+  readonly previous: readonly ServerFrame[];
 }
 
 /** What each of them is, thinks, and counts. */
-export default function Servers({ servers, before }: Props): ReactNode {
+export default function ElectionServerList({ servers, previous }: Props): ReactNode {
   return (
     <section className={clsx(styles.state, styles.wide)}>
       <h4>The servers</h4>
       <ul className={styles.servers}>
         {servers.map((server, index) => {
-          const { id, state, doing, round, log, isEstablished, isCutOff } = server;
-          const old = before[index];
-          const isChanged = old !== undefined && signOf(old) !== signOf(server);
+          const { id, state, status, round, log, isEstablished, isPartitioned } = server;
+          const previousServer = previous[index];
+          const isChanged = previousServer !== undefined && fingerprintOf(previousServer) !== fingerprintOf(server);
           return (
             <li key={id} className={clsx(isChanged && styles.changed)} data-server={id}>
               <b>{id}</b>
               <span className={clsx(styles.doing, state === 'down' && styles.isDown, isEstablished && styles.isIn)}>
-                {doing}
+                {status}
                 {isEstablished && ', in step'}
-                {isCutOff && <em className={styles.isDown}> cut off</em>}
+                {isPartitioned && <em className={styles.isDown}> cut off</em>}
               </span>
               <span className={styles.small}>
                 {round !== null && `round ${round}, `}
                 {log}
               </span>
-              {countedText(server) !== '' && <span className={styles.small}>{countedText(server)}</span>}
+              {formatTally(server) !== '' && <span className={styles.small}>{formatTally(server)}</span>}
             </li>
           );
         })}
@@ -40,15 +40,15 @@ export default function Servers({ servers, before }: Props): ReactNode {
   );
 }
 
-const signOf = ({ doing, round, isEstablished, isCutOff }: ServerFrame): string =>
-  [doing, round, isEstablished, isCutOff].join();
+const fingerprintOf = ({ status, round, isEstablished, isPartitioned }: ServerFrame): string =>
+  [status, round, isEstablished, isPartitioned].join();
 
 /** `counts for 5: 1, 4, 5; for 3: 2` */
-function countedText({ counted }: ServerFrame): string {
+function formatTally({ receivedVotes }: ServerFrame): string {
   const byLeader = new Map<number, number[]>();
-  for (const [server, leader] of counted) byLeader.set(leader, [...(byLeader.get(leader) ?? []), server]);
+  for (const [server, leader] of receivedVotes) byLeader.set(leader, [...(byLeader.get(leader) ?? []), server]);
   const parts = [...byLeader]
-    .sort(([one], [other]) => other - one)
-    .map(([leader, servers]) => `for ${leader}: ${servers.sort((one, other) => one - other).join(', ')}`);
+    .sort(([a], [b]) => b - a)
+    .map(([leader, servers]) => `for ${leader}: ${servers.sort((a, b) => a - b).join(', ')}`);
   return parts.length === 0 ? '' : `counts ${parts.join('; ')}`;
 }

@@ -1,4 +1,4 @@
-import { withShortNames } from '@chapters/simulator/player/short-names.js';
+import { abbreviateProtectedNames } from '@chapters/simulator/player/short-names.js';
 import type { ReactNode } from 'react';
 import styles from './styles.module.css';
 
@@ -11,15 +11,17 @@ interface Props {
 }
 
 /** What was said or done in an ensemble, in all its numbers. */
-export default function What({ entry }: Props): ReactNode {
+export default function EventSummary({ entry }: Props): ReactNode {
   if (entry === undefined)
     return <p className={styles.nothing}>Nothing has happened yet. Step forward, or press play.</p>;
   const isMessage = 'from' in entry;
-  const who = isMessage ? `${serverName(entry.from)} → ${serverName(entry.to)}` : serverName(entry.machine);
+  const endpoints = isMessage ? `${serverName(entry.from)} → ${serverName(entry.to)}` : serverName(entry.machine);
   return (
     <p className={styles.what} aria-live="polite">
-      <b>{who}</b>{' '}
-      {!isMessage && entry.kind === 'crash' ? 'killed: only what is on its disk is left' : withShortNames(entry.text)}
+      <b>{endpoints}</b>{' '}
+      {!isMessage && entry.kind === 'crash'
+        ? 'killed: only what is on its disk is left'
+        : abbreviateProtectedNames(entry.text)}
     </p>
   );
 }

@@ -7,24 +7,31 @@ interface Props {
   readonly Title: 'h3' | 'h4';
   readonly members: readonly MemberFrame[];
   /** A step earlier. What the step has changed is marked. */
-  readonly before: readonly MemberFrame[];
+  readonly previous: readonly MemberFrame[];
 }
 
 /** What each server of an ensemble does, has on its disk, and tells its clients. */
-export default function Members({ Title, members, before }: Props): ReactNode {
+export default function MemberList({ Title, members, previous }: Props): ReactNode {
   return (
     <section className={clsx(styles.state, styles.wide)}>
       <Title>The servers</Title>
       <ul className={styles.servers}>
         {members.map((member, index) => {
-          const { id, state, doing, isServing, isCutOff, onDisk, nodes } = member;
-          const old = before[index];
+          const { id, state, status, isServing, isPartitioned, onDisk, nodes } = member;
+          const previousMember = previous[index];
           return (
-            <li key={id} className={clsx(old !== undefined && signOf(old) !== signOf(member) && styles.changed)}>
+            <li
+              key={id}
+              className={clsx(
+                previousMember !== undefined &&
+                  fingerprintOf(previousMember) !== fingerprintOf(member) &&
+                  styles.changed,
+              )}
+            >
               <b>{id}</b>
               <span className={clsx(styles.doing, state === 'down' && styles.isDown, isServing && styles.isIn)}>
-                {doing}
-                {isCutOff && <em className={styles.isDown}> cut off</em>}
+                {status}
+                {isPartitioned && <em className={styles.isDown}> cut off</em>}
               </span>
               <span className={styles.small}>on disk: {onDisk}</span>
               <span className={styles.small} data-tree={id}>
@@ -38,5 +45,5 @@ export default function Members({ Title, members, before }: Props): ReactNode {
   );
 }
 
-const signOf = ({ doing, isServing, isCutOff, onDisk, nodes }: MemberFrame): string =>
-  [doing, isServing, isCutOff, onDisk, ...nodes].join();
+const fingerprintOf = ({ status, isServing, isPartitioned, onDisk, nodes }: MemberFrame): string =>
+  [status, isServing, isPartitioned, onDisk, ...nodes].join();

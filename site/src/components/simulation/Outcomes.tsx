@@ -1,10 +1,10 @@
 import { type ReactNode, useState } from 'react';
 import { countOutcomes } from './simulator';
 import styles from './styles.module.css';
-import type { World } from './worker';
+import type { ScenarioKind } from './worker';
 
 interface Props {
-  readonly world: World;
+  readonly world: ScenarioKind;
   readonly scenario: string;
   readonly choices: Readonly<Record<string, string>>;
 }

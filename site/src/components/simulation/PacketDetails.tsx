@@ -1,26 +1,26 @@
 import type { ReactNode } from 'react';
 import styles from './styles.module.css';
-import type { Shown } from './worker';
+import type { RunView } from './worker';
 
-type Entry = Shown<'server'>['entries'][number];
+type Entry = RunView<'server'>['entries'][number];
 
 interface Props {
   readonly entry: Entry | undefined;
-  readonly isUnderWay: boolean;
-  readonly onLose: (() => void) | null;
+  readonly isInFlight: boolean;
+  readonly onDrop: (() => void) | null;
 }
 
 /** What is in a packet, field by field. */
-export default function Details({ entry, isUnderWay, onLose }: Props): ReactNode {
+export default function PacketDetails({ entry, isInFlight, onDrop }: Props): ReactNode {
   if (entry === undefined) {
     return <p className={styles.nothing}>Nothing has happened yet. Step forward, or press play.</p>;
   }
-  const who = entry.kind === 'packet' ? `${entry.from} → ${entry.to}` : entry.machine;
+  const endpoints = entry.kind === 'packet' ? `${entry.from} → ${entry.to}` : entry.machine;
   return (
     <div className={styles.details}>
       <p className={styles.what} aria-live="polite">
-        <b>{who}</b> {entry.text}
-        {isUnderWay && <span className={styles.small}> under way</span>}
+        <b>{endpoints}</b> {entry.text}
+        {isInFlight && <span className={styles.small}> under way</span>}
       </p>
       {entry.kind === 'packet' && (
         <dl className={styles.fields}>
@@ -33,8 +33,8 @@ export default function Details({ entry, isUnderWay, onLose }: Props): ReactNode
           <Field name="on the wire" value={`${entry.packet.sizeBytes} bytes`} />
         </dl>
       )}
-      {onLose !== null && (
-        <button type="button" className={styles.button} onClick={onLose}>
+      {onDrop !== null && (
+        <button type="button" className={styles.button} onClick={onDrop}>
           Lose this message
         </button>
       )}
@@ -52,24 +52,24 @@ function Field({ name, value }: { readonly name: string; readonly value: string 
 }
 
 function fieldsOf(record: object | null): [string, string][] {
-  return Object.entries(record ?? {}).map(([name, value]) => [name, valueText(value)]);
+  return Object.entries(record ?? {}).map(([name, value]) => [name, formatValue(value)]);
 }
 
-function valueText(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === null) return 'null';
   if (typeof value === 'bigint') return `0x${BigInt.asUintN(64, value).toString(16)}`;
   if (typeof value === 'string') return JSON.stringify(value);
-  if (value instanceof Uint8Array) return bytesText(value);
-  if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`;
+  if (value instanceof Uint8Array) return formatBytes(value);
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
   if (typeof value === 'object') {
     return `{ ${Object.entries(value)
-      .map(([name, inner]) => `${name}: ${valueText(inner)}`)
+      .map(([name, inner]) => `${name}: ${formatValue(inner)}`)
       .join(', ')} }`;
   }
   return String(value);
 }
 
-function bytesText(bytes: Uint8Array): string {
+function formatBytes(bytes: Uint8Array): string {
   const text = new TextDecoder().decode(bytes);
   const isText = /^[\x20-\x7e]*$/.test(text);
   if (isText) return JSON.stringify(text);

@@ -1,16 +1,16 @@
 import { type ReactNode, type RefObject, useEffect, useId, useRef } from 'react';
 import Controls from './Controls';
-import type { Drawn } from './diagram-entries';
+import type { DiagramEntry } from './diagram-entries';
 import Outcomes from './Outcomes';
 import SequenceDiagram, { type Lane } from './SequenceDiagram';
 import type { useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import type { World } from './worker';
+import type { ScenarioKind } from './worker';
 
 interface Props {
-  readonly world: World;
+  readonly world: ScenarioKind;
   readonly scenario: string;
-  readonly stepped: Omit<ReturnType<typeof useSteppedRun>, 'show' | 'act'>;
+  readonly stepped: Omit<ReturnType<typeof useSteppedRun>, 'loadRun' | 'act'>;
   readonly run: {
     readonly title: string;
     readonly about: string;
@@ -21,25 +21,37 @@ interface Props {
   };
   readonly lanes: readonly Lane[];
   /** What has happened by now. */
-  readonly drawn: readonly Drawn[];
+  readonly diagramEntries: readonly DiagramEntry[];
   readonly pauseMs: number;
-  readonly joinsSame: boolean;
+  readonly mergeBroadcasts: boolean;
   /** A page of its own: nothing stands between its title and the panel's, and no two runs of it are alike. */
   readonly isPage?: boolean;
   /** What the reader can do at this step. */
-  readonly doings: ReactNode;
+  readonly actionControls: ReactNode;
   /** What stands beside the diagram. */
-  readonly side: ReactNode;
+  readonly sidebar: ReactNode;
 }
 
 /** What all panels have: a title, the diagram with its controls, and what has come of the run. */
 export default function PanelFrame(props: Props): ReactNode {
-  const { world, scenario, stepped, run, lanes, drawn, pauseMs, joinsSame, isPage = false, doings, side } = props;
+  const {
+    world,
+    scenario,
+    stepped,
+    run,
+    lanes,
+    diagramEntries,
+    pauseMs,
+    mergeBroadcasts,
+    isPage = false,
+    actionControls,
+    sidebar,
+  } = props;
   const { cursor, last, inputs } = stepped;
   const titleId = useId();
   const Title = isPage ? 'h2' : 'h3';
   const diagram = useRef<HTMLDivElement>(null);
-  usePlayWhenSeen(diagram, stepped.setPlaying);
+  useAutoplayWhenVisible(diagram, stepped.setPlaying);
   return (
     <section className={styles.panel} aria-labelledby={titleId} data-scenario={scenario}>
       <header className={styles.header}>
@@ -51,13 +63,13 @@ export default function PanelFrame(props: Props): ReactNode {
           <SequenceDiagram
             title={run.title}
             lanes={lanes}
-            entries={drawn}
-            fresh={stepped.run?.frames[cursor - 1]?.entryCount ?? 0}
+            entries={diagramEntries}
+            firstNewIndex={stepped.run?.frames[cursor - 1]?.entryCount ?? 0}
             atMs={stepped.frame?.atMs ?? 0}
             isEnd={cursor === last}
             pauseMs={pauseMs}
-            joinsSame={joinsSame}
-            selected={stepped.shownIndex}
+            mergeBroadcasts={mergeBroadcasts}
+            selected={stepped.activeIndex}
             onSelect={stepped.setSelected}
           />
           <Controls
@@ -68,14 +80,14 @@ export default function PanelFrame(props: Props): ReactNode {
             seed={inputs.seed}
             choices={run.choices}
             chosen={inputs.choices}
-            onMove={stepped.moveTo}
+            onSeek={stepped.seek}
             onPlay={stepped.togglePlay}
             onSeed={(value) => stepped.restart({ seed: value })}
             onChoose={(name, value) => stepped.restart({ choices: { ...inputs.choices, [name]: value } })}
           />
-          {doings}
+          {actionControls}
         </div>
-        <div className={styles.side}>{side}</div>
+        <div className={styles.side}>{sidebar}</div>
       </div>
       <footer className={styles.footer}>
         {run.outcome !== null && cursor === last && (
@@ -96,9 +108,9 @@ export default function PanelFrame(props: Props): ReactNode {
 }
 
 /** Plays it once it is in the middle of the window; not for those who have asked for less motion. */
-function usePlayWhenSeen(place: RefObject<HTMLElement | null>, setPlaying: (isPlaying: boolean) => void): void {
+function useAutoplayWhenVisible(target: RefObject<HTMLElement | null>, setPlaying: (isPlaying: boolean) => void): void {
   useEffect(() => {
-    if (place.current === null || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
+    if (target.current === null || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
     const observer = new IntersectionObserver(
       (entries) => {
         if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
@@ -107,13 +119,13 @@ function usePlayWhenSeen(place: RefObject<HTMLElement | null>, setPlaying: (isPl
       },
       { rootMargin: '-35% 0px' },
     );
-    observer.observe(place.current);
+    observer.observe(target.current);
     return () => observer.disconnect();
-  }, [place, setPlaying]);
+  }, [target, setPlaying]);
 }
 
 /** @param failure null: the run is still to come */
-export function NoRun({ failure }: { readonly failure: string | null }): ReactNode {
+export function RunPlaceholder({ failure }: { readonly failure: string | null }): ReactNode {
   if (failure !== null) return <p className={styles.failure}>The simulation failed: {failure}</p>;
   return <p className={styles.loading}>The simulator is starting …</p>;
 }

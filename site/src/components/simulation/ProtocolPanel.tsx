@@ -1,34 +1,37 @@
 /** A few machines that speak a small protocol, to step through, to play, to go back in, and to interfere with. */
-import type { PartyAction } from '@chapters/simulator/player/protocol-run.js';
+import type { ProtocolAction } from '@chapters/simulator/player/protocol-run.js';
 import clsx from 'clsx';
 import { type ReactNode, useCallback } from 'react';
-import { buttonsFor, WaitOrUndo } from './action-buttons';
-import { drawnLetter } from './diagram-entries';
+import { createActionButton, WaitOrUndo } from './action-buttons';
+import { fromProtocolEntry } from './diagram-entries';
 import What from './EventSummary';
-import PanelFrame, { NoRun } from './PanelFrame';
+import PanelFrame, { RunPlaceholder } from './PanelFrame';
 import type { PanelProps } from './StandalonePanel';
 import { runScenario } from './simulator';
 import { type Inputs, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import type { Shown } from './worker';
+import type { RunView } from './worker';
 
 const PAUSE_MS = 100;
 
-const atBeginning = (): number => 0;
+const firstFrame = (): number => 0;
 
-export default function PartiesPanel({ scenario, seed }: PanelProps): ReactNode {
-  const make = useCallback((inputs: Inputs<PartyAction>) => runScenario('parties', scenario, inputs), [scenario]);
-  const stepped = useSteppedRun<Shown<'parties'>, PartyAction>({ seed, make, beginning: atBeginning });
+export default function ProtocolPanel({ scenario, seed }: PanelProps): ReactNode {
+  const createRun = useCallback(
+    (inputs: Inputs<ProtocolAction>) => runScenario('parties', scenario, inputs),
+    [scenario],
+  );
+  const stepped = useSteppedRun<RunView<'parties'>, ProtocolAction>({ seed, createRun, initialFrame: firstFrame });
   const { run, failure, inputs, cursor, frame } = stepped;
-  if (run === null || failure !== null) return <NoRun failure={failure} />;
+  if (run === null || failure !== null) return <RunPlaceholder failure={failure} />;
 
-  const act = async (action: PartyAction): Promise<void> => {
+  const act = async (action: ProtocolAction): Promise<void> => {
     if ((await stepped.act(action)) !== null) stepped.setPlaying(true);
   };
-  const onAct = (action: PartyAction): void => void act(action);
-  const button = buttonsFor(onAct);
-  const parties = frame?.parties ?? [];
-  const before = run.frames[cursor - 1]?.parties ?? [];
+  const onAct = (action: ProtocolAction): void => void act(action);
+  const button = createActionButton(onAct);
+  const parties = frame?.nodes ?? [];
+  const previous = run.frames[cursor - 1]?.nodes ?? [];
   return (
     <PanelFrame
       world="parties"
@@ -36,38 +39,38 @@ export default function PartiesPanel({ scenario, seed }: PanelProps): ReactNode 
       stepped={stepped}
       run={run}
       lanes={parties.map(({ name, isRunning }) => ({ name, label: name, state: isRunning ? undefined : 'down' }))}
-      drawn={run.entries.slice(0, frame?.entryCount ?? 0).map(drawnLetter)}
+      diagramEntries={run.entries.slice(0, frame?.entryCount ?? 0).map(fromProtocolEntry)}
       pauseMs={PAUSE_MS}
-      joinsSame
-      doings={
+      mergeBroadcasts
+      actionControls={
         <div className={styles.doings}>
-          {parties.map(({ name, isRunning, isCutOff }) => (
+          {parties.map(({ name, isRunning, isPartitioned }) => (
             <fieldset key={name} className={clsx(styles.group, styles.server)}>
               <legend>{name}</legend>
               {isRunning ? button('Kill', { kind: 'kill', name }) : button('Start', { kind: 'start', name })}
-              {button('Cut off', { kind: 'cut off', name }, isCutOff)}
+              {button('Cut off', { kind: 'cut off', name }, isPartitioned)}
             </fieldset>
           ))}
-          <WaitOrUndo isChanged={inputs.doings.length > 0} onAct={onAct} onReset={() => stepped.restart({})}>
-            {button('Heal all', { kind: 'heal all' }, !parties.some(({ isCutOff }) => isCutOff))}
+          <WaitOrUndo hasActions={inputs.actions.length > 0} onAct={onAct} onReset={() => stepped.restart({})}>
+            {button('Heal all', { kind: 'heal all' }, !parties.some(({ isPartitioned }) => isPartitioned))}
           </WaitOrUndo>
         </div>
       }
-      side={
+      sidebar={
         <>
           <section className={styles.state}>
             <h4>This step</h4>
-            <What entry={run.entries[stepped.shownIndex]} />
+            <What entry={run.entries[stepped.activeIndex]} />
           </section>
           <section className={clsx(styles.state, styles.wide)}>
             <h4>What each of them knows</h4>
             <ul className={clsx(styles.servers, styles.parties)}>
-              {parties.map(({ name, doing, isRunning, isCutOff }, index) => (
-                <li key={name} className={clsx(before[index] && before[index].doing !== doing && styles.changed)}>
+              {parties.map(({ name, status, isRunning, isPartitioned }, index) => (
+                <li key={name} className={clsx(previous[index] && previous[index].status !== status && styles.changed)}>
                   <b>{name}</b>
                   <span className={clsx(styles.doing, !isRunning && styles.isDown)}>
-                    {doing}
-                    {isCutOff && <em className={styles.isDown}> cut off</em>}
+                    {status}
+                    {isPartitioned && <em className={styles.isDown}> cut off</em>}
                   </span>
                 </li>
               ))}

@@ -1,17 +1,17 @@
 import clsx from 'clsx';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import type { Drawn } from './diagram-entries';
-import { type Arrow, type Diagram, type LayoutOptions, layOut, type Note } from './layout';
+import type { DiagramEntry } from './diagram-entries';
+import { type Arrow, type Diagram, type LayoutOptions, layOutDiagram, type Note } from './layout';
 import styles from './styles.module.css';
 
-interface Props extends Pick<LayoutOptions, 'atMs' | 'isEnd' | 'pauseMs' | 'joinsSame'> {
+interface Props extends Pick<LayoutOptions, 'atMs' | 'isEnd' | 'pauseMs' | 'mergeBroadcasts'> {
   /** Of the panel: a page may have several. */
   readonly title: string;
   readonly lanes: readonly Lane[];
   /** What has happened by now. */
-  readonly entries: readonly Drawn[];
+  readonly entries: readonly DiagramEntry[];
   /** The first entry that the last step brought. */
-  readonly fresh: number;
+  readonly firstNewIndex: number;
   readonly selected: number;
   readonly onSelect: (index: number) => void;
 }
@@ -22,30 +22,30 @@ export interface Lane {
   readonly label: string;
   readonly state?: 'down' | 'leading' | 'following' | undefined;
   /** In a word or two, below the label. */
-  readonly doing?: string;
+  readonly status?: string;
 }
 
 /** The run so far, as messages between lifelines. It is drawn as wide as there is room, so that text keeps its size. */
 export default function SequenceDiagram(props: Props): ReactNode {
-  const { title, lanes, entries, fresh, selected, onSelect, ...options } = props;
-  const [widthPx, measured] = useWidth(640);
+  const { title, lanes, entries, firstNewIndex, selected, onSelect, ...options } = props;
+  const [widthPx, widthRef] = useWidth(640);
   const scroller = useRef<HTMLDivElement>(null);
-  const diagram = layOut(entries, { ...options, lanes: lanes.map(({ name }) => name), widthPx });
+  const diagram = layOutDiagram(entries, { ...options, lanes: lanes.map(({ name }) => name), widthPx });
   const { heightPx } = diagram;
   const label = `Sequence diagram, scrollable: ${title}`;
-  const saysDoings = lanes.some(({ doing }) => doing !== undefined);
+  const hasStatus = lanes.some(({ status }) => status !== undefined);
 
   useEffect(() => {
     scroller.current?.scrollTo({ top: heightPx });
   }, [heightPx]);
 
   return (
-    <div className={styles.diagram} ref={measured}>
-      <svg className={styles.lanes} width={widthPx} height={saysDoings ? 48 : 34} aria-hidden="true">
+    <div className={styles.diagram} ref={widthRef}>
+      <svg className={styles.lanes} width={widthPx} height={hasStatus ? 48 : 34} aria-hidden="true">
         {diagram.lanes.map(({ name, x }, index) => {
-          const { label = name, state, doing = '' } = lanes[index] ?? {};
+          const { label = name, state, status = '' } = lanes[index] ?? {};
           const width = label.length * 7.9 + 18;
-          const middle = insideOf(widthPx, x, width);
+          const middle = clampCenter(widthPx, x, width);
           return (
             <g key={name} className={clsx(styles.lane, state !== undefined && laneStyles[state])}>
               <rect x={middle - width / 2} y={3} width={width} height={25} rx={5} />
@@ -54,11 +54,11 @@ export default function SequenceDiagram(props: Props): ReactNode {
               </text>
               <text
                 className={styles.laneDoing}
-                x={insideOf(widthPx, x, doing.length * 6.7)}
+                x={clampCenter(widthPx, x, status.length * 6.7)}
                 y={42}
                 textAnchor="middle"
               >
-                {doing}
+                {status}
               </text>
             </g>
           );
@@ -66,25 +66,25 @@ export default function SequenceDiagram(props: Props): ReactNode {
       </svg>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls can be scrolled by keyboard */}
       <section className={styles.scroller} ref={scroller} tabIndex={0} aria-label={label}>
-        <Drawing diagram={diagram} fresh={fresh} selected={selected} onSelect={onSelect} />
+        <Drawing diagram={diagram} firstNewIndex={firstNewIndex} selected={selected} onSelect={onSelect} />
       </section>
     </div>
   );
 }
 
 /** The middle of something so wide that stands at x, or as near as it has room. */
-const insideOf = (widthPx: number, x: number, width: number): number =>
+const clampCenter = (widthPx: number, x: number, width: number): number =>
   Math.min(Math.max(x, width / 2 + 1), widthPx - width / 2 - 1);
 
 const laneStyles = { down: styles.laneDown, leading: styles.laneLeading, following: styles.laneFollowing };
 
-interface DrawingProps extends Pick<Props, 'fresh' | 'selected' | 'onSelect'> {
+interface DrawingProps extends Pick<Props, 'firstNewIndex' | 'selected' | 'onSelect'> {
   readonly diagram: Diagram;
 }
 
-function Drawing({ diagram, fresh, selected, onSelect }: DrawingProps): ReactNode {
+function Drawing({ diagram, firstNewIndex, selected, onSelect }: DrawingProps): ReactNode {
   const { widthPx, heightPx, lanes, arrows, notes, pauses, outages, times } = diagram;
-  const state = (index: number) => clsx(index >= fresh && styles.fresh, index === selected && styles.selected);
+  const state = (index: number) => clsx(index >= firstNewIndex && styles.fresh, index === selected && styles.selected);
   return (
     // The same is said in words below it, in the transcript and in the details.
     <svg className={styles.drawing} width={widthPx} height={heightPx} aria-hidden="true">
@@ -127,9 +127,9 @@ interface ShapeProps {
 
 function ArrowShape({ arrow, className, onSelect }: ShapeProps & { readonly arrow: Arrow }): ReactNode {
   const { index, fromX, fromY, toX, toY, state, tone, label } = arrow;
-  const part = state === 'arrived' ? 1 : 0.6;
-  const tipX = fromX + (toX - fromX) * part;
-  const tipY = fromY + (toY - fromY) * part;
+  const fraction = state === 'arrived' ? 1 : 0.6;
+  const tipX = fromX + (toX - fromX) * fraction;
+  const tipY = fromY + (toY - fromY) * fraction;
   const back = toX > fromX ? -1 : 1;
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard has the slider and the details
@@ -167,8 +167,8 @@ function NoteShape({ note, className, onSelect }: ShapeProps & { readonly note: 
 }
 
 /** The width of an element, and the ref that it needs. */
-function useWidth(atFirst: number): [number, (element: HTMLElement | null) => void] {
-  const [width, setWidth] = useState(atFirst);
+function useWidth(initialWidth: number): [number, (element: HTMLElement | null) => void] {
+  const [width, setWidth] = useState(initialWidth);
   const [element, setElement] = useState<HTMLElement | null>(null);
   useEffect(() => {
     if (element === null) return;

@@ -1,20 +1,20 @@
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import styles from './styles.module.css';
-import type { Shown } from './worker';
+import type { RunView } from './worker';
 
 interface Props {
-  readonly run: Shown<'server'>;
+  readonly run: RunView<'server'>;
   readonly cursor: number;
   readonly Title: 'h3' | 'h4';
 }
 
-type ShownNode = Shown<'server'>['frames'][number]['nodes'][number];
+type NodeView = RunView<'server'>['frames'][number]['nodes'][number];
 
 /** The tree in memory. What the last step changed is marked. */
 export function Tree({ run, cursor, Title }: Props): ReactNode {
   const frame = run.frames[cursor];
-  const before = new Map(run.frames[cursor - 1]?.nodes.map((node) => [node.path, signOf(node)]));
+  const previous = new Map(run.frames[cursor - 1]?.nodes.map((node) => [node.path, fingerprintOf(node)]));
   const owners = ownersOf(run);
   const nodes = frame?.nodes.filter(({ path }) => !path.startsWith('/zookeeper')) ?? [];
   return (
@@ -27,11 +27,13 @@ export function Tree({ run, cursor, Title }: Props): ReactNode {
           {nodes.map((node) => (
             <li
               key={node.path}
-              className={clsx(before.get(node.path) !== signOf(node) && before.size > 0 && styles.changed)}
+              className={clsx(previous.get(node.path) !== fingerprintOf(node) && previous.size > 0 && styles.changed)}
               style={{ paddingLeft: `${depthOf(node.path) * 1.1}em` }}
             >
               <code>{nameOf(node.path)}</code>
-              {node.data !== null && node.data.length > 0 && <span className={styles.data}>{dataOf(node.data)}</span>}
+              {node.data !== null && node.data.length > 0 && (
+                <span className={styles.data}>{formatData(node.data)}</span>
+              )}
               {node.stat.version > 0 && <span className={styles.small}>version {node.stat.version}</span>}
               {node.stat.ephemeralOwner !== 0n && (
                 <span className={styles.small}>
@@ -49,7 +51,7 @@ export function Tree({ run, cursor, Title }: Props): ReactNode {
 /** Logs and snapshots on the disk. */
 export function Files({ run, cursor, Title }: Props): ReactNode {
   const files = run.frames[cursor]?.files ?? [];
-  const before = new Set(run.frames[cursor - 1]?.files.flatMap(({ lines }) => lines));
+  const previous = new Set(run.frames[cursor - 1]?.files.flatMap(({ lines }) => lines));
   return (
     <section className={styles.state}>
       <Title>On disk</Title>
@@ -61,8 +63,8 @@ export function Files({ run, cursor, Title }: Props): ReactNode {
           </p>
           <ol className={styles.log}>
             {lines.map((line) => (
-              <li key={line} title={line} className={clsx(!before.has(line) && before.size > 0 && styles.changed)}>
-                {shortLine(line)}
+              <li key={line} title={line} className={clsx(!previous.has(line) && previous.size > 0 && styles.changed)}>
+                {abbreviateLine(line)}
               </li>
             ))}
           </ol>
@@ -75,16 +77,16 @@ export function Files({ run, cursor, Title }: Props): ReactNode {
 /** What arrived, chunk by chunk. */
 export function Chunks({ run, cursor, Title }: Props): ReactNode {
   const count = run.frames[cursor]?.chunkCount ?? 0;
-  const shown = run.chunks.slice(0, count).slice(-12);
+  const visible = run.chunks.slice(0, count).slice(-12);
   return (
     <section className={clsx(styles.state, styles.wide)}>
       <Title>Chunks, as they arrive</Title>
-      {shown.length === 0 && <p className={styles.nothing}>Nothing has arrived yet.</p>}
-      <ol className={styles.chunks} start={count - shown.length + 1}>
-        {shown.map(({ atMs, from, to, bytes, heldBytes, packets }, index) => (
+      {visible.length === 0 && <p className={styles.nothing}>Nothing has arrived yet.</p>}
+      <ol className={styles.chunks} start={count - visible.length + 1}>
+        {visible.map(({ atMs, from, to, bytes, bufferedBytes, packets }, index) => (
           <li
             key={`${atMs} ${from} ${to} ${bytes.length}`}
-            className={clsx(index === shown.length - 1 && styles.changed)}
+            className={clsx(index === visible.length - 1 && styles.changed)}
           >
             <p>
               <b>
@@ -92,10 +94,10 @@ export function Chunks({ run, cursor, Title }: Props): ReactNode {
               </b>{' '}
               <span className={styles.small}>
                 {bytes.length} {bytes.length === 1 ? 'byte' : 'bytes'}
-                {heldBytes > 0 && `, ${heldBytes} held for a frame that is not whole`}
+                {bufferedBytes > 0 && `, ${bufferedBytes} held for a frame that is not whole`}
               </span>
             </p>
-            <code className={styles.hex}>{hexOf(bytes)}</code>
+            <code className={styles.hex}>{formatHex(bytes)}</code>
             {packets.map((packet) => (
               <p key={packet} className={styles.whole}>
                 whole: {packet}
@@ -108,26 +110,26 @@ export function Chunks({ run, cursor, Title }: Props): ReactNode {
   );
 }
 
-const signOf = ({ data, stat }: ShownNode): string => `${stat.mzxid} ${data?.length} ${stat.cversion}`;
+const fingerprintOf = ({ data, stat }: NodeView): string => `${stat.mzxid} ${data?.length} ${stat.cversion}`;
 
 const depthOf = (path: string): number => (path === '/' ? 0 : path.split('/').length - 1);
 
 const nameOf = (path: string): string => (path === '/' ? '/' : path.slice(path.lastIndexOf('/') + 1));
 
-function dataOf(data: Uint8Array): string {
+function formatData(data: Uint8Array): string {
   const text = new TextDecoder().decode(data);
   return JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
 }
 
 const MAX_HEX_BYTES = 32;
 
-function hexOf(bytes: Uint8Array): string {
-  const shown = Array.from(bytes.subarray(0, MAX_HEX_BYTES), (byte) => byte.toString(16).padStart(2, '0')).join(' ');
-  return bytes.length > MAX_HEX_BYTES ? `${shown} …` : shown;
+function formatHex(bytes: Uint8Array): string {
+  const visible = Array.from(bytes.subarray(0, MAX_HEX_BYTES), (byte) => byte.toString(16).padStart(2, '0')).join(' ');
+  return bytes.length > MAX_HEX_BYTES ? `${visible} …` : visible;
 }
 
 /** Which client has which session, from the replies to its connecting. */
-function ownersOf(run: Shown<'server'>): ReadonlyMap<bigint, string> {
+function ownersOf(run: RunView<'server'>): ReadonlyMap<bigint, string> {
   const owners = new Map<bigint, string>();
   for (const entry of run.entries) {
     if (entry.kind !== 'packet' || entry.packet.kind !== 'connectResponse') continue;
@@ -138,7 +140,7 @@ function ownersOf(run: Shown<'server'>): ReadonlyMap<bigint, string> {
 }
 
 /** Of a transaction: its number and what it does. Of a node in a snapshot: its path and data. The whole line is shown when one points at it. */
-function shortLine(line: string): string {
+function abbreviateLine(line: string): string {
   const [offset = '', zxid, , , , body] = line.split('  ');
   if (line.startsWith('"')) return `${offset} ${zxid}`;
   if (!offset.startsWith('@') || body === undefined) return line;

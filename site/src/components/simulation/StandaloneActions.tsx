@@ -1,25 +1,25 @@
 import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { type ReactNode, useId, useState } from 'react';
-import { buttonsFor, WaitOrUndo } from './action-buttons';
+import { createActionButton, WaitOrUndo } from './action-buttons';
 import OperationForm from './OperationForm';
 import styles from './styles.module.css';
-import type { Shown } from './worker';
+import type { RunView } from './worker';
 
 interface Props {
-  readonly run: Shown<'server'>;
+  readonly run: RunView<'server'>;
   readonly isServing: boolean;
   /** The reader has done something already. */
-  readonly isChanged: boolean;
+  readonly hasActions: boolean;
   readonly freePlay: boolean;
   readonly onAct: (action: Action) => void;
   readonly onReset: () => void;
 }
 
 /** What the reader can do to the run at this step. */
-export default function Doings({ run, isServing, isChanged, freePlay, onAct, onReset }: Props): ReactNode {
+export default function StandaloneActions({ run, isServing, hasActions, freePlay, onAct, onReset }: Props): ReactNode {
   const [client, setClient] = useState(run.clients[0] ?? '');
   const id = useId();
-  const button = buttonsFor(onAct);
+  const button = createActionButton(onAct);
   const faults = (
     <>
       <fieldset className={styles.group}>
@@ -45,7 +45,7 @@ export default function Doings({ run, isServing, isChanged, freePlay, onAct, onR
         {button('Crash', { kind: 'crash-client', client })}
         {freePlay && button('Start again', { kind: 'start-client', client })}
       </fieldset>
-      <WaitOrUndo isChanged={isChanged} onAct={onAct} onReset={onReset} />
+      <WaitOrUndo hasActions={hasActions} onAct={onAct} onReset={onReset} />
     </>
   );
   if (freePlay) {

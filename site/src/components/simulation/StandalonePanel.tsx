@@ -1,15 +1,15 @@
 /** A simulated run to step through, to play, to go back in, and to interfere with. */
 import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { type ReactNode, useCallback } from 'react';
-import { drawnPacket } from './diagram-entries';
+import { fromServerEntry } from './diagram-entries';
 import Details from './PacketDetails';
-import PanelFrame, { NoRun } from './PanelFrame';
+import PanelFrame, { RunPlaceholder } from './PanelFrame';
 import { Chunks, Files, Tree } from './ServerState';
 import Doings from './StandaloneActions';
 import { runScenario } from './simulator';
 import { END, type Inputs, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import type { Shown } from './worker';
+import type { RunView } from './worker';
 
 export interface PanelProps {
   readonly scenario: string;
@@ -22,38 +22,38 @@ export interface PanelProps {
 const MAX_REDRAWS = 24;
 const PAUSE_MS = 500;
 
-export default function Panel({ scenario, seed, freePlay = false }: PanelProps): ReactNode {
+export default function StandalonePanel({ scenario, seed, freePlay = false }: PanelProps): ReactNode {
   const Subtitle = freePlay ? 'h3' : 'h4';
-  const make = useCallback((inputs: Inputs<Action>) => runScenario('server', scenario, inputs), [scenario]);
-  const beginning = useCallback((run: Shown<'server'>) => (freePlay ? END : beginningOf(run)), [freePlay]);
-  const stepped = useSteppedRun<Shown<'server'>, Action>({ seed, make, beginning });
-  const { run, failure, inputs, cursor, frame, shownIndex, show } = stepped;
-  const { doings } = inputs;
-  if (run === null || failure !== null) return <NoRun failure={failure} />;
+  const createRun = useCallback((inputs: Inputs<Action>) => runScenario('server', scenario, inputs), [scenario]);
+  const initialFrame = useCallback((run: RunView<'server'>) => (freePlay ? END : initialFrameOf(run)), [freePlay]);
+  const stepped = useSteppedRun<RunView<'server'>, Action>({ seed, createRun, initialFrame });
+  const { run, failure, inputs, cursor, frame, activeIndex, loadRun } = stepped;
+  const { actions } = inputs;
+  if (run === null || failure !== null) return <RunPlaceholder failure={failure} />;
 
   const act = async (action: Action): Promise<void> => {
-    const made = await stepped.act(action);
-    if (made === null) return;
-    if (freePlay) stepped.setCursor(made.frames.length - 1);
+    const newRun = await stepped.act(action);
+    if (newRun === null) return;
+    if (freePlay) stepped.setCursor(newRun.frames.length - 1);
     else stepped.setPlaying(true);
   };
 
-  const entry = run.entries[shownIndex];
-  const isUnderWay =
+  const entry = run.entries[activeIndex];
+  const isInFlight =
     entry?.kind === 'packet' && frame !== undefined && !(entry.arrivedMs !== null && entry.arrivedMs <= frame.atMs);
 
   /** Goes back to where it was sent, and looks for a run in which the break catches it. */
-  const lose = async (index: number): Promise<void> => {
+  const dropMessage = async (index: number): Promise<void> => {
     const message = run.entries[index];
     const sentAt = run.frames.findIndex(({ entryCount }) => entryCount > index);
     if (message?.kind !== 'packet' || sentAt === -1) return;
     const client = message.from === 'server' ? message.to : message.from;
-    const before = doings.filter(({ afterFrame }) => afterFrame < sentAt);
+    const earlierActions = actions.filter(({ afterFrame }) => afterFrame < sentAt);
     for (let redraws = 0; redraws < MAX_REDRAWS; redraws++) {
-      const next = [...before, { afterFrame: sentAt, action: { kind: 'break', client, redraws } } as const];
-      const made = await show({ ...inputs, doings: next }, sentAt + 1);
-      const again = made?.entries[index];
-      if (again?.kind === 'packet' && again.arrivedMs === null) break;
+      const next = [...earlierActions, { afterFrame: sentAt, action: { kind: 'break', client, redraws } } as const];
+      const newRun = await loadRun({ ...inputs, actions: next }, sentAt + 1);
+      const replayed = newRun?.entries[index];
+      if (replayed?.kind === 'packet' && replayed.arrivedMs === null) break;
     }
     if (freePlay) stepped.setCursor(END);
     else stepped.setPlaying(true);
@@ -69,30 +69,30 @@ export default function Panel({ scenario, seed, freePlay = false }: PanelProps):
         ...run.clients.map((name) => ({ name, label: name })),
         { name: 'server', label: run.serverLabel, state: frame?.isServing === false ? 'down' : undefined },
       ]}
-      drawn={run.entries.slice(0, frame?.entryCount ?? 0).map(drawnPacket)}
+      diagramEntries={run.entries.slice(0, frame?.entryCount ?? 0).map(fromServerEntry)}
       pauseMs={PAUSE_MS}
-      joinsSame={false}
+      mergeBroadcasts={false}
       isPage={freePlay}
-      doings={
+      actionControls={
         <Doings
           run={run}
           isServing={frame?.isServing ?? false}
-          isChanged={doings.length > 0}
+          hasActions={actions.length > 0}
           freePlay={freePlay}
           onAct={(action) => void act(action)}
           onReset={() => stepped.restart({})}
         />
       }
-      side={
+      sidebar={
         <>
           <section className={styles.state}>
             <Subtitle>This step</Subtitle>
             <Details
               entry={entry}
-              isUnderWay={isUnderWay}
-              onLose={
-                entry?.kind === 'packet' && !(entry.arrivedMs === null && !isUnderWay)
-                  ? () => void lose(shownIndex)
+              isInFlight={isInFlight}
+              onDrop={
+                entry?.kind === 'packet' && !(entry.arrivedMs === null && !isInFlight)
+                  ? () => void dropMessage(activeIndex)
                   : null
               }
             />
@@ -107,8 +107,8 @@ export default function Panel({ scenario, seed, freePlay = false }: PanelProps):
 }
 
 /** Where a reader begins: the clients are connected, and the play has not begun. */
-function beginningOf({ entries, frames }: Shown<'server'>): number {
-  const isConnecting = ({ kind, ...entry }: Shown<'server'>['entries'][number]): boolean =>
+function initialFrameOf({ entries, frames }: RunView<'server'>): number {
+  const isConnecting = ({ kind, ...entry }: RunView<'server'>['entries'][number]): boolean =>
     kind === 'disk' ||
     ('packet' in entry && (entry.packet.kind === 'connectRequest' || entry.packet.kind === 'connectResponse'));
   const first = entries.findIndex((entry) => !isConnecting(entry));

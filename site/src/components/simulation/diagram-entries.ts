@@ -1,15 +1,15 @@
 /** What a sequence diagram draws, whatever run it comes from. */
 
-import { doingText } from '@chapters/15-fast-leader-election/vote-format.js';
-import type { PartyEntry } from '@chapters/28-two-and-three-phase-commit/simulation/simulated-nodes.js';
+import { formatVoteState } from '@chapters/15-fast-leader-election/vote-format.js';
+import type { ProtocolEntry } from '@chapters/28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import type { ElectionEntry } from '@chapters/simulator/cluster/election/election-transcript.js';
 import type { EnsembleEntry } from '@chapters/simulator/player/ensemble-run.js';
 import type { RunEntry } from '@chapters/simulator/player/scenario-run.js';
-import { withShortNames } from '@chapters/simulator/player/short-names.js';
+import { abbreviateProtectedNames } from '@chapters/simulator/player/short-names.js';
 
-export type Drawn = DrawnMessage | DrawnNote;
+export type DiagramEntry = DiagramMessage | DiagramNote;
 
-export interface DrawnMessage {
+export interface DiagramMessage {
   readonly kind: 'message';
   readonly atMs: number;
   /** Null: it has not arrived by the end of the run. */
@@ -22,7 +22,7 @@ export interface DrawnMessage {
   readonly shortText: string;
 }
 
-export interface DrawnNote {
+export interface DiagramNote {
   readonly kind: 'note';
   readonly atMs: number;
   readonly machine: string;
@@ -34,7 +34,7 @@ export interface DrawnNote {
 
 // ------------------------------------------------------------------------------- clients and their server
 
-export const drawnPacket = (entry: RunEntry): Drawn => {
+export const fromServerEntry = (entry: RunEntry): DiagramEntry => {
   const { atMs } = entry;
   if (entry.kind === 'packet') {
     const { arrivedMs, from, to } = entry;
@@ -43,10 +43,10 @@ export const drawnPacket = (entry: RunEntry): Drawn => {
     return { kind: 'message', atMs, arrivedMs, from, to, tone: packetTone(entry), text, shortText };
   }
   const { machine } = entry;
-  return { kind: 'note', atMs, machine, tone: noteTone(entry), power: powerOf(entry.kind), text: noteText(entry) };
+  return { kind: 'note', atMs, machine, tone: noteTone(entry), power: powerOf(entry.kind), text: formatNote(entry) };
 };
 
-function packetTone(entry: RunEntry & { kind: 'packet' }): DrawnMessage['tone'] {
+function packetTone(entry: RunEntry & { kind: 'packet' }): DiagramMessage['tone'] {
   const { kind, details } = entry.packet;
   if (kind === 'connectRequest' || kind === 'connectResponse') return 'connect';
   if (kind === 'event') return 'event';
@@ -56,55 +56,57 @@ function packetTone(entry: RunEntry & { kind: 'packet' }): DrawnMessage['tone'] 
 
 type NoteEntry = RunEntry & { kind: Exclude<RunEntry['kind'], 'packet'> };
 
-function noteTone(entry: NoteEntry): DrawnNote['tone'] {
+function noteTone(entry: NoteEntry): DiagramNote['tone'] {
   if (entry.kind === 'crash' || entry.kind === 'kill') return 'crash';
   if (entry.kind === 'disk' || entry.kind === 'program' || entry.kind === 'log') return entry.kind;
   return 'machine';
 }
 
-function powerOf(kind: NoteEntry['kind']): DrawnNote['power'] {
+function powerOf(kind: NoteEntry['kind']): DiagramNote['power'] {
   if (kind === 'crash' || kind === 'kill') return 'off';
   return kind === 'restart' ? 'on' : null;
 }
 
-function noteText(entry: NoteEntry): string {
+function formatNote(entry: NoteEntry): string {
   if (entry.kind === 'partition' || entry.kind === 'heal') return `${entry.machine} – ${entry.to}: ${entry.text}`;
   return entry.text.replace(/^log (warn|error): (\/\S*\/)?/, '');
 }
 
 // ------------------------------------------------------------------------------------ a whole ensemble
 
-export const drawnInEnsemble = (entry: EnsembleEntry): Drawn => {
+export const fromEnsembleEntry = (entry: EnsembleEntry): DiagramEntry => {
   const { atMs } = entry;
   if (entry.kind === 'quorum') {
     const { arrivedMs, from, to, text } = entry;
-    return { kind: 'message', atMs, arrivedMs, from, to, tone: quorumTone(text), text, shortText: nameOf(text) };
+    return { kind: 'message', atMs, arrivedMs, from, to, tone: quorumTone(text), text, shortText: packetNameOf(text) };
   }
   if (entry.kind === 'role' || entry.kind === 'partition' || entry.kind === 'heal') {
     const tone = entry.kind === 'role' ? 'program' : entry.kind === 'heal' ? 'machine' : 'crash';
     return { kind: 'note', atMs, machine: entry.machine, tone, power: null, text: entry.text };
   }
-  const drawn = drawnPacket(entry);
-  const text = withShortNames(drawn.text);
-  return drawn.kind === 'note' ? { ...drawn, text } : { ...drawn, text, shortText: withShortNames(drawn.shortText) };
+  const converted = fromServerEntry(entry);
+  const text = abbreviateProtectedNames(converted.text);
+  return converted.kind === 'note'
+    ? { ...converted, text }
+    : { ...converted, text, shortText: abbreviateProtectedNames(converted.shortText) };
 };
 
-const nameOf = (text: string): string => text.split(' ')[0] ?? text;
+const packetNameOf = (text: string): string => text.split(' ')[0] ?? text;
 
-function quorumTone(text: string): DrawnMessage['tone'] {
-  const name = nameOf(text);
+function quorumTone(text: string): DiagramMessage['tone'] {
+  const name = packetNameOf(text);
   if (name === 'REQUEST' || name === 'PROPOSAL') return 'request';
   return name === 'ACK' || name === 'COMMIT' ? 'reply' : 'connect';
 }
 
 // ----------------------------------------------------------------------------------- servers that elect
 
-export const drawnVote = (entry: ElectionEntry): Drawn => {
+export const fromElectionEntry = (entry: ElectionEntry): DiagramEntry => {
   const { atMs } = entry;
   if (entry.kind === 'message') {
     const { arrivedMs, from, to, vote } = entry;
     const tone = vote === null ? 'connect' : vote.state === 'looking' ? 'request' : 'reply';
-    const short = shortVote(entry);
+    const short = formatShortVote(entry);
     return { kind: 'message', atMs, arrivedMs, from, to, tone, text: short, shortText: short };
   }
   const { machine, text } = entry;
@@ -121,15 +123,15 @@ export const drawnVote = (entry: ElectionEntry): Drawn => {
 };
 
 /** Five servers leave little room; what speaks for the candidate stands in the details. */
-function shortVote({ vote, text }: ElectionEntry & { kind: 'message' }): string {
+function formatShortVote({ vote, text }: ElectionEntry & { kind: 'message' }): string {
   if (vote === null) return text;
   const round = vote.electionEpoch === 1n ? '' : `, round ${vote.electionEpoch}`;
-  return doingText(vote) + round;
+  return formatVoteState(vote) + round;
 }
 
 // ------------------------------------------------------------------------------------- a small protocol
 
-export const drawnLetter = (entry: PartyEntry): Drawn => {
+export const fromProtocolEntry = (entry: ProtocolEntry): DiagramEntry => {
   const { atMs, text } = entry;
   if (entry.kind === 'letter') {
     const { arrivedMs, from, to } = entry;

@@ -27,26 +27,26 @@ export default function Simulation({ election, ensemble, parties, ...props }: Pr
   const Panel = panels[election ? 'election' : ensemble ? 'ensemble' : parties ? 'parties' : 'server'];
   return (
     <div className={styles.simulation}>
-      <BrowserOnly fallback={<Waiting />}>
+      <BrowserOnly fallback={<NoScriptFallback />}>
         {() => (
-          <WhenNear>
+          <LoadWhenNearViewport>
             <Panel {...props} />
-          </WhenNear>
+          </LoadWhenNearViewport>
         )}
       </BrowserOnly>
     </div>
   );
 }
 
-function Waiting(): ReactNode {
+function NoScriptFallback(): ReactNode {
   return <p className={styles.loading}>Here a simulated server runs in your browser. It needs JavaScript.</p>;
 }
 
-function WhenNear({ children }: { readonly children: ReactNode }): ReactNode {
+function LoadWhenNearViewport({ children }: { readonly children: ReactNode }): ReactNode {
   const [isNear, setNear] = useState(false);
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    if (place.current === null) return;
+    if (container.current === null) return;
     const observer = new IntersectionObserver(
       (entries) => {
         // A busy browser delivers several changes at once.
@@ -54,11 +54,11 @@ function WhenNear({ children }: { readonly children: ReactNode }): ReactNode {
       },
       { rootMargin: '600px' },
     );
-    observer.observe(place.current);
+    observer.observe(container.current);
     return () => observer.disconnect();
   }, []);
   return (
-    <div ref={place} className={styles.place}>
+    <div ref={container} className={styles.place}>
       {isNear && (
         <Suspense fallback={<p className={styles.loading}>The simulator is starting …</p>}>{children}</Suspense>
       )}

@@ -2,7 +2,7 @@
  * Where everything of a sequence diagram goes, from what has happened by a moment. Rows follow the order of events, not
  * their distance in time, so that a quick exchange can be read; a long pause is said in words.
  */
-import type { Drawn, DrawnMessage, DrawnNote } from './diagram-entries';
+import type { DiagramEntry, DiagramMessage, DiagramNote } from './diagram-entries';
 
 export interface Diagram {
   readonly widthPx: number;
@@ -23,7 +23,7 @@ export interface Arrow {
   readonly toX: number;
   readonly toY: number;
   readonly state: 'arrived' | 'under-way' | 'lost';
-  readonly tone: DrawnMessage['tone'];
+  readonly tone: DiagramMessage['tone'];
   readonly label: Label;
 }
 
@@ -31,7 +31,7 @@ export interface Note {
   readonly index: number;
   readonly x: number;
   readonly y: number;
-  readonly tone: DrawnNote['tone'];
+  readonly tone: DiagramNote['tone'];
   readonly label: Label;
 }
 
@@ -52,7 +52,7 @@ export interface LayoutOptions {
   /** A pause that is longer is said in words. */
   readonly pauseMs: number;
   /** What a machine says to several others in one breath stands in one row. */
-  readonly joinsSame: boolean;
+  readonly mergeBroadcasts: boolean;
 }
 
 const FONT_PX = 12;
@@ -67,7 +67,7 @@ const TOP_PX = 8;
 
 type Point = { readonly atMs: number; readonly index: number; readonly kind: 'entry' | 'arrival' };
 
-export function layOut(entries: readonly Drawn[], options: LayoutOptions): Diagram {
+export function layOutDiagram(entries: readonly DiagramEntry[], options: LayoutOptions): Diagram {
   const { widthPx } = options;
   const left = widthPx >= NARROW_PX ? TIME_GUTTER_PX : 4;
   const xs = laneXs(options.lanes, left, widthPx);
@@ -99,7 +99,7 @@ export function layOut(entries: readonly Drawn[], options: LayoutOptions): Diagr
     notes.push({ index, x, y, tone: entry.tone, label: label(entry.text, entry.text, x, y, left, widthPx, 18) });
   });
 
-  function arrowOf(entry: DrawnMessage, index: number, y: number, arrivedY: number | null): Arrow {
+  function arrowOf(entry: DiagramMessage, index: number, y: number, arrivedY: number | null): Arrow {
     const fromX = xOf(entry.from);
     const toX = xOf(entry.to);
     const isLost = options.isEnd && entry.arrivedMs === null;
@@ -112,15 +112,15 @@ export function layOut(entries: readonly Drawn[], options: LayoutOptions): Diagr
       state: arrivedY !== null ? 'arrived' : isLost ? 'lost' : 'under-way',
       tone: entry.tone,
       // The text of a row stands with the first that goes out in it.
-      label: rows.joined.has(index)
+      label: rows.merged.has(index)
         ? label('', '', fromX, y, left, widthPx, 0)
         : label(entry.text, entry.shortText, labelX(entry, fromX, toX, (arrivedY ?? y) - y), y - 6, left, widthPx, 4),
     };
   }
 
   /** Over the middle of an arrow; over the beginning of one that soon leaves its row. */
-  function labelX(entry: DrawnMessage, fromX: number, toX: number, fallPx: number): number {
-    if (fallPx < PACKET_ROW_PX) return (fromX + toX) / 2;
+  function labelX(entry: DiagramMessage, fromX: number, toX: number, dropPx: number): number {
+    if (dropPx < PACKET_ROW_PX) return (fromX + toX) / 2;
     const halfPx = (entry.text.length * CHARACTER_PX) / 2 + 8;
     return toX > fromX ? fromX + halfPx : fromX - halfPx;
   }
@@ -141,56 +141,60 @@ export function layOut(entries: readonly Drawn[], options: LayoutOptions): Diagr
  * How far down each thing is. What is sent or happens has a row of its own. An arrival stands as near to its sending as
  * the order of events at the receiver allows: so most arrows are nearly level, and one that was overtaken is not.
  */
-function rowsOf(entries: readonly Drawn[], { atMs, pauseMs: longPauseMs, joinsSame }: LayoutOptions) {
+function rowsOf(entries: readonly DiagramEntry[], { atMs, pauseMs: longPauseMs, mergeBroadcasts }: LayoutOptions) {
   const sentAt = new Map<number, number>();
   /** Those that stand in the row of an earlier one, and where the first of each breath stands. */
-  const joined = new Set<number>();
-  const breaths = new Map<string, number>();
+  const merged = new Set<number>();
+  const broadcastYs = new Map<string, number>();
   const arrivedAt = new Map<number, number>();
   const pauses: { y: number; text: string }[] = [];
   const times: { y: number; text: string }[] = [];
   /** How far down the last event of each machine is. */
-  const reached = new Map<string, number>();
+  const lastYByMachine = new Map<string, number>();
   let y = TOP_PX;
   let lastMs = 0;
   for (const { atMs: pointMs, index, kind } of pointsOf(entries, atMs)) {
     const entry = entries[index];
     if (entry === undefined) continue;
     if (kind === 'arrival' && entry.kind === 'message') {
-      const arrivalY = Math.max((sentAt.get(index) ?? y) + ARRIVAL_PX, (reached.get(entry.to) ?? 0) + ARRIVAL_PX / 2);
+      const arrivalY = Math.max(
+        (sentAt.get(index) ?? y) + ARRIVAL_PX,
+        (lastYByMachine.get(entry.to) ?? 0) + ARRIVAL_PX / 2,
+      );
       arrivedAt.set(index, arrivalY);
-      reached.set(entry.to, arrivalY);
+      lastYByMachine.set(entry.to, arrivalY);
       lastMs = Math.max(lastMs, pointMs);
       continue;
     }
     const pauseMs = pointMs - lastMs;
     if (pauseMs > longPauseMs) {
       y += PAUSE_PX;
-      pauses.push({ y: y - PAUSE_PX / 2 + 10, text: pauseText(pauseMs) });
+      pauses.push({ y: y - PAUSE_PX / 2 + 10, text: formatPause(pauseMs) });
     }
     lastMs = pointMs;
-    const breath = joinsSame && entry.kind === 'message' ? `${entry.from} ${entry.atMs} ${entry.text}` : null;
-    const firstY = breath === null ? undefined : breaths.get(breath);
+    const broadcastKey =
+      mergeBroadcasts && entry.kind === 'message' ? `${entry.from} ${entry.atMs} ${entry.text}` : null;
+    const firstY = broadcastKey === null ? undefined : broadcastYs.get(broadcastKey);
     if (firstY !== undefined) {
-      joined.add(index);
+      merged.add(index);
       sentAt.set(index, firstY);
       continue;
     }
     const machine = entry.kind === 'message' ? entry.from : entry.machine;
     y = Math.max(
       y + (entry.kind === 'message' ? PACKET_ROW_PX : NOTE_ROW_PX),
-      (reached.get(machine) ?? 0) + ARRIVAL_PX,
+      (lastYByMachine.get(machine) ?? 0) + ARRIVAL_PX,
     );
-    reached.set(machine, y);
+    lastYByMachine.set(machine, y);
     sentAt.set(index, y);
-    if (breath !== null) breaths.set(breath, y);
-    times.push({ y, text: timeText(pointMs) });
+    if (broadcastKey !== null) broadcastYs.set(broadcastKey, y);
+    times.push({ y, text: formatTime(pointMs) });
   }
-  return { sentAt, joined, arrivedAt, pauses, times, heightPx: Math.max(y, ...reached.values()) + 24 };
+  return { sentAt, merged, arrivedAt, pauses, times, heightPx: Math.max(y, ...lastYByMachine.values()) + 24 };
 }
 
 /** In order; what arrives comes before what is done about it. */
-function pointsOf(entries: readonly Drawn[], atMs: number): Point[] {
+function pointsOf(entries: readonly DiagramEntry[], atMs: number): Point[] {
   const points: Point[] = [];
   entries.forEach((entry, index) => {
     points.push({ atMs: entry.atMs, index, kind: 'entry' });
@@ -205,8 +209,8 @@ function pointsOf(entries: readonly Drawn[], atMs: number): Point[] {
 
 function laneXs(lanes: readonly string[], left: number, widthPx: number): Map<string, number> {
   const margin = 26;
-  const room = widthPx - left - 2 * margin;
-  const gap = lanes.length > 1 ? room / (lanes.length - 1) : 0;
+  const available = widthPx - left - 2 * margin;
+  const gap = lanes.length > 1 ? available / (lanes.length - 1) : 0;
   return new Map(lanes.map((name, index) => [name, left + margin + index * gap]));
 }
 
@@ -220,19 +224,20 @@ function label(
   widthPx: number,
   paddingPx: number,
 ): Label {
-  const room = Math.floor((widthPx - left - paddingPx) / CHARACTER_PX);
-  const shown = text.length <= room ? text : cut(short, room);
-  const width = shown.length * CHARACTER_PX + paddingPx;
-  const middle = Math.min(Math.max(x, left + width / 2), widthPx - width / 2);
-  return { x: middle, y, text: shown, widthPx: width };
+  const available = Math.floor((widthPx - left - paddingPx) / CHARACTER_PX);
+  const visibleText = text.length <= available ? text : ellipsize(short, available);
+  const width = visibleText.length * CHARACTER_PX + paddingPx;
+  const centerX = Math.min(Math.max(x, left + width / 2), widthPx - width / 2);
+  return { x: centerX, y, text: visibleText, widthPx: width };
 }
 
-const cut = (text: string, room: number): string => (text.length <= room ? text : `${text.slice(0, room - 1)}…`);
+const ellipsize = (text: string, available: number): string =>
+  text.length <= available ? text : `${text.slice(0, available - 1)}…`;
 
-function timeText(atMs: number): string {
+function formatTime(atMs: number): string {
   return atMs < 10_000 ? `${atMs.toFixed(1)} ms` : `${(atMs / 1000).toFixed(3)} s`;
 }
 
-function pauseText(durationMs: number): string {
+function formatPause(durationMs: number): string {
   return durationMs < 1000 ? `${durationMs.toFixed(0)} ms pass` : `${(durationMs / 1000).toFixed(1)} s pass`;
 }

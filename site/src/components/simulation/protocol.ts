@@ -1,8 +1,8 @@
 /** What the page and the worker say to each other. */
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
-import type { Shown, World } from './worker';
+import type { RunView, ScenarioKind } from './worker';
 
-export type Question = { readonly id: number; readonly world: World; readonly scenario: string } & (
+export type WorkerRequest = { readonly id: number; readonly world: ScenarioKind; readonly scenario: string } & (
   | { readonly kind: 'run'; readonly options: RunOptions<unknown> }
   | {
       readonly kind: 'count';
@@ -12,7 +12,7 @@ export type Question = { readonly id: number; readonly world: World; readonly sc
     }
 );
 
-export type Answer =
-  | { readonly id: number; readonly kind: 'run'; readonly run: Shown<World> }
+export type WorkerResponse =
+  | { readonly id: number; readonly kind: 'run'; readonly run: RunView<ScenarioKind> }
   | { readonly id: number; readonly kind: 'count'; readonly counts: readonly (readonly [string, number])[] }
   | { readonly id: number; readonly kind: 'failure'; readonly message: string };

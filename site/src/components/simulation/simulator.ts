@@ -1,55 +1,55 @@
 /** The page's side of the worker: one for all panels, started when the first of them needs it. */
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
-import type { Answer, Question } from './protocol';
-import type { Shown, World } from './worker';
+import type { WorkerRequest, WorkerResponse } from './protocol';
+import type { RunView, ScenarioKind } from './worker';
 
 let worker: Worker | null = null;
 let lastId = 0;
-const waiting = new Map<number, { resolve(answer: Answer): void; reject(error: Error): void }>();
+const pending = new Map<number, { resolve(response: WorkerResponse): void; reject(error: Error): void }>();
 
 /** Runs a scenario of one of the worlds there are. */
-export async function runScenario<W extends World>(
+export async function runScenario<W extends ScenarioKind>(
   world: W,
   scenario: string,
   options: RunOptions<unknown>,
-): Promise<Shown<W>> {
-  const answer = await ask({ id: ++lastId, kind: 'run', world, scenario, options });
-  if (answer.kind !== 'run') throw new Error('the simulator gave no run');
-  return answer.run as Shown<W>;
+): Promise<RunView<W>> {
+  const response = await sendRequest({ id: ++lastId, kind: 'run', world, scenario, options });
+  if (response.kind !== 'run') throw new Error('the simulator gave no run');
+  return response.run as RunView<W>;
 }
 
 /** Runs seeds from 0 on. @returns how often the play ended in which way, the most frequent first */
 export async function countOutcomes(
-  world: World,
+  world: ScenarioKind,
   scenario: string,
   seeds: number,
   choices: Readonly<Record<string, string>>,
 ): Promise<readonly (readonly [string, number])[]> {
-  const answer = await ask({ id: ++lastId, kind: 'count', world, scenario, seeds, choices });
-  if (answer.kind !== 'count') throw new Error('the simulator gave no count');
-  return answer.counts;
+  const response = await sendRequest({ id: ++lastId, kind: 'count', world, scenario, seeds, choices });
+  if (response.kind !== 'count') throw new Error('the simulator gave no count');
+  return response.counts;
 }
 
-function ask(question: Question): Promise<Answer> {
+function sendRequest(request: WorkerRequest): Promise<WorkerResponse> {
   worker ??= startWorker();
   return new Promise((resolve, reject) => {
-    waiting.set(question.id, { resolve, reject });
-    worker?.postMessage(question);
+    pending.set(request.id, { resolve, reject });
+    worker?.postMessage(request);
   });
 }
 
 function startWorker(): Worker {
-  const started = new Worker(new URL('./worker.ts', import.meta.url));
-  started.onmessage = ({ data }: MessageEvent<Answer>) => {
-    const asker = waiting.get(data.id);
-    waiting.delete(data.id);
-    if (data.kind === 'failure') asker?.reject(new Error(data.message));
-    else asker?.resolve(data);
+  const newWorker = new Worker(new URL('./worker.ts', import.meta.url));
+  newWorker.onmessage = ({ data }: MessageEvent<WorkerResponse>) => {
+    const caller = pending.get(data.id);
+    pending.delete(data.id);
+    if (data.kind === 'failure') caller?.reject(new Error(data.message));
+    else caller?.resolve(data);
   };
-  started.onerror = ({ message }) => {
-    for (const { reject } of waiting.values()) reject(new Error(`the simulator could not be started: ${message}`));
-    waiting.clear();
+  newWorker.onerror = ({ message }) => {
+    for (const { reject } of pending.values()) reject(new Error(`the simulator could not be started: ${message}`));
+    pending.clear();
     worker = null;
   };
-  return started;
+  return newWorker;
 }

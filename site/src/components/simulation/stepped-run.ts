@@ -5,26 +5,26 @@ import { useCallback, useEffect, useState } from 'react';
 /** What a run is made from. */
 export type Inputs<Action> = Required<RunOptions<Action>>;
 
-interface Stepped {
+interface SteppableRun {
   readonly frames: readonly { readonly atMs: number; readonly entryCount: number }[];
 }
 
 export interface SteppedRunOptions<Run, Action> {
   readonly seed: number;
   /** Makes a run; has to stay the same function as long as it makes the same. */
-  readonly make: (inputs: Inputs<Action>) => Promise<Run>;
+  readonly createRun: (inputs: Inputs<Action>) => Promise<Run>;
   /** Which frame is shown at first. */
-  readonly beginning: (run: Run) => number;
+  readonly initialFrame: (run: Run) => number;
 }
 
 export const END = Number.MAX_SAFE_INTEGER;
 /** A step is so long, and shorter in a run that would take too long. */
 const STEP_MS = 450;
-const LONGEST_PLAY_MS = 20_000;
+const MAX_PLAYBACK_MS = 20_000;
 
-export function useSteppedRun<Run extends Stepped, Action>(options: SteppedRunOptions<Run, Action>) {
-  const { seed: firstSeed, make, beginning } = options;
-  const [inputs, setInputs] = useState<Inputs<Action>>({ seed: firstSeed, choices: {}, doings: [] });
+export function useSteppedRun<Run extends SteppableRun, Action>(options: SteppedRunOptions<Run, Action>) {
+  const { seed: firstSeed, createRun, initialFrame } = options;
+  const [inputs, setInputs] = useState<Inputs<Action>>({ seed: firstSeed, choices: {}, actions: [] });
   const [run, setRun] = useState<Run | null>(null);
   const [failure, setFailure] = useState<string | null>(null);
   const [cursor, setCursor] = useState(0);
@@ -32,29 +32,29 @@ export function useSteppedRun<Run extends Stepped, Action>(options: SteppedRunOp
   const [selected, setSelected] = useState<number | null>(null);
 
   /** Makes the run that the inputs give, and shows a frame of it; its last one when that is too far. */
-  const show = useCallback(
+  const loadRun = useCallback(
     async (next: Inputs<Action>, frame: number | 'beginning'): Promise<Run | null> => {
       // At once: whoever does the next thing before the run is there has chosen already.
       setInputs(next);
       try {
-        const made = await make(next);
-        setRun(made);
-        setCursor(Math.min(frame === 'beginning' ? beginning(made) : frame, made.frames.length - 1));
+        const newRun = await createRun(next);
+        setRun(newRun);
+        setCursor(Math.min(frame === 'beginning' ? initialFrame(newRun) : frame, newRun.frames.length - 1));
         setSelected(null);
         setFailure(null);
-        return made;
+        return newRun;
       } catch (error) {
         console.error(error);
         setFailure(error instanceof Error ? error.message : String(error));
         return null;
       }
     },
-    [make, beginning],
+    [createRun, initialFrame],
   );
 
   useEffect(() => {
-    void show({ seed: firstSeed, choices: {}, doings: [] }, 'beginning');
-  }, [show, firstSeed]);
+    void loadRun({ seed: firstSeed, choices: {}, actions: [] }, 'beginning');
+  }, [loadRun, firstSeed]);
 
   const last = (run?.frames.length ?? 1) - 1;
   useEffect(() => {
@@ -63,28 +63,28 @@ export function useSteppedRun<Run extends Stepped, Action>(options: SteppedRunOp
       setPlaying(false);
       return;
     }
-    const timer = setTimeout(() => setCursor(cursor + 1), Math.min(STEP_MS, LONGEST_PLAY_MS / last));
+    const timer = setTimeout(() => setCursor(cursor + 1), Math.min(STEP_MS, MAX_PLAYBACK_MS / last));
     return () => clearTimeout(timer);
   }, [isPlaying, run, cursor, last]);
 
-  const here = Math.min(cursor, last);
-  const frame: Run['frames'][number] | undefined = run?.frames[here];
+  const currentIndex = Math.min(cursor, last);
+  const frame: Run['frames'][number] | undefined = run?.frames[currentIndex];
   return {
     run,
     failure,
     inputs,
-    cursor: here,
+    cursor: currentIndex,
     /** The one that is shown. */
     frame,
     last,
     isPlaying,
     /** The entry that the reader points at, or else the last one that has happened. */
-    shownIndex: selected ?? (frame?.entryCount ?? 0) - 1,
+    activeIndex: selected ?? (frame?.entryCount ?? 0) - 1,
     setSelected,
     setPlaying,
     setCursor,
-    show,
-    moveTo(frame: number): void {
+    loadRun,
+    seek(frame: number): void {
       setPlaying(false);
       setSelected(null);
       setCursor(Math.max(0, Math.min(frame, last)));
@@ -92,17 +92,17 @@ export function useSteppedRun<Run extends Stepped, Action>(options: SteppedRunOp
     /** From the beginning, with another seed or choice, and without what the reader has done. */
     restart(next: Partial<Inputs<Action>>): void {
       setPlaying(false);
-      void show({ ...inputs, doings: [], ...next }, 'beginning');
+      void loadRun({ ...inputs, actions: [], ...next }, 'beginning');
     },
     togglePlay(): void {
-      if (run !== null && !isPlaying && cursor >= last) setCursor(beginning(run));
+      if (run !== null && !isPlaying && cursor >= last) setCursor(initialFrame(run));
       setPlaying(!isPlaying);
     },
     /** What comes later in the present run does not happen: the reader has gone another way. */
     async act(action: Action): Promise<Run | null> {
-      const past = inputs.doings.filter(({ afterFrame }) => afterFrame < here);
-      const doings = [...past, { afterFrame: here, action }];
-      return show({ ...inputs, doings }, here + 1);
+      const earlierActions = inputs.actions.filter(({ afterFrame }) => afterFrame < currentIndex);
+      const actions = [...earlierActions, { afterFrame: currentIndex, action }];
+      return loadRun({ ...inputs, actions }, currentIndex + 1);
     },
   };
 }

@@ -7,36 +7,36 @@ import { type ElectionAction, ElectionRun } from '@chapters/simulator/player/ele
 import { electionScenarios } from '@chapters/simulator/player/election-scenarios.js';
 import { type EnsembleAction, EnsembleRun } from '@chapters/simulator/player/ensemble-run.js';
 import { ensembleScenarios } from '@chapters/simulator/player/ensemble-scenarios.js';
-import { PartiesRun, type PartyAction } from '@chapters/simulator/player/protocol-run.js';
-import { partiesScenarios } from '@chapters/simulator/player/protocol-scenarios.js';
+import { type ProtocolAction, ProtocolRun } from '@chapters/simulator/player/protocol-run.js';
+import { protocolScenarios } from '@chapters/simulator/player/protocol-scenarios.js';
 import { ScenarioRun } from '@chapters/simulator/player/scenario-run.js';
 import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { scenarios } from '@chapters/simulator/player/server-scenarios.js';
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
-import type { Answer, Question } from './protocol';
+import type { WorkerRequest, WorkerResponse } from './protocol';
 
 const scope = self as unknown as {
-  onmessage: ((event: MessageEvent<Question>) => void) | null;
-  postMessage(answer: Answer): void;
+  onmessage: ((event: MessageEvent<WorkerRequest>) => void) | null;
+  postMessage(response: WorkerResponse): void;
 };
 
 /** One after the other: two runs at once would take the clock away from each other's beginnings. */
-let last: Promise<void> = Promise.resolve();
+let queue: Promise<void> = Promise.resolve();
 
 scope.onmessage = ({ data }) => {
-  last = last.then(() => answer(data));
+  queue = queue.then(() => handleRequest(data));
 };
 
-async function answer(question: Question): Promise<void> {
-  const { id, world, scenario } = question;
+async function handleRequest(request: WorkerRequest): Promise<void> {
+  const { id, world, scenario } = request;
   try {
-    if (question.kind === 'run') {
-      scope.postMessage({ id, kind: 'run', run: await worlds[world](scenario, question.options as RunOptions<never>) });
+    if (request.kind === 'run') {
+      scope.postMessage({ id, kind: 'run', run: await runners[world](scenario, request.options as RunOptions<never>) });
       return;
     }
     const counts = new Map<string, number>();
-    for (let seed = 0; seed < question.seeds; seed++) {
-      const { outcome } = await worlds[world](scenario, { seed, choices: question.choices });
+    for (let seed = 0; seed < request.seeds; seed++) {
+      const { outcome } = await runners[world](scenario, { seed, choices: request.choices });
       const text = outcome ?? 'it came to no end';
       counts.set(text, (counts.get(text) ?? 0) + 1);
     }
@@ -47,39 +47,45 @@ async function answer(question: Question): Promise<void> {
 }
 
 /** What can be simulated: a server with its clients, servers that elect, a whole ensemble with clients, small protocols. */
-const worlds = {
+const runners = {
   async server(name: string, options: RunOptions<Action>) {
-    const scenario = named(scenarios, name);
+    const scenario = findScenario(scenarios, name);
     const run = await ScenarioRun.of(scenario, options);
     const { clients, serverLabel = 'server', shows = {} } = scenario;
-    return { ...shown(scenario, run), clients, serverLabel, showsChunks: shows.chunks ?? false, chunks: run.chunks };
+    return {
+      ...toRunView(scenario, run),
+      clients,
+      serverLabel,
+      showsChunks: shows.chunks ?? false,
+      chunks: run.chunks,
+    };
   },
   async election(name: string, options: RunOptions<ElectionAction>) {
-    const scenario = named(electionScenarios, name);
-    return shown(scenario, await ElectionRun.of(scenario, options));
+    const scenario = findScenario(electionScenarios, name);
+    return toRunView(scenario, await ElectionRun.of(scenario, options));
   },
   async ensemble(name: string, options: RunOptions<EnsembleAction>) {
-    const scenario = named(ensembleScenarios, name);
-    return { ...shown(scenario, await EnsembleRun.of(scenario, options)), clients: Object.keys(scenario.clients) };
+    const scenario = findScenario(ensembleScenarios, name);
+    return { ...toRunView(scenario, await EnsembleRun.of(scenario, options)), clients: Object.keys(scenario.clients) };
   },
-  async parties(name: string, options: RunOptions<PartyAction>) {
-    const scenario = named(partiesScenarios, name);
-    return shown(scenario, await PartiesRun.of(scenario, options));
+  async parties(name: string, options: RunOptions<ProtocolAction>) {
+    const scenario = findScenario(protocolScenarios, name);
+    return toRunView(scenario, await ProtocolRun.of(scenario, options));
   },
 };
 
-export type World = keyof typeof worlds;
-export type Shown<W extends World> = Awaited<ReturnType<(typeof worlds)[W]>>;
+export type ScenarioKind = keyof typeof runners;
+export type RunView<W extends ScenarioKind> = Awaited<ReturnType<(typeof runners)[W]>>;
 
-function named<Scenario>(all: Readonly<Record<string, Scenario>>, name: string): Scenario {
+function findScenario<Scenario>(all: Readonly<Record<string, Scenario>>, name: string): Scenario {
   const scenario = all[name];
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   return scenario;
 }
 
-interface Told {
+interface ScenarioInfo {
   readonly title: string;
-  readonly about: string;
+  readonly description: string;
   readonly choices?: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -90,7 +96,7 @@ interface Run<Entry, Frame> {
   text(): string;
 }
 
-function shown<Entry, Frame>({ title, about, choices = {} }: Told, run: Run<Entry, Frame>) {
+function toRunView<Entry, Frame>({ title, description, choices = {} }: ScenarioInfo, run: Run<Entry, Frame>) {
   const { entries, frames, outcome } = run;
-  return { title, about, choices, entries, frames, outcome, text: run.text() };
+  return { title, about: description, choices, entries, frames, outcome, text: run.text() };
 }

@@ -23,9 +23,9 @@ function hangingIndent(line: string): number {
   // Or the address in a dump.
   const [firstColumn] = /^(?:[\da-f]{8}: |\s*\S+(?: \S+)* {2,})(?=\S)/.exec(line) ?? [];
   if (comment !== undefined) return comment.length;
-  if (firstColumn !== undefined && firstColumn.length <= WIDEST_COLUMN) return firstColumn.length;
+  if (firstColumn !== undefined && firstColumn.length <= MAX_COLUMN_WIDTH) return firstColumn.length;
   return line.search(/\S|$/) + 4;
 }
 
 /** On a phone, what stands below a wider one would have no room. */
-const WIDEST_COLUMN = 16;
+const MAX_COLUMN_WIDTH = 16;
