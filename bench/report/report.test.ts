@@ -58,8 +58,11 @@ describe('formatReport', () => {
 
   test('shows how long many wait for one lock, and what that takes', () => {
     const result = (client: string, seconds: number) => ({
-      ...{ client, count: 1000, seconds },
-      ...{ requestsPerHandover: 3.004, eventsPerHandover: 1 },
+      client,
+      count: 1000,
+      seconds,
+      requestsPerHandover: 3.004,
+      eventsPerHandover: 1,
     });
     const rounds = [0.5, 0.4, 0.6].map((seconds) => [result('ours', seconds), result('curator', 1)]);
     const text = formatReport({ ...results, loads: [], startUp: null, lock: { name: '1000 for one lock', rounds } });
@@ -89,13 +92,22 @@ describe('formatReport', () => {
   test('shows what a server with a large tree needs, and what only one has', () => {
     const tool = (seconds: number) => ({ seconds, cpuSeconds: seconds / 2 });
     const oursThen = (startSeconds: number) => ({
-      ...{ startSeconds, startCpuSeconds: 3, startRssBytes: 480e6, loadedRssBytes: 500e6 },
-      ...{ quiet: { ...ours, maxUs: 9000 }, duringSnapshots: { ...ours, opsPerSecond: 1_100_000, maxUs: 12_000 } },
+      startSeconds,
+      startCpuSeconds: 3,
+      startRssBytes: 480e6,
+      loadedRssBytes: 500e6,
+      quiet: { ...ours, maxUs: 9000 },
+      duringSnapshots: { ...ours, opsPerSecond: 1_100_000, maxUs: 12_000 },
       tools: { 'files log': tool(1), 'files check': tool(4) },
     });
     const theirs = {
-      ...{ startSeconds: 5, startCpuSeconds: 10, startRssBytes: 1030e6, loadedRssBytes: 1200e6 },
-      ...{ quiet: apache, duringSnapshots: apache, tools: { 'files log': tool(2) } },
+      startSeconds: 5,
+      startCpuSeconds: 10,
+      startRssBytes: 1030e6,
+      loadedRssBytes: 1200e6,
+      quiet: apache,
+      duringSnapshots: apache,
+      tools: { 'files log': tool(2) },
     };
     const rounds = [2, 2.5, 3].map((seconds) => [oursThen(seconds), theirs]);
     const text = formatReport({ ...results, loads: [], startUp: null, storage: { name: '1000000 nodes', rounds } });

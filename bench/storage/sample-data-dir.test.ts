@@ -21,8 +21,12 @@ test('a server finds a tree in the folder, and a log that goes on from it', asyn
   const tell = (message: string): void => void told.push(message);
   const log: Log = { info: tell, warn: tell, error: tell };
   const found = recover(new RealDisk(), log, {
-    ...{ snapshotDirectory: directory, logDirectory: directory, extendedTypes: false, digest: true },
-    ...{ maxElementBytes: 0, trustEmptySnapshot: false },
+    snapshotDirectory: directory,
+    logDirectory: directory,
+    extendedTypes: false,
+    digest: true,
+    maxElementBytes: 0,
+    trustEmptySnapshot: false,
   });
   expect(told).toEqual([]);
   expect(found).toMatchObject({ replayed: 400, digestsCompared: 400, digestMismatches: 0 });

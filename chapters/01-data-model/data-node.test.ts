@@ -42,8 +42,15 @@ test.each(['/', '/payout'])('the children of %s keep the order in which they cam
 const long = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 const int = fc.integer();
 const anyStat = fc.record({
-  ...{ czxid: long.map(zxid), mzxid: long.map(zxid), pzxid: long.map(zxid), ephemeralOwner: long.map(sessionId) },
-  ...{ version: int, cversion: int, aversion: int, ctime: fc.maxSafeInteger(), mtime: fc.maxSafeInteger() },
+  czxid: long.map(zxid),
+  mzxid: long.map(zxid),
+  pzxid: long.map(zxid),
+  ephemeralOwner: long.map(sessionId),
+  version: int,
+  cversion: int,
+  aversion: int,
+  ctime: fc.maxSafeInteger(),
+  mtime: fc.maxSafeInteger(),
 });
 /** Around the length up to which they lie with the numbers. */
 const anyData = fc.option(

@@ -54,7 +54,9 @@ async function inMulti(session: RawSession, name: 'multi' | 'multiRead', step: M
 const watches = (path: string) => ({
   // None of them has anything to tell.
   relativeZxid: zxid(0x7fff_ffff_ffff_ffffn),
-  ...{ dataWatches: [path], existWatches: [], childWatches: [path] },
+  dataWatches: [path],
+  existWatches: [],
+  childWatches: [path],
 });
 const membership = { joiningServers: null, leavingServers: '9', newMembers: null, curConfigId: -1n };
 

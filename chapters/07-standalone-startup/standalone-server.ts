@@ -97,7 +97,11 @@ export class StandaloneServer {
   private startServing(database: Database): void {
     const { world, config, cnxns, words } = this;
     this.zkServer = new ZooKeeperServer({
-      ...{ world, config, cnxns, database, words },
+      world,
+      config,
+      cnxns,
+      database,
+      words,
       serverId: SERVER_ID,
       createChain: (owner) => this.setupRequestProcessors(owner, database),
       onFailure: (error) => this.fail(error),
@@ -176,8 +180,15 @@ export class StandaloneServer {
       return this.syncProcessor;
     };
     return new PrimaryChain({
-      ...{ mode: 'standalone', serverId: SERVER_ID, settings: this.config },
-      ...{ clock, log, database, owner, next, lastZxid: database.tree.lastProcessedZxid },
+      mode: 'standalone',
+      serverId: SERVER_ID,
+      settings: this.config,
+      clock,
+      log,
+      database,
+      owner,
+      next,
+      lastZxid: database.tree.lastProcessedZxid,
     });
   }
 }

@@ -152,8 +152,16 @@ export class LeaderZooKeeperServer {
       return { process: (request) => this.propose(request) };
     };
     this.chain = new PrimaryChain({
-      ...{ mode: 'leader', serverId, settings, database, owner, next },
-      ...{ clock: world.clock, log: world.log, lastZxid, report: () => this.report() },
+      mode: 'leader',
+      serverId,
+      settings,
+      database,
+      owner,
+      next,
+      clock: world.clock,
+      log: world.log,
+      lastZxid,
+      report: () => this.report(),
       expiryHorizonMs,
       readBarrier: (callback) => this.readBarrier(callback),
       ...(quorumConfig.reconfigEnabled && { reconfigure, beforePrep }),

@@ -122,8 +122,10 @@ test('a follower is told the epoch, gets what it lacks, and takes part when it h
   const learner = await ScriptedLearner.connect();
   learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
   expect(await learner.next()).toEqual({
-    ...{ type: PacketType.leaderInfo, zxid: epochZxid(EPOCH) },
-    ...{ data: Buffer.from('00010000', 'hex'), authinfo: null },
+    type: PacketType.leaderInfo,
+    zxid: epochZxid(EPOCH),
+    data: Buffer.from('00010000', 'hex'),
+    authinfo: null,
   });
   learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
   expect(await learner.next()).toMatchObject({ type: PacketType.diff, data: null });
@@ -245,7 +247,10 @@ describe('a learner asks in the name of its clients', () => {
     learner.request(OpCode.sync, [SyncRequest, { path: '/' }]);
     await learner.committed();
     expect(await learner.hear(PacketType.sync)).toEqual({
-      ...{ type: PacketType.sync, zxid: 0n, data: null, authinfo: null },
+      type: PacketType.sync,
+      zxid: 0n,
+      data: null,
+      authinfo: null,
     });
     proves('QP-07');
   });

@@ -23,7 +23,9 @@ test('what the leader has to say for a write', async () => {
     { name: '13 servers', participants: 13, observers: 0 },
     { name: '3 servers and 10 observers', participants: 3, observers: 10 },
     {
-      ...{ name: 'the same, and the observers learn from followers', participants: 3, observers: 10 },
+      name: 'the same, and the observers learn from followers',
+      participants: 3,
+      observers: 10,
       peer: { observerMasterPort: MASTER_PORT },
     },
   ];

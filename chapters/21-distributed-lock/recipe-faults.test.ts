@@ -74,7 +74,9 @@ test('a counter counts each addition once that it has confirmed', async () => {
     const value = await zoo.settle(counter.value());
     expect(new Set(confirmed).size).toBe(confirmed.length);
     expect({ seed, tooFew: value < confirmed.length, tooMany: value > confirmed.length + unconfirmed }).toEqual({
-      ...{ seed, tooFew: false, tooMany: false },
+      seed,
+      tooFew: false,
+      tooMany: false,
     });
     expect(confirmed.length).toBeGreaterThan(50);
     unknown += unconfirmed;

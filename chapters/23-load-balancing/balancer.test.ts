@@ -6,7 +6,14 @@ import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const instance = (id: string, changes: Partial<ServiceInstance> = {}): ServiceInstance => ({
-  ...{ name: 'payout', id, address: id, port: 8080, sslPort: null, payload: null, registeredMs: 1, enabled: true },
+  name: 'payout',
+  id,
+  address: id,
+  port: 8080,
+  sslPort: null,
+  payload: null,
+  registeredMs: 1,
+  enabled: true,
   ...changes,
 });
 

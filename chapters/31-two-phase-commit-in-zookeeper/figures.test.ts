@@ -61,7 +61,9 @@ test('three writes under way', () => {
   const committed: string[] = [];
   const leader = { id: serverId(3n), verifier: parseQuorum(servers.join('\n'), 'the text') };
   const proposals = new Proposals(leader, 0n, {
-    ...{ sendToFollowers: () => {}, sendToObservers: () => {}, log: () => {} },
+    sendToFollowers: () => {},
+    sendToObservers: () => {},
+    log: () => {},
     apply: (txn) => committed.push(`${txn.zxid}`),
   });
   for (const number of [1n, 2n, 3n]) proposals.propose({ zxid: zxid(number), bytes: Buffer.alloc(0) });

@@ -50,8 +50,12 @@ function startWith(path: string, bytes: Uint8Array | null): string {
   const warnings: string[] = [];
   const log = { info() {}, warn: (message: string) => void warnings.push(message), error() {} };
   const settings = {
-    ...{ snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR, extendedTypes: true, digest: true },
-    ...{ maxElementBytes: 2_097_150, trustEmptySnapshot: false },
+    snapshotDirectory: SNAPSHOT_DIR,
+    logDirectory: LOG_DIR,
+    extendedTypes: true,
+    digest: true,
+    maxElementBytes: 2_097_150,
+    trustEmptySnapshot: false,
   };
   write(path, bytes);
   try {

@@ -76,8 +76,13 @@ class Ledger {
     if (isEphemeral(mode)) this.childless.add(path);
     const zxid = this.lastZxid;
     this.nodes.set(path, {
-      ...{ czxid: zxid, mzxid: zxid, pzxid: zxid },
-      ...{ version: 0, cversion: 0, aversion: 0, numChildren: 0 },
+      czxid: zxid,
+      mzxid: zxid,
+      pzxid: zxid,
+      version: 0,
+      cversion: 0,
+      aversion: 0,
+      numChildren: 0,
       ephemeralOwner: isEphemeral(mode) ? this.client.sessionId : (0n as Stat['ephemeralOwner']),
       dataLength: data?.length ?? 0,
     });

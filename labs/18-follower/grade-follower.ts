@@ -70,7 +70,9 @@ export class FollowerUnderTest {
       id: serverId(1n),
       world: { clock: state.clock },
       database: {
-        ...{ sessionTimeoutsMs: new Map(), lastSessions: new Map(), lastTimeMs: 0 },
+        sessionTimeoutsMs: new Map(),
+        lastSessions: new Map(),
+        lastTimeMs: 0,
         applyCommitted: (_: LoggedTxn, { header, body }: Transaction) => applyTxn(state.tree, header, body),
       },
     } as unknown as EnsembleMember;

@@ -52,16 +52,20 @@ interface Table {
 }
 
 const SIMPLEST: Partial<Step> = {
-  ...{ dataBytes: 20, paddingBytes: 0, damage: [], behindBytes: 0, leftBytes: null, maxBodyBytes: LONGEST_BODY_BYTES },
-  ...{
-    hasLogInside: false,
-    isLastLog: false,
-    onTornTail: 'error',
-    checkPadding: true,
-    lacksSector: false,
-    headerBytes: 3,
-    headerHasZeros: true,
-  },
+  dataBytes: 20,
+  paddingBytes: 0,
+  damage: [],
+  behindBytes: 0,
+  leftBytes: null,
+  maxBodyBytes: LONGEST_BODY_BYTES,
+
+  hasLogInside: false,
+  isLastLog: false,
+  onTornTail: 'error',
+  checkPadding: true,
+  lacksSector: false,
+  headerBytes: 3,
+  headerHasZeros: true,
 };
 
 /** A bit, a length of 0, a negative one, a sector of zeros. */

@@ -9,7 +9,10 @@ const GAPS = {
   othersReserve: '22.1',
   take: '22.2',
   isLow: '22.3',
-  ...{ ask: '22.4', arrive: '22.4', fail: '22.4', giveUp: '22.4' },
+  ask: '22.4',
+  arrive: '22.4',
+  fail: '22.4',
+  giveUp: '22.4',
 } as const;
 const WHAT = [
   'reserve',

@@ -19,7 +19,14 @@ interface Call {
 class GivenUp extends Error {}
 
 export const instance = (id: string, changes: Partial<ServiceInstance> = {}): ServiceInstance => ({
-  ...{ name: 'payout', id, address: id, port: 8080, sslPort: null, payload: null, registeredMs: 1, enabled: true },
+  name: 'payout',
+  id,
+  address: id,
+  port: 8080,
+  sslPort: null,
+  payload: null,
+  registeredMs: 1,
+  enabled: true,
   ...changes,
 });
 

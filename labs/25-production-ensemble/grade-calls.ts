@@ -83,7 +83,8 @@ function apply({ module, attempt, server: known }: Table, step: Step): unknown {
 
 export const MEMBERSHIP_GAME: ComparisonSpec<MembershipModule, Table, Step> = {
   setup: (module, attempt) => ({
-    ...{ module, attempt },
+    module,
+    attempt,
     server: new MembershipUnderTest(attempt, module, configuration(1, [1, 2, 3]), null),
   }),
   generate: (random) => ({

@@ -105,7 +105,10 @@ function begun(module: EpochModule, attempt: Attempt): Omit<Table, 'module' | 'a
     learner: new ServerUnderTest(Number(BEFORE), 4),
     newEpoch: leader.lead(attempt, module.NewEpoch, OWN),
     gathering: attempt.construct('gathering', module.QuorumBarrier, ENSEMBLE),
-    ...{ decisions: 0, calls: [], unexpected: null, isOver: false },
+    decisions: 0,
+    calls: [],
+    unexpected: null,
+    isOver: false,
   };
 }
 

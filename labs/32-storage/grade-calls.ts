@@ -63,7 +63,13 @@ interface Table {
 }
 
 const SIMPLEST: Partial<Step> = {
-  ...{ isDiskBusy: false, unwritten: [], ahead: 0, isLoaded: true, upTo: null, missing: 0, isNewEpoch: false },
+  isDiskBusy: false,
+  unwritten: [],
+  ahead: 0,
+  isLoaded: true,
+  upTo: null,
+  missing: 0,
+  isNewEpoch: false,
 };
 
 export const RECOVERY_GAME: ComparisonSpec<RecoveryModule, Table, Step> = {
@@ -198,7 +204,11 @@ function replay({ module, attempt }: Table, step: Step): unknown {
   }
   const { lastTimeMs, lastSessions } = replaying;
   return {
-    ...{ 'the data': inWords(data), 'how many were repeated': replaying.count, 'the digests that were compared': told },
-    ...{ lastTimeMs, lastSessions: [...lastSessions].map(String), error },
+    'the data': inWords(data),
+    'how many were repeated': replaying.count,
+    'the digests that were compared': told,
+    lastTimeMs,
+    lastSessions: [...lastSessions].map(String),
+    error,
   };
 }

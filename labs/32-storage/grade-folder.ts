@@ -68,8 +68,15 @@ export class StoredFolder {
     const found = recover(disk, log, { ...SETTINGS, ...folders, ...settings });
     const { replayed, lastTimeMs, lastSessions, digestsCompared, digestMismatches, isNew, isComplete } = found;
     return {
-      ...{ 'the data': inWords(found), 'how many were replayed': replayed, warnings, isNew, isWhole: isComplete },
-      ...{ lastTimeMs, lastSessions: [...lastSessions].map(String), digestsCompared, digestMismatches },
+      'the data': inWords(found),
+      'how many were replayed': replayed,
+      warnings,
+      isNew,
+      isWhole: isComplete,
+      lastTimeMs,
+      lastSessions: [...lastSessions].map(String),
+      digestsCompared,
+      digestMismatches,
     };
   }
 }

@@ -170,12 +170,18 @@ export function readTlsConfig(
   const { protocols, cipherSuites, clientAuth, verifiesServerHost, verifiesClientHost } = fields;
   const pathOf = (path: string): string => (path === '' ? '' : absolutePath(path));
   const store = (path: string, password: string, passwordPath: string): StoreFile => ({
-    ...{ path: pathOf(path), password, passwordPath: pathOf(passwordPath) },
+    path: pathOf(path),
+    password,
+    passwordPath: pathOf(passwordPath),
   });
   const tls = {
     keyStore: store(fields.keyStorePath, fields.keyStorePassword, fields.keyStorePasswordPath),
     trustStore: store(fields.trustStorePath, fields.trustStorePassword, fields.trustStorePasswordPath),
-    ...{ protocols, cipherSuites, clientAuth, verifiesServerHost, verifiesClientHost },
+    protocols,
+    cipherSuites,
+    clientAuth,
+    verifiesServerHost,
+    verifiesClientHost,
     isReloaded: fields.isReloaded,
     handshakeTimeoutMs: fields.handshakeTimeoutMs,
   };

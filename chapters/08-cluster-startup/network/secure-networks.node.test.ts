@@ -22,9 +22,15 @@ const storeOf = (name: string, text: string): TlsConfig['keyStore'] => {
 
 const log = { info() {}, warn() {}, error() {} };
 const quorumTls: TlsConfig = {
-  ...{ keyStore: storeOf('own.pem', key + cert), trustStore: storeOf('ca.pem', authority.cert) },
-  ...{ protocols: ['TLSv1.2', 'TLSv1.3'], cipherSuites: [], clientAuth: 'need' },
-  ...{ verifiesServerHost: true, verifiesClientHost: true, isReloaded: false, handshakeTimeoutMs: 60_000 },
+  keyStore: storeOf('own.pem', key + cert),
+  trustStore: storeOf('ca.pem', authority.cert),
+  protocols: ['TLSv1.2', 'TLSv1.3'],
+  cipherSuites: [],
+  clientAuth: 'need',
+  verifiesServerHost: true,
+  verifiesClientHost: true,
+  isReloaded: false,
+  handshakeTimeoutMs: 60_000,
 };
 const server = (sslQuorum: boolean, portUnification: boolean): Network =>
   createQuorumNetwork(realWorld({ log }), {

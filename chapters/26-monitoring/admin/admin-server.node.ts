@@ -76,7 +76,10 @@ export async function startAdminServer(
   try {
     const tls = createTlsAcceptor(config, adminTls ?? null, log);
     const server = new AdminServer({
-      ...{ log, config, target, tls },
+      log,
+      config,
+      target,
+      tls,
       commands: [
         ...stateCommands(processView, target),
         ...ensembleCommands(target),

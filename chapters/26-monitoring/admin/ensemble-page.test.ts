@@ -122,7 +122,11 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     let members = await seenBy(zoo, 1);
     const server = new AdminServer({
       config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: HANG_TIMEOUT_MS },
-      ...{ log, target: { server: null }, tls: null, commands: [], view: { members: async () => members } },
+      log,
+      target: { server: null },
+      tls: null,
+      commands: [],
+      view: { members: async () => members },
     });
     const port = await freePort();
     await server.listen(port, '127.0.0.1');

@@ -7,8 +7,12 @@ import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ense
 /** What the admin server says of the process that is this member now. */
 async function readiness({ machine, peer }: SimulatedMember): Promise<string> {
   const server = new AdminServer({
-    ...{ log: machine.world.log, config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: 30_000 } },
-    ...{ target: { server: peer?.server ?? null }, tls: null, commands: [], view: { members: async () => [] } },
+    log: machine.world.log,
+    config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: 30_000 },
+    target: { server: peer?.server ?? null },
+    tls: null,
+    commands: [],
+    view: { members: async () => [] },
   });
   const port = await freePort();
   await server.listen(port, '127.0.0.1');

@@ -59,8 +59,14 @@ describe('zoowalk files log', () => {
     const all = out.map((line) => JSON.parse(line));
     expect(all).toHaveLength(27);
     expect(all[0]).toEqual({
-      ...{ offset: 16, zxid: '0x1', time: '2026-11-23T09:43:15.403Z', session: '0x1000013599a0000', cxid: 0 },
-      ...{ type: 'createSession', timeOut: 10_000, digest: '0x51c6d660' },
+      offset: 16,
+      zxid: '0x1',
+      time: '2026-11-23T09:43:15.403Z',
+      session: '0x1000013599a0000',
+      cxid: 0,
+      type: 'createSession',
+      timeOut: 10_000,
+      digest: '0x51c6d660',
     });
     const created = all.find(({ path }) => path === '/plain');
     expect(Buffer.from(created.data, 'base64')).toEqual(Buffer.from('some data'));

@@ -15,8 +15,15 @@ import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
 const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
 
 const STAT: StatPersisted = {
-  ...{ czxid: zxid(1n), mzxid: zxid(2n), pzxid: zxid(6n), ctime: 1_700_000_000_000, mtime: 1_700_000_000_001 },
-  ...{ version: 3, cversion: 4, aversion: 5, ephemeralOwner: NO_SESSION },
+  czxid: zxid(1n),
+  mzxid: zxid(2n),
+  pzxid: zxid(6n),
+  ctime: 1_700_000_000_000,
+  mtime: 1_700_000_000_001,
+  version: 3,
+  cversion: 4,
+  aversion: 5,
+  ephemeralOwner: NO_SESSION,
 };
 
 let folder: string;

@@ -66,12 +66,11 @@ async function runCli(args: readonly string[], version: string): Promise<number>
   const shell = new Shell({
     // Whoever asks for one thing wants to read that only.
     printWatches: command.length === 0,
-    ...{
-      json,
-      version,
-      print: createPrinter(process.stdout, null),
-      printStderr: createPrinter(process.stderr, 'yellow'),
-    },
+
+    json,
+    version,
+    print: createPrinter(process.stdout, null),
+    printStderr: createPrinter(process.stderr, 'yellow'),
     connect: (host, watcher) =>
       connect(host, { sessionTimeoutMs: timeoutMs, canBeReadOnly: isReadOnly, watcher, ...connection }),
     files: {

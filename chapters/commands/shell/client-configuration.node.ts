@@ -71,8 +71,10 @@ function readTls(values: PropertyMap): ConnectionOptions | false {
   try {
     const { current } = new TlsKeys(
       {
-        ...{ keyStore: store('keyStore'), trustStore: store('trustStore') },
-        ...{ protocols, cipherSuites: getList('ssl.ciphersuites') },
+        keyStore: store('keyStore'),
+        trustStore: store('trustStore'),
+        protocols,
+        cipherSuites: getList('ssl.ciphersuites'),
         isReloaded: false,
       },
       SILENT_LOG,

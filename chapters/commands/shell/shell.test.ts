@@ -28,7 +28,9 @@ beforeEach(() => {
 
 async function open({ json = false, printWatches = false } = {}): Promise<Shell> {
   const shell = new Shell({
-    ...{ json, printWatches, version: 'of the test' },
+    json,
+    printWatches,
+    version: 'of the test',
     connect: (host, watcher) => connect(host, { watcher }),
     print: (line) => answers.push(...line.split('\n')),
     printStderr: (line) => notes.push(line),

@@ -156,7 +156,12 @@ export class Shell {
     if (this.client === null) throw new CommandLineError('Not connected');
     const printJson = (value: unknown): void => print(JSON.stringify(value));
     const result = await command.run({
-      ...{ client: this.client, flags, args, printStderr, files, signal: this.interruptController.signal },
+      client: this.client,
+      flags,
+      args,
+      printStderr,
+      files,
+      signal: this.interruptController.signal,
       watch: (event) => this.printEvent(event),
       print: json ? () => {} : print,
       printJson: json ? printJson : () => {},

@@ -22,8 +22,16 @@ export function formatStat(stat: Stat): string {
 export function formatJavaDate(timeMs: number, timeZone?: string): string {
   const partsForLocale = (locale: string): Record<string, string> => {
     const format = new Intl.DateTimeFormat(locale, {
-      ...{ weekday: 'short', month: 'short', day: '2-digit', year: 'numeric' },
-      ...{ hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short', timeZone },
+      weekday: 'short',
+      month: 'short',
+      day: '2-digit',
+      year: 'numeric',
+      hour: '2-digit',
+      minute: '2-digit',
+      second: '2-digit',
+      hourCycle: 'h23',
+      timeZoneName: 'short',
+      timeZone,
     });
     return Object.fromEntries(format.formatToParts(timeMs).map(({ type, value }) => [type, value]));
   };

@@ -57,7 +57,9 @@ test('for programs, each entry is an object of JSON on a line of its own', () =>
   const time = expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
   expect(entries.map((entry) => JSON.parse(entry))).toEqual([
     {
-      ...{ time, level: 'warn', message: 'path /a\n2026 ERROR forged\u001b[2J\u2028\u202e' },
+      time,
+      level: 'warn',
+      message: 'path /a\n2026 ERROR forged\u001b[2J\u2028\u202e',
       cause: 'NetworkError: cannot connect to db:2181',
     },
     { time, level: 'audit', user: 'w1', operation: 'create', znode: '/a\nb', result: 'success' },

@@ -80,7 +80,10 @@ export class DigestMd5Client {
     const exchange: Exchange = {
       ...this.credentials,
       realm: directives.get('realm') ?? '',
-      ...{ nonce, cnonce: newNonce(this.random), digestUri: `${protocol}/${realm}`, authzid: undefined },
+      nonce,
+      cnonce: newNonce(this.random),
+      digestUri: `${protocol}/${realm}`,
+      authzid: undefined,
     };
     this.expected = digestOf(exchange, SERVER_METHOD);
     return writeDirectives([
@@ -152,7 +155,12 @@ export class DigestMd5Server {
     if (cnonce === '') throw new SaslError('it has no cnonce');
     const password = this.passwordOf(username);
     const exchange: Exchange = {
-      ...{ username, password: password ?? '', realm, nonce: this.nonce, cnonce, digestUri },
+      username,
+      password: password ?? '',
+      realm,
+      nonce: this.nonce,
+      cnonce,
+      digestUri,
       authzid: directives.get('authzid'),
     };
     // Whether there is such a user can't be told by the time that it takes.

@@ -31,7 +31,10 @@ function expectKeyOf({ key, cert }: { readonly key: string; readonly cert: strin
 describe('a file in PEM', () => {
   test('has a key, which may be encrypted, and certificates in any order', () => {
     const encrypted = createPrivateKey(zoo1.key).export({
-      ...{ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: PASSWORD },
+      type: 'pkcs8',
+      format: 'pem',
+      cipher: 'aes-256-cbc',
+      passphrase: PASSWORD,
     });
     writeFileSync(at('zoo1.pem'), `${zoo1.cert}${encrypted}${authority.cert}`);
     const read = loadKeyStore(at('zoo1.pem'), PASSWORD);

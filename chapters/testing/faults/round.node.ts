@@ -125,7 +125,11 @@ class Round {
     let healing: Promise<Pick<FaultResult, 'heldMs' | 'recoveryMs'>> | undefined;
     let inconclusive: string | null = null;
     await FAULTS[name].inject({
-      ...{ ...cluster, workload, random, leader, follower },
+      ...cluster,
+      workload,
+      random,
+      leader,
+      follower,
       heal: async () => {
         healing ??= this.heal(startMs);
         await healing;

@@ -118,8 +118,17 @@ function sendAllRequests(client: ZooKeeper): Promise<unknown>[] {
 
 function clientSeeds(): FuzzInput[] {
   const stat = {
-    ...{ czxid: zxid(1n), mzxid: zxid(2n), ctime: 3, mtime: 4, version: 5, cversion: 6, aversion: 7 },
-    ...{ ephemeralOwner: sessionId(0n), dataLength: 4, numChildren: 2, pzxid: zxid(8n) },
+    czxid: zxid(1n),
+    mzxid: zxid(2n),
+    ctime: 3,
+    mtime: 4,
+    version: 5,
+    cversion: 6,
+    aversion: 7,
+    ephemeralOwner: sessionId(0n),
+    dataLength: 4,
+    numChildren: 2,
+    pzxid: zxid(8n),
   };
   const acl = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
   const bodies: ((archive: BinaryOutputArchive) => void)[] = [

@@ -162,7 +162,10 @@ export class EnsembleUnderTest implements AsyncDisposable {
     const { clientPort, dataDir } = this.member(id);
     const config = this.configOf(id);
     const server = await startZoowalkProcess({
-      ...{ myId: id, port: clientPort, dataDir, config },
+      myId: id,
+      port: clientPort,
+      dataDir,
+      config,
       ...launchOptions,
       ...this.configFileOption(id),
     });

@@ -106,8 +106,12 @@ const csvVector = <T>(values: readonly T[] | null, format: (value: T) => string)
   `v{${(values ?? []).map(format).join(',')}}`;
 
 const CSV_ESCAPES: Readonly<Record<string, string>> = {
-  ...{ '\0': '%00', '\n': '%0A', '\r': '%0D' },
-  ...{ ',': '%2C', '}': '%7D', '%': '%25' },
+  '\0': '%00',
+  '\n': '%0A',
+  '\r': '%0D',
+  ',': '%2C',
+  '}': '%7D',
+  '%': '%25',
 };
 
 const csvString = (text: string | null): string =>

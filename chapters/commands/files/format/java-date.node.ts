@@ -2,8 +2,15 @@
 import { isValidTime } from '#20-data-files/dump/format-record.js';
 
 const DATE = new Intl.DateTimeFormat('en-US', {
-  ...{ weekday: 'short', month: 'short', day: '2-digit', year: 'numeric' },
-  ...{ hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short' },
+  weekday: 'short',
+  month: 'short',
+  day: '2-digit',
+  year: 'numeric',
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+  hourCycle: 'h23',
+  timeZoneName: 'short',
 });
 
 /** `Mon Nov 23 09:43:15 UTC 2026`, as Java writes a `Date`, in the time zone of this machine. */

@@ -61,12 +61,15 @@ export function toJsonReport(plan: RecoveryPlan): object {
     completeZxid: isVerified(plan) ? formatHex(completeZxid) : null,
     lastZxid: formatHex(includesAfterGap ? lastZxid : completeZxid),
     missing: missing.map(({ from, to, reason }) => ({
-      ...{ from: formatHex(from), to: to === null ? null : formatHex(to) },
+      from: formatHex(from),
+      to: to === null ? null : formatHex(to),
       because: reason,
     })),
     notKnown: plan.unverified.map(({ last, next }) => ({ after: formatHex(last), before: formatHex(next) })),
     beyond: afterGap && {
-      ...{ transactions: afterGap.transactions, from: formatHex(afterGap.firstZxid), to: formatHex(afterGap.lastZxid) },
+      transactions: afterGap.transactions,
+      from: formatHex(afterGap.firstZxid),
+      to: formatHex(afterGap.lastZxid),
       isTaken: includesAfterGap,
     },
     tornEnd: tornTail,

@@ -36,8 +36,10 @@ async function runAction(ensemble: LocalEnsemble, action: string, id: number): P
 }
 
 const toMemberRow = ({ layout, pid, status }: LocalMember): MemberRow => ({
-  ...{ id: layout.id, clientPort: layout.clientPort },
-  ...{ pid, status },
+  id: layout.id,
+  clientPort: layout.clientPort,
+  pid,
+  status,
 });
 
 // ----------------------------------------------------------------------------------------------- in a terminal

@@ -7,16 +7,22 @@ const status = { isServing: true, epoch: 2n, connections: 0, isPartitioned: fals
 test('the table shows who leads, who lags behind, and who is down', () => {
   const rows = [
     {
-      ...{ id: 1, clientPort: 2181, pid: 4711 },
+      id: 1,
+      clientPort: 2181,
+      pid: 4711,
       status: { ...status, state: 'leading' as const, zxid: zxid(0x2_0000_0009n), connections: 12 },
     },
     {
-      ...{ id: 2, clientPort: 2182, pid: 4712 },
+      id: 2,
+      clientPort: 2182,
+      pid: 4712,
       status: { ...status, state: 'following' as const, zxid: zxid(0x2_0000_0007n) },
     },
-    { ...{ id: 3, clientPort: 2183, pid: null }, status: null },
+    { id: 3, clientPort: 2183, pid: null, status: null },
     {
-      ...{ id: 4, clientPort: 2184, pid: 4714 },
+      id: 4,
+      clientPort: 2184,
+      pid: 4714,
       status: {
         ...status,
         state: 'looking' as const,

@@ -88,7 +88,9 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     caughtBy: [NO_COMMIT_LOST, REPLICAS_CONVERGE, NO_UNEXPECTED_STOP],
     apache: 'ZOOKEEPER-3911, ZOOKEEPER-4646, ZOOKEEPER-4785',
     plan: {
-      ...{ participants: 3, observers: 0, clients: 1 },
+      participants: 3,
+      observers: 0,
+      clients: 1,
       script: [
         // Server 3 leads, and writes down what nobody else hears of …
         { kind: 'one-way partition', from: 3, to: 1, atMs: 2000, forMs: 1000 },
@@ -110,7 +112,8 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     caughtBy: [NO_COMMIT_LOST],
     apache: 'ZOOKEEPER-4643',
     plan: {
-      ...{ participants: 3, observers: 0 },
+      participants: 3,
+      observers: 0,
       script: [
         // Server 1 misses what the others commit …
         { kind: 'crash', server: 1, atMs: 1000, forMs: 8000 },
@@ -195,7 +198,8 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   {
     assumption: 'Who was elected knows most, so nobody need be asked what he knows.',
     plan: {
-      ...{ participants: 3, observers: 0 },
+      participants: 3,
+      observers: 0,
       script: [
         // The followers commit writes that never reach the disk of their leader, server 3.
         { kind: 'stalled disk', server: 3, atMs: 2000, forMs: 1000 },
@@ -219,7 +223,8 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   {
     assumption: 'A disk that has failed once will do better the next time.',
     plan: {
-      ...{ participants: 3, observers: 0 },
+      participants: 3,
+      observers: 0,
       script: [
         { kind: 'failing sync', server: 1, atMs: 1000, forMs: 9000 },
         // Servers 1 and 3 go on without server 2, and it without server 3.
@@ -259,7 +264,8 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     assumption: 'What I have learnt while I was catching up I need not be able to hand on.',
     apache: 'ZOOKEEPER-4925',
     plan: {
-      ...{ participants: 5, observers: 0 },
+      participants: 5,
+      observers: 0,
       script: [
         { kind: 'crash', server: 1, atMs: 1500, forMs: 11_000 },
         // Server 5 misses something, is told of it, and leads when server 1 comes back, which has missed more.

@@ -42,7 +42,9 @@ export class EnsembleFaultInjector {
     const servers = new Map(zoo.members.map((member) => [member.id, toFaultTarget(member)]));
     const server = (id: number | bigint): FaultTarget => servers.get(zoo.member(id).id) as FaultTarget;
     this.baseInjector = new FaultInjector({
-      ...{ simulation: zoo.simulation, servers, server },
+      simulation: zoo.simulation,
+      servers,
+      server,
       get leader() {
         return zoo.leader && server(zoo.leader.id);
       },

@@ -98,7 +98,10 @@ export function createEnsemblePlan(seed: number, options: EnsemblePlanOptions = 
   });
   if (options.faults === undefined) generated.push(...randomStalls(new SeededRandom(seed).fork('stalls'), ids));
   return {
-    ...{ seed, participants, observers, clients: options.clients ?? 1 + random.integer(3) },
+    seed,
+    participants,
+    observers,
+    clients: options.clients ?? 1 + random.integer(3),
     network: pick(['calm', 'ordinary', 'ordinary', 'rough']),
     disks: pick(['quick', 'slow']),
     files: pick(['few', 'many']),
