@@ -94,6 +94,15 @@ export const chapters: readonly Chapter[] = titles.map(([folder, label], index) 
   };
 });
 
+/** The folders of chapters/ that the site shows code from: the chapters, then the code that no chapter teaches. */
+export const codeFolders: readonly string[] = [
+  ...chapters.map(({ folder }) => folder),
+  'commands',
+  'runtime',
+  'security',
+  'simulator',
+];
+
 export interface Lab {
   /** Two digits: the chapter it belongs to. */
   readonly number: string;

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoadContext, Plugin } from '@docusaurus/types';
-import { apiDirectory, chapters, project } from '../book';
+import { apiDirectory, codeFolders, project } from '../book';
 import { sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
 
@@ -39,7 +39,7 @@ function indexPage(out: string): string {
     '',
     "What a program may rely on is [the package zoowalk](zoowalk.md). Everything else is the book's own code, file by file, and may change.",
   ];
-  for (const { folder } of chapters) {
+  for (const folder of codeFolders) {
     const files = chapterFiles(folder).filter(({ name }) =>
       existsSync(join(out, folder, name.replace(/\.ts$/, '.md'))),
     );

@@ -28,24 +28,32 @@ export interface Counterpart {
 
 const cache = new Map<string, readonly CodeFile[]>();
 
-/** The files of a chapter, by name; nothing when it has no folder. */
+/** The files in a folder of chapters/, sorted by name. */
 export function chapterFiles(folder: string): readonly CodeFile[] {
   const cached = cache.get(folder);
   if (cached) return cached;
   const root = join(project, 'chapters', folder);
-  let names: string[] = [];
-  try {
-    names = readdirSync(root, { recursive: true, encoding: 'utf8' });
-  } catch {
-    // A chapter to come.
-  }
-  const files = names
+  const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
     .map((name) => name.replaceAll('\\', '/'))
     .filter((name) => name.endsWith('.ts') && !/(^|\/)testing\//.test(name))
     .sort()
     .map((name) => readCodeFile(root, folder, name));
   cache.set(folder, files);
   return files;
+}
+
+/**
+ * Orders a chapter's files for a reader: the lesson at the top of the folder before the subfolders, and within each, by first
+ * mention in the chapter's text. Files that the text does not mention keep their order and come last.
+ */
+export function inReadingOrder<File extends { readonly name: string }>(files: readonly File[], text: string): File[] {
+  const mentions = Array.from(text.matchAll(/[\w./-]+\.ts\b/g), ([path]) => path);
+  const rank = ({ name }: File): number => {
+    const index = mentions.findIndex((path) => `/${name}`.endsWith(`/${path}`) || path.endsWith(`/${name}`));
+    return index === -1 ? mentions.length : index;
+  };
+  const isNested = ({ name }: File): number => Number(name.includes('/'));
+  return files.toSorted((a, b) => isNested(a) - isNested(b) || rank(a) - rank(b));
 }
 
 function readCodeFile(root: string, folder: string, name: string): CodeFile {

@@ -9,7 +9,7 @@ import { median } from '../../bench/report/statistics';
 import type { BenchResults, LockResult, Machine, MeasurementSeries } from '../../bench/results';
 import { readExcludedFacts, readFacts } from '../../chapters/testing/harness/facts.node';
 import { type ChapterCoverage, coverageByChapter, type Proof } from '../../chapters/testing/harness/facts-coverage';
-import { chapters, chapterUrl, project } from '../book';
+import { chapterOf, chapters, chapterUrl, codeFolders, project } from '../book';
 import { glossary, termId } from '../glossary';
 import { sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
@@ -18,7 +18,9 @@ export interface CounterpartRow {
   readonly apache: string;
   readonly ours: string;
   readonly href: string;
-  readonly chapter: string;
+  readonly folder: string;
+  /** The chapter's page; null for code that no chapter teaches. */
+  readonly chapterHref: string | null;
 }
 
 export interface GlossaryRow {
@@ -95,8 +97,8 @@ function contents(): ContentsData {
 }
 
 function counterpartRows(): CounterpartRow[] {
-  return chapters
-    .flatMap(({ folder }) =>
+  return codeFolders
+    .flatMap((folder) =>
       chapterFiles(folder)
         .filter(({ isTest }) => !isTest)
         .flatMap(({ path, name, counterparts }) =>
@@ -104,7 +106,8 @@ function counterpartRows(): CounterpartRow[] {
             apache,
             ours: symbol ?? name,
             href: sourceUrl(path),
-            chapter: folder,
+            folder,
+            chapterHref: chapterOf(path) === null ? null : chapterUrl(folder),
           })),
         ),
     )

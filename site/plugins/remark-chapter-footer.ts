@@ -6,7 +6,7 @@ import type { VFile } from 'vfile';
 import { readFacts } from '../../chapters/testing/harness/facts.node';
 import { apiDirectory, chapterOf, chapterUrl, labs, project, projectPath } from '../book';
 import { sourceUrl } from '../repository';
-import { chapterFiles } from './code-map';
+import { chapterFiles, inReadingOrder } from './code-map';
 import { element } from './element';
 
 /** What the component is handed, as JSON. */
@@ -28,7 +28,7 @@ export default function remarkChapterFooter() {
     const path = projectPath(page.path);
     const chapter = chapterOf(path);
     if (chapter === null || path !== chapter.page) return;
-    const files = chapterFiles(chapter.folder);
+    const files = inReadingOrder(chapterFiles(chapter.folder), String(page.value));
     const rows = [...readFacts().values()].filter((fact) => fact.chapter === chapter.folder).length;
     const data: ChapterFooterData = {
       files: files

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
-import { chapters, project } from '../book';
+import { codeFolders, project } from '../book';
 import { repositoryUrl, sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
 
@@ -17,7 +17,7 @@ export default function sources(): Plugin {
     name: 'zoowalk-sources',
     async contentLoaded({ actions: { addRoute, createData } }) {
       if (repositoryUrl !== null) return;
-      const files = ['chapters/index.node.ts', ...chapters.flatMap(({ folder }) => sourcesOf(folder))];
+      const files = ['chapters/index.node.ts', ...codeFolders.flatMap(sourcesOf)];
       for (const path of files) {
         const text = readFileSync(join(project, path), 'utf8').replaceAll('\r\n', '\n');
         const source: SourceData = { path, text };

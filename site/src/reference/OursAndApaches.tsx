@@ -31,8 +31,8 @@ export default function OursAndApaches({ data }: { readonly data: readonly Count
             </tr>
           </thead>
           <tbody>
-            {rows.map(({ apache, ours, href, chapter }) => (
-              <tr key={`${apache} ${chapter} ${ours}`}>
+            {rows.map(({ apache, ours, href, folder, chapterHref }) => (
+              <tr key={`${apache} ${folder} ${ours}`}>
                 <td>
                   <LongName name={apache} />
                 </td>
@@ -41,9 +41,7 @@ export default function OursAndApaches({ data }: { readonly data: readonly Count
                     <code>{ours}</code>
                   </Link>
                 </td>
-                <td>
-                  <Link to={`/chapters/${chapter}`}>{chapter}</Link>
-                </td>
+                <td>{chapterHref === null ? folder : <Link to={chapterHref}>{folder}</Link>}</td>
               </tr>
             ))}
           </tbody>
