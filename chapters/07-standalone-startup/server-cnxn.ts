@@ -1,11 +1,13 @@
 /**
- * One connection of a client: bytes in, frames out of them; replies and events in, bytes out. All replies that come up
- * in one turn leave with one write, which is most of what makes pipelining fast.
+ * The server side of a client connection. It parses incoming bytes into requests and serializes replies and watch
+ * events. All replies produced in one event loop turn are sent in a single write, which is the main reason pipelining
+ * is fast.
  *
  * Invariants:
  *
- * - Nothing is read between the ConnectRequest and the moment its session is durable.
- * - No request is read while the unsent replies, plus the estimated replies to waiting reads, exceed `PAUSE_ABOVE_BYTES`.
+ * - No frame is processed between the ConnectRequest and the moment its session is durable.
+ * - No request is read while the unsent replies, plus the estimated replies to waiting reads, exceed
+ *   `PAUSE_ABOVE_BYTES`.
  *
  * @apache server.NIOServerCnxn
  */
@@ -46,31 +48,30 @@ import { Latencies } from '#12-request-processors/stats/latencies.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import { formatAddress } from '#runtime/network-error.js';
 
-/** What a connection needs of the server behind it. */
+/** The server as seen by a connection. */
 export interface CnxnServer {
   readonly log: Log;
   readonly clock: Clock;
   readonly stats: ServerStats;
   readonly access: AccessControl;
-  /** The longest frame that is read. */
   readonly maxFrameBytes: number;
-  /** The longest string or buffer in one. */
+  /** The maximum length of a string or buffer in a frame. */
   readonly maxElementBytes: number;
-  /** So much is under way that nobody who waits for a reply should be read from. */
+  /** Too many requests are outstanding: connections that are waiting for a reply should stop reading. */
   readonly isOverloaded: boolean;
-  /** It only answers reads, which its clients are told. */
+  /** Whether the server serves only reads. Reported to clients in the ConnectResponse. */
   readonly isReadOnly: boolean;
 
-  /** The answer comes as `finishSessionInit`, `sendSessionExpired` or `close`. */
+  /** The server responds by calling `finishSessionInit`, `sendSessionExpired` or `close`. */
   processConnectRequest(cnxn: ServerCnxn, request: ConnectRequest): void;
-  /** A client that speaks is alive. */
+  /** Restarts the session's timeout. Any traffic from the client counts as a heartbeat. */
   touch(session: Session): void;
-  /** @returns false when the client has proved nothing */
+  /** @returns false if authentication failed */
   authenticate(cnxn: ServerCnxn, packet: AuthPacket): boolean | Promise<boolean>;
-  /** The next step of a log-in by SASL. */
+  /** Processes one step of a SASL exchange. */
   processSasl(cnxn: ServerCnxn, token: Buffer): SaslResult;
   /**
-   * @param archive stands at the request's body, and is valid during the call
+   * @param archive positioned at the request body; valid only during the call
    * @param frameBytes the length of the request
    */
   submit(
@@ -81,46 +82,48 @@ export interface CnxnServer {
     archive: BinaryInputArchive,
     frameBytes: number,
   ): void;
-  /** @returns false when a request of this length is one too many of the large ones */
+  /** @returns false if a request of this size would exceed `largeRequestMaxBytes` */
   checkRequestSize(frameBytes: number): boolean;
-  /** The answer to a four-letter word; null when it is none. */
+  /** @returns null if there is no such command */
   executeFourLetterWord(command: string): FourLetterResponse | null;
 
-  /** Something was written: `flush` is to be called before the turn ends. */
+  /** Asks the server to call the connection's `flush` before the current event loop turn ends. */
   scheduleFlush(cnxn: ServerCnxn): void;
-  /** The bytes of a chunk are handled. */
+  /** Runs the scheduled flushes. Called after each chunk of input is processed. */
   flushReplies(): void;
-  /** It does not read any more: `resumeIfReady` is to be called when the server has caught up. */
+  /** The connection stopped reading. The server must call `resumeIfReady` once it has caught up. */
   onPaused(cnxn: ServerCnxn): void;
-  /** It is to close when its client has read the last replies. */
+  /** The connection will close once the client has read the remaining replies. */
   onClosing(cnxn: ServerCnxn): void;
   onClosed(cnxn: ServerCnxn): void;
-  /** Found itself wrong: the server can't go on. */
+  /** Reports an internal error, which is fatal to the server. */
   fail(error: unknown): void;
 }
 
-/** From here on it does not wait for the end of the turn: few bytes of requests may ask for many of replies. */
+/** Larger output is flushed without waiting for the end of the turn, because small requests can have large replies. */
 const FLUSH_ABOVE_BYTES = 0x4_0000;
 /** Back-pressure: the server stops reading requests from a client when it owes that client this much. */
 const PAUSE_ABOVE_BYTES = 0x10_0000;
-/** So much is taken from a client that reads slowly. */
+/** How much input is buffered for a slow reader before its socket is paused. */
 const MAX_BUFFERED_BYTES = 0x1_0000;
 const FOUR_LETTER_WORD_BYTES = 4;
 const LENGTH_BYTES = 4;
-/** The frame's length and the ReplyHeader. */
+/** The length prefix plus the ReplyHeader. */
 const REPLY_HEADER_BYTES = 20;
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
 export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection, BackloggedConnection {
-  /** That of its session, once it has one. */
+  /** Replaced by the session's request order once the connection has a session. */
   order = new RequestOrder<Request>();
   /** Null until the handshake is done. */
   session: Session | null = null;
-  /** What the client has proved to be. Replaced, never changed: requests under way keep what they came with. */
+  /**
+   * The client's authenticated identities. Copy-on-write, so in-flight requests keep the identities they arrived with.
+   */
   identities: Identities;
-  /** Null until the client begins to log in. */
+  /** Null until the client starts SASL authentication. */
   saslLogin: SaslLogin | null = null;
-  /** When the bytes came that are being read, in monotonic milliseconds. */
+  /** When the current chunk of input arrived, on the monotonic clock. */
   receivedMs = 0;
   packetsReceived = 0;
   packetsSent = 0;
@@ -139,20 +142,20 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private readonly outputPool: OutputPool;
   private readonly backlogLimit: BacklogLimit;
   private readonly queue: SendQueue;
-  /** What was written since the last flush; null when nothing was. */
+  /** Output written since the last flush, or null if there is none. */
   private output: ReplyArchive | null = null;
-  /** The `position` and the `lengthBytes` of the output when the current frame was begun. */
+  /** The output's `position` and `lengthBytes` at the start of the current frame. */
   private frameStart = 0;
   private lengthBeforeFrameBytes = 0;
-  /** The connection ends once the queue is empty. */
+  /** Whether to close the connection once the send queue is empty. */
   private closesWhenDrained = false;
   private isFirstFrame = true;
-  /** Until it has its session, or it is clear who its client is, nothing else is read. */
+  /** No further frames are processed while session establishment or asynchronous authentication is pending. */
   private isAwaitingHandshake = false;
   private hasReadOnlyField = false;
-  /** Nothing is read any more. */
+  /** No more input is processed. */
   private isClosing = false;
-  /** Nothing is sent any more, though `closed` may be still to come. */
+  /** No more output is sent, although the `closed` callback may still be pending. */
   private isDestroyed = false;
   isClosed = false;
   private isPaused = false;
@@ -164,7 +167,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.queue = new SendQueue(connection);
     this.connection = connection;
     this.establishedMs = server.clock.wallMs();
-    // A certificate has been checked before anything else was read.
+    // The TLS handshake has already verified the client certificate, if any.
     this.identities = server.access.identitiesOf(connection);
     this.parser = new FrameParser(server.maxFrameBytes);
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, server.maxElementBytes);
@@ -198,7 +201,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     return this.connection.unsentBytes + this.queue.lengthBytes;
   }
 
-  // ------------------------------------------------------------------------------------ bytes come in
+  // -------------------------------------------------------------------------------------------- input
 
   data(chunk: Buffer): void {
     if (this.isClosing) return;
@@ -253,12 +256,12 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     }
   }
 
-  /** The request that is being submitted, from a position on, to be kept. */
+  /** Copies the current request from `start` to its end, so that it can outlive the parser's buffer. */
   copyBody(start: number): Buffer {
     return Buffer.from(this.parser.buffer.subarray(start, this.parser.end));
   }
 
-  /** Takes effect for all requests that come after it, and for none that came before. */
+  /** The new identities apply to all later requests and to no earlier ones. */
   private authenticate(xid: number): void {
     const authResult = this.server.authenticate(this, AuthPacket.read(this.input));
     if (typeof authResult === 'boolean') {
@@ -283,7 +286,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (!isAuthenticated) this.closeAfterReplies();
   }
 
-  /** The same, in several steps. */
+  /** Like `authenticate`, but handles one step of a multi-step SASL exchange. */
   private processSasl(xid: number): void {
     const { token, error } = this.server.processSasl(this, GetSASLRequest.read(this.input).token ?? NO_BYTES);
     SetSASLResponse.write(this.beginReply(xid), { token });
@@ -291,7 +294,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (error !== ErrorCode.OK) this.closeAfterReplies();
   }
 
-  /** It has not said who it is, and this server wants to know. */
+  /** Rejects an unauthenticated client on a server that requires authentication. */
   private rejectUnauthenticated(xid: number): void {
     this.beginReply(xid);
     this.endReply(NO_ZXID, ErrorCode.SessionClosedRequireSaslAuth);
@@ -319,11 +322,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     }
     if (error instanceof FrameLengthError && this.isFirstFrame && this.checkFourLetterWord()) return;
     const clientLabel = this.session ? `session 0x${hex(this.session.id)}` : 'a client without a session';
-    this.server.log.warn(`closing the connection of ${clientLabel} at ${formatAddress(this.remote)}: ${error.message}`);
+    this.server.log.warn(`closing connection of ${clientLabel} at ${formatAddress(this.remote)}: ${error.message}`);
     this.close();
   }
 
-  /** What is no length may be a four-letter word. */
+  /** Called when the first four bytes are not a valid frame length, in which case they may be a four-letter word. */
   private checkFourLetterWord(): boolean {
     this.countReceived(FOUR_LETTER_WORD_BYTES);
     this.isClosing = true;
@@ -342,22 +345,22 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   private sendTextAsync(command: string, text: Promise<string>): void {
-    // `echo conf | nc` closes its side before the answer is ready.
+    // `echo conf | nc` half-closes the connection before the response is ready.
     this.connection.allowHalfOpen?.();
     text
       .then((resolvedText) => this.sendText(resolvedText))
       .catch((error) => {
-        this.server.log.warn(`there is no answer to ${command}`, error);
+        this.server.log.warn(`four-letter word ${command} failed`, error);
         this.connection.destroy();
       });
   }
 
-  /** Whatever goes wrong while somebody looks at the server, it goes on. */
+  /** A failing monitoring command must not bring down the server. */
   private tryFourLetterWord(command: string): FourLetterResponse | null {
     try {
       return this.server.executeFourLetterWord(command);
     } catch (error) {
-      this.server.log.warn(`there is no answer to ${command}`, error);
+      this.server.log.warn(`four-letter word ${command} failed`, error);
       return null;
     }
   }
@@ -373,7 +376,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.server.stats.packetsSent++;
   }
 
-  // ------------------------------------------------------------------------------------- bytes go out
+  // ------------------------------------------------------------------------------------------- output
 
   beginReply(xid: number): BinaryOutputArchive {
     const output = this.beginFrame();
@@ -398,7 +401,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   onReplied({ operation, xid, receivedMs, reservation }: Request, lastZxid: Zxid): void {
     if (reservation) this.budget.release(reservation);
     this.lastOpcode = operation.opcode;
-    // Pings and the like have a number of their own; what matters is the last one that the client has counted.
+    // Pings and other special requests use reserved negative xids, which are not part of the client's sequence.
     if (xid >= 0) this.lastXid = xid;
     this.lastZxid = lastZxid;
     this.latencies.onReplyWritten(receivedMs);
@@ -429,13 +432,13 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.resumeIfReady();
   }
 
-  /** The session that the client wants back is gone, or is not its own. */
+  /** Tells the client that its session has expired. Also sent if the session password is wrong. */
   sendSessionExpired(): void {
     this.writeConnectResponse(null);
     this.closeAfterReplies();
   }
 
-  /** Hands what was written to the network. */
+  /** Writes the buffered output to the socket or the send queue. */
   flush(): void {
     const { output } = this;
     if (output === null) return;
@@ -446,13 +449,13 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.output = null;
     if (this.isClosed || this.isDestroyed) this.outputPool.release(output);
     else if (isBlocked || output.lengthBytes > output.position) this.enqueue(output);
-    // What is not taken is the connection's until it is sent.
+    // If the write does not complete at once, the socket still refers to the buffer, so it cannot be reused.
     else if (this.connection.write(output.bytes())) this.outputPool.release(output);
   }
 
   private enqueue(output: ReplyArchive): void {
     const excessBytes = this.unsentBytes > PAUSE_ABOVE_BYTES ? output.position : 0;
-    // A copy has the exact size, and frees the archive.
+    // Copy to a buffer of the exact size, so that the archive can return to the pool.
     for (const chunk of output.chunks(Buffer.from(output.bytes()))) this.queue.push(chunk);
     this.outputPool.release(output);
     if (excessBytes > 0) this.backlogLimit.add(this, excessBytes);
@@ -482,7 +485,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.server.onClosing(this);
   }
 
-  /** At once, without an answer. */
+  /** Closes the connection immediately and discards unsent replies. */
   close(): void {
     this.isClosing = true;
     this.isDestroyed = true;
@@ -492,8 +495,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   closeForBacklog(excessBytes: number): void {
     this.server.log.warn(
-      `closing the connection of ${formatAddress(this.remote)}: it left ${excessBytes} bytes unread, the most of any client, ` +
-        'and the server has no room for more. The client has to read its watch events faster, or watch fewer nodes',
+      `closing connection of ${formatAddress(this.remote)}: the server's output backlog limit is exceeded, and this client ` +
+        `has the largest backlog (${excessBytes} bytes unread). The client must read its watch events faster or watch fewer nodes`,
     );
     this.close();
   }
@@ -528,18 +531,19 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.pauseIfNeeded();
   }
 
-  // ---------------------------------------------------------------------------------- when to read on
+  // ------------------------------------------------------------------------------------ back-pressure
 
   /**
-   * Reading goes on when there is room for what it would cause.
-   * @returns false when it is still paused
+   * Resumes reading if the reason for the pause is gone.
+   *
+   * @returns false if the connection is still paused
    */
   resumeIfReady(): boolean {
     if (!this.isPaused || this.isClosing) return true;
     if (this.mustPause()) return false;
     this.isPaused = false;
     this.connection.resume();
-    // frames that came behind the one that made it pause
+    // Process the frames that were buffered during the pause.
     if (this.parser.bufferedBytes > 0) this.data(NO_BYTES);
     return true;
   }
@@ -551,7 +555,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       this.isPaused = true;
       this.server.onPaused(this);
     }
-    // A client that reads slowly is listened to for a while, though nothing is done: it is alive as long as it pings.
+    // Keep buffering a slow reader's input for a while without processing it, so that its pings keep the session alive.
     if (!this.isFull || this.parser.bufferedBytes > MAX_BUFFERED_BYTES) this.connection.pause();
   }
 
@@ -567,7 +571,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
 class TooManyLargeRequestsError extends Error {
   constructor(frameBytes: number) {
-    super(`there is no room for another request of ${frameBytes} bytes (largeRequestMaxBytes)`);
+    super(`request of ${frameBytes} bytes rejected: outstanding large requests would exceed largeRequestMaxBytes`);
   }
 }
 

@@ -1,8 +1,8 @@
 /**
- * From the sources of a configuration to what is to be run: a server alone, or a member of an ensemble.
+ * Reads a server's configuration and decides whether it runs standalone or as a member of an ensemble.
  *
- * The servers of an ensemble stand in zoo.cfg, or in a file of their own, which zoo.cfg names (`dynamicConfigFile`). One
- * participant alone is no ensemble, unless `standaloneEnabled=false`.
+ * The server list is either in zoo.cfg or in a separate file that `dynamicConfigFile` names. A single participant runs
+ * standalone unless `standaloneEnabled=false`.
  *
  * @apache server.quorum.QuorumPeerConfig
  */
@@ -51,48 +51,47 @@ export type Configuration = StandaloneConfiguration | PeerConfiguration;
 export interface StandaloneConfiguration {
   readonly kind: 'standalone';
   readonly server: ServerConfig;
-  /** For clients; null: none of them can use TLS. */
+  /** TLS for clients; null if disabled. */
   readonly clientTls?: TlsConfig | null;
-  /** Of the admin server; null: it goes without. */
+  /** TLS for the admin server; null if disabled. */
   readonly adminTls?: TlsConfig | null;
-  /** What was ignored, and what is not as it should be; a line each. */
+  /** One line for each ignored or questionable setting. */
   readonly warnings: readonly string[];
 }
 
 export interface PeerConfiguration {
   readonly kind: 'peer';
   readonly server: ServerConfig;
-  /** For clients; null: none of them can use TLS. */
+  /** TLS for clients; null if disabled. */
   readonly clientTls?: TlsConfig | null;
-  /** Of the admin server; null: it goes without. */
+  /** TLS for the admin server; null if disabled. */
   readonly adminTls?: TlsConfig | null;
   readonly peer: PeerConfig;
-  /** Between servers; null: they do without. */
+  /** TLS between servers; null if disabled. */
   readonly quorumTls?: TlsConfig | null;
-  /** How servers log in to each other; null: they do not. */
+  /** SASL authentication between servers; null if disabled. */
   readonly quorumSasl?: QuorumSasl | null;
-  /** Which of the servers this one is. */
   readonly myId: ServerId;
   readonly quorum: QuorumVerifier;
-  /** A later configuration that was proposed, and may have been agreed to; null when there is none. */
+  /** A later configuration that was proposed and may have been committed; null if there is none. */
   readonly lastSeenQuorum: QuorumVerifier | null;
-  /** The absolute path of the zoo.cfg: beside it lies what is kept of other configurations. Null when there is none. */
+  /** The absolute path of zoo.cfg, or null if there is none. Dynamic configuration files are stored next to it. */
   readonly configFile: string | null;
-  /** How any other one is to be read. */
+  /** The options for parsing later configurations. */
   readonly quorumOptions: QuorumOptions;
   readonly warnings: readonly string[];
 }
 
-/** What a configuration may point to. */
+/** What is needed to resolve the files and providers that a configuration refers to. */
 export interface ConfigDependencies {
   readonly disk: Disk;
-  /** Makes a path of the configuration an absolute one. */
+  /** Resolves a path that appears in the configuration. */
   absolutePath(path: string): string;
-  /** Schemes that only this server has, by which clients can be somebody. Default: none. */
+  /** Additional authentication providers for this server. Default: none. */
   readonly authProviders?: readonly AuthProvider[];
 }
 
-/** @throws {ConfigError | DiskError} says in one line what is wrong, where, and what would be right */
+/** @throws {ConfigError | DiskError} with a one-line message that says what is wrong, where, and how to fix it */
 export function readConfiguration(sources: ConfigSources, deps: ConfigDependencies): Configuration {
   const entries = readConfigEntries(sources);
   const parsed = readSettings(PEER_SETTINGS, entries);
@@ -142,7 +141,7 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
     requireKeyStores(CLIENT_TLS_SETTINGS, clientTlsSettings.tls, entry?.label ?? enablingKey);
     return clientTlsSettings.tls;
   };
-  // Apache's server has one pair of stores for both.
+  // Apache uses the quorum key store and trust store for the admin server too.
   const adminTls = ({ adminForceHttps, adminPortUnification }: ServerConfig): TlsConfig | null =>
     adminForceHttps || adminPortUnification ? quorumTlsSettings.tls : null;
   if (!isMember) {
@@ -188,14 +187,17 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
   };
 }
 
-/** The owner of a node with a time to live begins with 0xff, and the id of a session with the number of its server. */
+/**
+ * The `ephemeralOwner` of a TTL node starts with 0xff, and a session ID starts with the server ID, so 255 would be
+ * ambiguous.
+ */
 const MAX_ID_WITH_EXTENDED_TYPES = 254n;
 
 // ---------------------------------------------------------------------------------------- the servers
 
-/** Where the servers stand, and who they are. */
+/** The configured servers and their source. */
 interface ServerList {
-  /** What errors call it. */
+  /** The name of the source, for error messages. */
   readonly name: string;
   readonly entries: readonly ConfigEntry[];
   readonly quorum: QuorumVerifier;
@@ -218,7 +220,7 @@ function readServerList(
   const [misplaced] = entries;
   if (misplaced) {
     throw new ConfigError(
-      `${misplaced.label} must not stand here: dynamicConfigFile says that the servers are in ${quoteValue(dynamicFileEntry.value)}`,
+      `${misplaced.label} is not allowed here: with dynamicConfigFile, the server list belongs in ${quoteValue(dynamicFileEntry.value)}`,
     );
   }
   const path = deps.absolutePath(dynamicFileEntry.value);
@@ -229,18 +231,18 @@ function readServerList(
     );
   const version = [...parseConfigFile({ name: path, text }).values()].find(({ key }) => key === 'version');
   if (version) {
-    throw new ConfigError(`${version.label} must not stand here: the version is the end of the file's name`);
+    throw new ConfigError(`${version.label} is not allowed here: the version is the suffix of the file name`);
   }
   const quorum = parseQuorum(`${text}\nversion=${versionOfFile(path)}`, path, options);
   return { name: path, entries: [], quorum, lastSeenQuorum };
 }
 
-/** `zoo.cfg.dynamic.1f0000002a` is of the version 0x1f0000002a; where no number stands, it is 0. */
+/** `zoo.cfg.dynamic.1f0000002a` has version 0x1f0000002a. A name without a hexadecimal suffix has version 0. */
 function versionOfFile(path: string): string {
   return /\.([\da-f]{1,15})$/i.exec(path)?.[1] ?? '0';
 }
 
-/** A configuration that was proposed, and not known to be agreed to when the server went down. */
+/** Reads the configuration that was proposed, but not known to be committed, when the server stopped. */
 function readNextConfig(
   configFile: string,
   options: QuorumOptions,
@@ -252,8 +254,8 @@ function readNextConfig(
 }
 
 /**
- * Whether the servers make an ensemble; otherwise this one runs alone.
- * @throws {ConfigError} they make neither
+ * Whether the servers form an ensemble. Otherwise this server runs standalone.
+ * @throws {ConfigError} if the list is valid for neither mode
  */
 function isDistributed(
   { quorum, entries, name }: ServerList,
@@ -269,35 +271,35 @@ function isDistributed(
     }
     if (peer.standaloneEnabled) return false;
     const label = parsed.entries.get('standaloneEnabled')?.label;
-    throw new ConfigError(`${label} is false, but no server.N is a participant; without an ensemble leave it out`);
+    throw new ConfigError(`${label} is false, but no server.N is a participant; remove it to run standalone`);
   }
   if (votingMembers.size > 1 || !peer.standaloneEnabled) return true;
   if (observer === undefined) return false;
   throw new ConfigError(
-    `${observerLabel} is an observer, but the only participant would run alone; set standaloneEnabled=false for an ensemble of one`,
+    `${observerLabel} is an observer, but the only participant would run standalone; set standaloneEnabled=false for an ensemble of one`,
   );
 }
 
 // ------------------------------------------------------------------------------------------ other checks
 
-/** @throws {ConfigError} how long servers wait for each other is not said */
+/** @throws {ConfigError} if initLimit or syncLimit is missing or zero */
 function requireTickLimits(entries: ConfigEntries, peer: PeerConfig, parsed: ParsedSettings<PeerConfig>): void {
   for (const field of ['initLimitTicks', 'syncLimitTicks'] as const) {
     if (peer[field] > 0) continue;
     const entry = parsed.entries.get(field);
     if (entry) throw invalidValueError(entry, 'at least 1 in an ensemble');
     const { key, doc } = PEER_SETTINGS[field];
-    throw new ConfigError(`${entries.name}: ${key} is not set, but must be in an ensemble (${doc.split('.')[0]})`);
+    throw new ConfigError(`${entries.name}: ${key} is not set, but is required in an ensemble (${doc.split('.')[0]})`);
   }
 }
 
-/** A server that votes by an old list after a restart can split the ensemble. */
+/** A server that restarts with a stale membership can cause split brain. */
 const reconfigWarnings = ({ reconfigEnabled }: PeerConfig): string[] =>
   reconfigEnabled
-    ? ['reconfigEnabled is true, but without a zoo.cfg this server forgets how its ensemble was changed']
+    ? ['reconfigEnabled is true, but without a zoo.cfg this server cannot persist membership changes']
     : [];
 
-/** What works, and may not be meant. */
+/** Warnings for configurations that work but are probably mistakes. */
 function ensembleWarnings(
   { quorum, name }: ServerList,
   peer: PeerConfig,
@@ -307,7 +309,7 @@ function ensembleWarnings(
   const warnings: string[] = [];
   const voters = quorum.votingMembers.size;
   if (quorum.failuresTolerated === 0) {
-    const advice = quorum instanceof QuorumMaj ? '; for one it takes 3' : '';
+    const advice = quorum instanceof QuorumMaj ? '; use at least 3 to tolerate one' : '';
     warnings.push(`${name}: with these ${voters} voting servers no failure is tolerated${advice}`);
   } else if (quorum instanceof QuorumMaj && voters % 2 === 0) {
     warnings.push(`${name}: ${voters} voting servers tolerate no more failures than ${voters - 1}`);
@@ -315,11 +317,11 @@ function ensembleWarnings(
   const role = quorum.allMembers.get(myId)?.role ?? 'participant';
   const peerType = parsed.entries.get('peerType');
   const hasDynamicFile = parsed.entries.get('dynamicConfigFile') !== undefined;
-  // Where the list has a file of its own, nothing else says what a server is.
+  // With a dynamic configuration file, `peerType` is not expected to be set.
   if (peerType ? peer.peerType !== role : role === 'observer' && !hasDynamicFile) {
     const prefix = peerType ? `${peerType.label} is ${peer.peerType}` : `${name}: peerType is not set`;
     warnings.push(
-      `${prefix}, but server.${myId} is a line of ${role === 'observer' ? 'an observer' : 'a participant'}, which counts`,
+      `${prefix}, but the server.${myId} line declares ${role === 'observer' ? 'an observer' : 'a participant'} and takes precedence`,
     );
   }
   const owners = new Map<string, ServerId>();
@@ -340,7 +342,7 @@ function withAbsolutePaths(config: ServerConfig, { absolutePath }: ConfigDepende
   return { ...config, dataDir: absolutePath(config.dataDir), dataLogDir: absolutePath(config.dataLogDir) };
 }
 
-/** @returns null when there is no such file */
+/** @returns null if the file does not exist */
 function readText(path: string, disk: Disk): string | null {
   try {
     return decodeConfigFile(disk.readFile(path));

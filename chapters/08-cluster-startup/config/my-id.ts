@@ -1,4 +1,4 @@
-/** Which of the servers of its ensemble a server is: the one line of the file `myid` in its data folder. */
+/** Reads a server's ID from the first line of the `myid` file in its data directory. */
 import { type Disk, DiskError } from '#00-introduction/world.js';
 import { ConfigError, quoteValue } from '#07-standalone-startup/config/config-entry.js';
 import { parseServerId, SERVER_ID_FORMAT } from '#14-leader-election/quorum-config.js';
@@ -6,8 +6,8 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
 /**
- * @param sourceName what errors call the list of servers: `zoo.cfg`
- * @throws {ConfigError} the file is missing, says no number, or the number of no server
+ * @param sourceName the name of the server list in error messages, such as `zoo.cfg`
+ * @throws {ConfigError} if the file is missing, or the ID is malformed or not in the server list
  */
 export function readMyId(disk: Disk, dataDir: string, quorum: QuorumVerifier, sourceName: string): ServerId {
   const path = `${dataDir}/myid`;
@@ -26,6 +26,6 @@ function readText(disk: Disk, path: string): string {
     return disk.readFile(path).toString('latin1');
   } catch (error) {
     if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
-    throw new ConfigError(`${path} is missing: it must say which of the servers this is, such as 1 for server.1`);
+    throw new ConfigError(`${path} is missing: create it with this server's ID, such as 1 for server.1`);
   }
 }

@@ -1,11 +1,11 @@
 /**
- * The way between servers that log in to each other by SASL: a `Network` like the other. Whoever connects logs in, and neither side
- * is told of anything before that, but for what a server says first on a port for elections:
+ * A `Network` that authenticates connections between servers with SASL. The connecting side authenticates. No data is
+ * delivered to either side before that, and only the initial message of an election connection is sent ahead of it:
  *
- *     to a port for elections     who it is → log-in → votes
- *     to a leader                 log-in → FOLLOWERINFO …
+ *     to an election port     initial message → SASL → votes
+ *     to a leader             SASL → FOLLOWERINFO …
  *
- * Which of the two it is shows in the first bytes.
+ * The first bytes tell the two cases apart.
  *
  * @apache server.quorum.auth.SaslQuorumAuthLearner, server.quorum.auth.SaslQuorumAuthServer
  */
@@ -34,13 +34,13 @@ import {
 } from '#security/sasl/digest-md5.js';
 
 export interface QuorumSasl {
-  /** As whom this server logs in to others; null: it does not. */
+  /** This server's credentials; null if it does not authenticate on outgoing connections. */
   readonly credentials: Credentials | null;
-  /** Who may log in here, and the passwords. */
+  /** The users that may authenticate to this server, with their passwords. */
   readonly users: ReadonlyMap<string, string>;
-  /** Whether servers that do not log in are refused. */
+  /** Whether unauthenticated servers are rejected. */
   readonly isRequired: boolean;
-  /** So long a log-in may take. */
+  /** The timeout for the SASL handshake. */
   readonly timeoutMs: number;
 }
 
@@ -73,33 +73,33 @@ export class SaslNetwork implements Network {
 
 const MAGIC = BigInt.asIntN(64, -0xa0dbcafecafe1234n);
 const MAGIC_BYTES = 8;
-/** Where the length of the token stands, behind the magic number and the status. */
+/** The offset of the token length, after the magic number and the status. */
 const LENGTH_OFFSET = 12;
 const TOKEN_OFFSET = 16;
-/** The length where there is none. */
+/** The length that encodes a null token. */
 const NO_TOKEN = -1;
 
 const Status = { inProgress: 0, success: 1, error: -1 } as const;
 
 const NO_BYTES = Buffer.alloc(0);
 
-/** What a server says first on a port for elections begins with a small negative number, and nothing else does. */
+/** Only the initial message on an election port starts with a small negative number, the protocol version. */
 const isInitialMessage = (bytes: Uint8Array): boolean =>
   bytes.length >= 4 && bytes.subarray(0, 4).every((byte) => byte === 0xff);
 
 // ------------------------------------------------------------------------------------------- connections
 
-/** A connection on which nothing is passed on before the log-in is over. */
+/** A connection that holds back data in both directions until the SASL handshake is complete. */
 abstract class SaslConnection implements Connection, ConnectionHandler {
   protected abstract readonly connection: Connection;
   protected handler: ConnectionHandler | null = null;
-  /** What has come, and is not understood yet. */
+  /** Bytes that have been received but not parsed yet. */
   protected received: Buffer = NO_BYTES;
   private readonly log: World['log'];
   private readonly timer: Timer;
   private pendingWrites: Buffer[] = [];
   protected isAuthenticated = false;
-  /** Whether its user has done with it. */
+  /** Whether the caller has ended or destroyed the connection. */
   protected isEnded = false;
   private failure: NetworkError | null = null;
 
@@ -108,11 +108,14 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
     this.timer = clock.schedule(timeoutMs, () => this.onTimeout());
   }
 
-  /** Makes what it can of the bytes that have come. @throws {SaslError | InitialMessageError} */
+  /**
+   * Parses as much of `received` as possible.
+   * @throws {SaslError | InitialMessageError}
+   */
   protected abstract read(): void;
   protected abstract onTimeout(): void;
 
-  // ------------------------------------------------------------------------------- for who uses the connection
+  // ------------------------------------------------------------------------------------------- Connection
 
   get local(): Address {
     return this.connection.local;
@@ -160,7 +163,7 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
     this.connection.destroy();
   }
 
-  // ---------------------------------------------------------------------------------- what the network calls
+  // ------------------------------------------------------------------------------------ ConnectionHandler
 
   opened(): void {
     this.handler?.opened?.();
@@ -193,7 +196,7 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
     this.handler?.closed(this.failure ?? error);
   }
 
-  // -------------------------------------------------------------------------------------------- the log-in
+  // -------------------------------------------------------------------------------------------- handshake
 
   protected writeAuthPacket(status: number, token: Buffer): void {
     const archive = new BinaryOutputArchive();
@@ -201,23 +204,23 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
     this.connection.write(archive.bytes());
   }
 
-  /** @returns what the other side has said; null when more has to come */
+  /** @returns the next packet, or null if it is incomplete */
   protected readAuthPacket(): { readonly status: number; readonly token: Buffer } | null {
     const { received } = this;
     if (received.length < TOKEN_OFFSET) return null;
     const tokenBytes = received.readInt32BE(LENGTH_OFFSET);
     if (tokenBytes < NO_TOKEN || tokenBytes > MAX_TOKEN_BYTES) {
-      throw new SaslError(`a step has ${tokenBytes} bytes; ${MAX_TOKEN_BYTES} may be`);
+      throw new SaslError(`invalid token length ${tokenBytes}; the limit is ${MAX_TOKEN_BYTES} bytes`);
     }
     const end = TOKEN_OFFSET + Math.max(0, tokenBytes);
     if (received.length < end) return null;
     const { magic, status, token } = QuorumAuthPacket.read(new BinaryInputArchive(received, 0, end));
-    if (magic !== MAGIC) throw new SaslError('it has answered something else');
+    if (magic !== MAGIC) throw new SaslError('the packet has the wrong magic number');
     this.received = received.subarray(end);
     return { status, token: token ?? NO_BYTES };
   }
 
-  /** From here on the connection is like any other. */
+  /** Flushes the buffered data. From here on, the connection passes everything through. */
   protected completeHandshake(): void {
     const { pendingWrites, received, connection, handler } = this;
     this.timer.cancel();
@@ -234,16 +237,16 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
   }
 
   protected fail(reason: string): void {
-    this.failure = new NetworkError('ESASL', `${formatAddress(this.remote)}: the log-in by SASL has failed: ${reason}`);
-    // Who has ended it does not hear of the reason.
+    this.failure = new NetworkError('ESASL', `${formatAddress(this.remote)}: SASL authentication failed: ${reason}`);
+    // A caller that has ended the connection does not report the error, so log it here.
     if (this.isEnded) this.log.warn(this.failure.message);
     this.timer.cancel();
-    // The other side may have to read why.
+    // Close gracefully, so that the peer can read the error status.
     this.connection.end();
   }
 }
 
-/** This server logs in. */
+/** The connecting side, which authenticates. */
 class SaslClientConnection extends SaslConnection {
   protected override readonly connection: Connection;
   private readonly login: DigestMd5Client;
@@ -269,7 +272,7 @@ class SaslClientConnection extends SaslConnection {
     return true;
   }
 
-  /** A server that says only who it is, so that it is called back, has to log in all the same. */
+  /** A server that only sends its ID to request a connection back must still authenticate, so the close is deferred. */
   override end(): void {
     if (this.isAuthenticated || !this.hasStarted) super.end();
     else this.isEnded = true;
@@ -278,14 +281,15 @@ class SaslClientConnection extends SaslConnection {
   override closed(error: Error | null): void {
     const isRejected = error === null && this.hasStarted && !this.isAuthenticated && !this.hasFailed;
     super.closed(
-      isRejected ? new NetworkError('ESASL', `${formatAddress(this.remote)} has hung up on ${HINT}`) : error,
+      isRejected
+        ? new NetworkError('ESASL', `${formatAddress(this.remote)} closed the connection during ${HINT}`)
+        : error,
     );
   }
 
   protected override read(): void {
     for (let packet = this.readAuthPacket(); packet !== null; packet = this.readAuthPacket()) {
-      if (packet.status === Status.error)
-        throw new SaslError('it does not know the user, or the password is another one');
+      if (packet.status === Status.error) throw new SaslError('unknown user or wrong password');
       const response = this.login.next(packet.token);
       if (response !== null) this.writeAuthPacket(Status.inProgress, response);
       else if (packet.status === Status.success) {
@@ -296,20 +300,20 @@ class SaslClientConnection extends SaslConnection {
   }
 
   protected override onTimeout(): void {
-    this.fail(`there was no answer in time to ${HINT}`);
-    // It may not even be open.
+    this.fail(`timeout during ${HINT}`);
+    // The connection may not be open yet.
     this.connection.destroy();
   }
 }
 
-const HINT = 'a log-in by SASL; does that server have quorum.auth.enableSasl=true?';
+const HINT = 'the SASL handshake; does that server have quorum.auth.enableSasl=true?';
 
-/** Another server logs in here. */
+/** The accepting side, which verifies the peer's credentials. */
 class SaslServerConnection extends SaslConnection {
   protected override readonly connection: Connection;
   private readonly world: Dependencies;
   private readonly sasl: QuorumSasl;
-  /** Who the other one says that he is; null as long as that may still come. */
+  /** The peer's initial message; null while one may still arrive. */
   private initialMessage: Buffer | null = null;
   private login: DigestMd5Server | null = null;
 
@@ -326,7 +330,7 @@ class SaslServerConnection extends SaslConnection {
     if (this.login === null) {
       if (this.received.length < MAGIC_BYTES) return;
       if (this.received.readBigInt64BE(0) !== MAGIC) {
-        if (this.sasl.isRequired) throw new SaslError('it does not log in');
+        if (this.sasl.isRequired) throw new SaslError('the peer did not authenticate');
         this.completeHandshake();
         return;
       }
@@ -343,7 +347,7 @@ class SaslServerConnection extends SaslConnection {
     }
   }
 
-  /** @returns null when more has to come; no bytes where nobody says who he is */
+  /** @returns the message; null if it is incomplete; an empty buffer if there is none to hold back */
   private readInitialMessage(): Buffer | null {
     const { received } = this;
     if (received.length < MAGIC_BYTES) return null;
@@ -353,7 +357,7 @@ class SaslServerConnection extends SaslConnection {
     const initialMessage = received.subarray(0, decoded.sizeBytes);
     this.received = received.subarray(decoded.sizeBytes);
     if (this.sasl.isRequired) return initialMessage;
-    // He may say no more than that, and wait to be called back.
+    // Deliver it immediately: the peer may send nothing else and wait for a connection back.
     this.handler?.data(initialMessage);
     return NO_BYTES;
   }
@@ -368,7 +372,7 @@ class SaslServerConnection extends SaslConnection {
   }
 
   protected override onTimeout(): void {
-    if (this.sasl.isRequired || this.login !== null) this.fail('it took too long');
+    if (this.sasl.isRequired || this.login !== null) this.fail('the handshake timed out');
     else this.completeHandshake();
   }
 }
