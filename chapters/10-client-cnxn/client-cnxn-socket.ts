@@ -1,8 +1,8 @@
 /**
- * One connection to one server: frames out, frames in, and when the last of each was. It knows nothing of sessions.
+ * A framed connection to one server. It records when it last sent and received data, and knows nothing about sessions.
  *
- * What is sent in one turn of the event loop leaves in one write. A server that does not read is not sent any more:
- * `isCongested` says so, and `drained` when it is over.
+ * Frames sent in one event loop turn are batched into one write. For back-pressure, `isCongested` is true while too
+ * much data is buffered, and `onDrain` is called when the buffer has drained.
  *
  * @apache ClientCnxnSocket
  */
@@ -20,24 +20,24 @@ export interface FrameWriter {
 export interface SocketHandler {
   onOpen(): void;
   /**
-   * A frame has arrived; the archive is good during the call only.
-   * @throws {ArchiveError | ProtocolError | MultiTypeError} when it makes no sense: the connection is then closed
+   * Handles a received frame. The archive is valid only during the call.
+   * @throws {ArchiveError | ProtocolError | MultiTypeError} if the frame is malformed; the socket then closes
    */
   onFrame(archive: BinaryInputArchive): void;
-  /** It is not congested any more. */
+  /** Called when the send buffer has drained. */
   onDrain(): void;
-  /** It is gone. Called once, last, and not after `close`. */
+  /** Called at most once, as the last callback. Not called after `close`. */
   onConnectionLost(reason: Error): void;
 }
 
-/** First size of the memory for frames, and the size at which they are sent without waiting for the end of the turn. */
+/** The initial size of the output buffer, and the size at which it is flushed before the end of the turn. */
 const BATCH_BYTES = 16 * 1024;
-/** So much may wait to be taken by the operating system. */
+/** The socket is congested when more than this is waiting for the operating system to accept it. */
 const MAX_UNSENT_BYTES = 1024 * 1024;
 
 export class ClientCnxnSocket {
   readonly address: Address;
-  /** When something was last sent or heard; times of the monotonic clock. */
+  /** When data was last sent and last received, on the monotonic clock. */
   lastSendMs: number;
   lastHeardMs: number;
   private readonly world: World;
@@ -49,7 +49,7 @@ export class ClientCnxnSocket {
   private isFlushScheduled = false;
   private isClosed = false;
 
-  /** @param maxFrameBytes a longer frame from the server is refused (`jute.maxbuffer`) */
+  /** @param maxFrameBytes the largest frame to accept from the server (`jute.maxbuffer`) */
   constructor(world: World, address: Address, maxFrameBytes: number, handler: SocketHandler) {
     this.world = world;
     this.address = address;
@@ -75,8 +75,8 @@ export class ClientCnxnSocket {
   }
 
   /**
-   * Sends a frame, at the end of the turn at the latest.
-   * @throws what the writer throws; nothing is sent then
+   * Sends a frame, no later than the end of the current event loop turn.
+   * @throws whatever `frame.writeFrame` throws, in which case nothing is sent
    */
   send(frame: FrameWriter): void {
     const { output } = this;
@@ -94,14 +94,14 @@ export class ClientCnxnSocket {
     else this.scheduleFlush();
   }
 
-  /** Ends it because of something that is wrong. */
+  /** Closes the connection and reports the error to the handler. */
   fail(reason: Error): void {
     if (this.isClosed) return;
     this.close();
     this.handler.onConnectionLost(reason);
   }
 
-  /** Ends it. The handler hears nothing any more. */
+  /** Closes the connection. The handler receives no further callbacks. */
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;

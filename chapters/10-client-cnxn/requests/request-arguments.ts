@@ -1,6 +1,6 @@
 /**
- * What a program gives to a call, checked and turned into what goes into a request. All mistakes that can be found
- * without a server are found here, and said in words.
+ * Validation and conversion of the arguments of client calls. Every mistake that can be detected without a server is
+ * reported here as an `InvalidArgumentError`.
  */
 import { Buffer } from 'node:buffer';
 import type { ACL, Id } from '#05-jute/records/data.js';
@@ -26,48 +26,66 @@ import {
   validateOptions,
 } from '#runtime/option-validation.js';
 
-/** The content of a node. Text is stored as UTF-8; null is possible too, and reads as null again. */
+/**
+ * A node's data. Strings are stored as UTF-8. Null is distinct from empty data and reads back as null. A `Uint8Array`
+ * is not copied, so do not modify it until the call has completed.
+ */
 export type Data = Uint8Array | string | null;
 
+/** Options for creating a node. */
 export interface CreateOptions {
-  /** Default: persistent. */
+  /** The kind of node: persistent, ephemeral, sequential, container or TTL. Default: `CreateMode.persistent`. */
   readonly mode?: CreateMode;
-  /** Default: everybody may do everything. */
+  /** The node's access control list. Default: `OPEN_ACL_UNSAFE`, which grants every permission to everyone. */
   readonly acl?: readonly ACL[];
-  /** How long the node stays without a change and without children, in milliseconds; for the modes with a TTL. */
+  /**
+   * The time to live in milliseconds. The server may delete the node once it has no children and has not been modified
+   * for this long. Required for the TTL modes, and not allowed for any other.
+   */
   readonly ttlMs?: number;
 }
 
+/** Options for reads that can set a watch. */
 export interface WatchOptions extends CallOptions {
-  /** Called once, at the next change; true for the default watcher. */
+  /**
+   * Sets a one-shot watch that fires on the next change. Pass a watcher, or `true` to use the default watcher. Watchers
+   * also receive session events, whose type is `None`.
+   */
   readonly watch?: Watcher | boolean;
 }
 
+/** Options for `addWatch`. */
 export interface AddWatchOptions extends CallOptions {
-  /** Whether it is told of all nodes below too, but not of changes of lists of children. */
+  /**
+   * Whether to watch all descendants too. A recursive watch reports each node's creation, deletion and data changes,
+   * but no `NodeChildrenChanged` events. Default: false.
+   */
   readonly recursive?: boolean;
-  /** Called at each change. */
+  /** Called for every change, and for session events, whose type is `None`. */
   readonly watch: Watcher;
 }
 
-/** Either who joins and who leaves, or all members anew. */
+/** A membership change: either incremental (`joining` and `leaving`) or a complete new list (`members`). */
 export interface Reconfiguration extends CallOptions {
-  /** Lines as in zoo.cfg: `server.4=host4:2888:3888;2181`. */
+  /** The servers to add, as zoo.cfg lines such as `server.4=host4:2888:3888;2181`. */
   readonly joining?: readonly string[];
-  /** Their numbers. */
+  /** The IDs of the servers to remove. */
   readonly leaving?: readonly (number | string)[];
-  /** Lines as in `joining`. */
+  /** The complete new membership, in the same format as `joining`. */
   readonly members?: readonly string[];
-  /** Which version the configuration must still have: what stands, in hex, behind `version=` in it. Default: any. */
+  /**
+   * Applies the change only if the configuration has this version, which is the hexadecimal number after `version=` in
+   * the result of `getConfig`. By default, any version matches.
+   */
   readonly version?: bigint;
 }
 
-/** The longest time to live: it must fit into 40 bits. */
+/** A TTL must fit in 40 bits. */
 const MAX_TTL_MS = 2 ** 40 - 1;
 
 export const VERSION_OPTION: OptionValidator = {
   ...integerInRange(-(2 ** 31), 2 ** 31 - 1),
-  expected: 'the number of a version, or -1 for any',
+  expected: 'a 32-bit integer (-1 matches any version)',
 };
 export const NULLABLE_WATCHER_OPTION: OptionValidator = {
   expected: 'a function or null',
@@ -97,13 +115,13 @@ export const RECONFIGURE_OPTIONS: OptionSchema<Reconfiguration> = {
 };
 
 const ACL_FIELDS: OptionSchema<ACL> = { perms: required(integerInRange(0, Perms.all)), id: required(anything) };
-/** Of a server's own answer both may be null. */
+/** The scheme and ID can both be null in an ACL that was read from a server. */
 const NULLABLE_STRING: OptionValidator = { ...aString, matches: (value) => value === null || aString.matches(value) };
 const ID_FIELDS: OptionSchema<Id> = { scheme: required(NULLABLE_STRING), id: required(NULLABLE_STRING) };
 
 /**
- * @param context what the caller calls them
- * @throws {InvalidArgumentError} when they are not as the table says
+ * @param context the name of the options in the error message
+ * @throws {InvalidArgumentError} if the options do not match the schema in `table`
  */
 export function checkOptions(
   context: string,
@@ -114,31 +132,32 @@ export function checkOptions(
   if (problem !== null) throw new InvalidArgumentError(`${context}: ${problem}`);
 }
 
-/** The same for an argument that stands alone. */
+/** Like `checkOptions`, for a single argument. */
 export function checkArgument(name: string, value: unknown, kind: OptionValidator): void {
   if (!kind.matches(value))
     throw new InvalidArgumentError(`${name} must be ${kind.expected}, not ${describeValue(value)}`);
 }
 
-/** @throws {InvalidArgumentError} when no node can have the path */
+/** @throws {InvalidArgumentError} if `path` is not a valid znode path */
 export function checkedPath(path: string): string {
-  const reason = typeof path === 'string' ? validatePath(path) : 'it is no string';
+  const reason = typeof path === 'string' ? validatePath(path) : 'it is not a string';
   if (reason !== null) throw invalidPathError(path, reason);
   return path;
 }
 
 /**
- * @returns the kind of node
- * @throws {InvalidArgumentError} when path and options can't be right together
+ * @returns the create mode
+ * @throws {InvalidArgumentError} if the path, the mode or the TTL is invalid, or they do not fit together
  */
 export function checkCreate(path: string, { mode = CreateMode.persistent, ttlMs }: CreateOptions): CreateMode {
-  if (!isCreateMode(mode)) throw new InvalidArgumentError(`${String(mode)} is no mode: take one of CreateMode`);
-  const reason = typeof path === 'string' ? validateCreatePath(path, isSequential(mode)) : 'it is no string';
+  if (!isCreateMode(mode))
+    throw new InvalidArgumentError(`${String(mode)} is not a valid mode; use a CreateMode value`);
+  const reason = typeof path === 'string' ? validateCreatePath(path, isSequential(mode)) : 'it is not a string';
   if (reason !== null) throw invalidPathError(path, reason);
   if (!isTtl(mode)) {
-    if (ttlMs !== undefined) throw new InvalidArgumentError(`ttlMs for ${path} needs a mode with a TTL`);
+    if (ttlMs !== undefined) throw new InvalidArgumentError(`ttlMs for ${path} requires a TTL mode`);
   } else if (ttlMs === undefined || !Number.isInteger(ttlMs) || ttlMs < 1 || ttlMs > MAX_TTL_MS) {
-    throw new InvalidArgumentError(`ttlMs for ${path} must be a whole number from 1 to ${MAX_TTL_MS}, not ${ttlMs}`);
+    throw new InvalidArgumentError(`ttlMs for ${path} must be an integer from 1 to ${MAX_TTL_MS}, not ${ttlMs}`);
   }
   return mode;
 }
@@ -148,7 +167,7 @@ export function createRecord(path: string, data: Data | undefined, options: Crea
   return { path, data: toDataBuffer(data), acl: checkedAcl(acl), flags: mode };
 }
 
-/** @throws {InvalidArgumentError} when an entry is not what it has to be: it could lock everybody out */
+/** @throws {InvalidArgumentError} if an entry is malformed, because a bad ACL could lock everyone out */
 export function checkedAcl(acl: readonly ACL[]): ACL[] {
   checkArgument('acl', acl, anArray);
   acl.forEach((entry: ACL, index) => {
@@ -164,34 +183,37 @@ export function createTtlRecord(path: string, data: Data | undefined, options: C
 
 const EMPTY_BUFFER = Buffer.alloc(0);
 
-/** Not a copy: the bytes must stay as they are until the request is answered. */
+/** Does not copy the bytes, so the caller must not modify them until the call has completed. */
 export function toDataBuffer(data: Data | undefined): Buffer | null {
   if (data === undefined) return EMPTY_BUFFER;
   if (data === null) return null;
   if (typeof data === 'string') return Buffer.from(data, 'utf8');
-  if (!(data instanceof Uint8Array)) throw new InvalidArgumentError('data must be bytes, a string or null');
+  if (!(data instanceof Uint8Array)) throw new InvalidArgumentError('data must be a Uint8Array, a string or null');
   return Buffer.isBuffer(data) ? data : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 }
 
 /**
- * What is to take the place of other data. What was left out would empty the node.
- * @throws {InvalidArgumentError}
+ * Like `toDataBuffer`, for data that replaces existing data: a forgotten argument must not erase the node's contents.
+ * @throws {InvalidArgumentError} if `data` is undefined or has the wrong type
  */
 export function toRequiredDataBuffer(data: Data): Buffer | null {
-  if (data === undefined) throw new InvalidArgumentError('data is undefined: give "" for no bytes');
+  if (data === undefined) throw new InvalidArgumentError('data is undefined: pass "" to store empty data');
   return toDataBuffer(data);
 }
 
 const AUTH_INFO_FIELDS: OptionSchema<AuthInfo> = {
   scheme: required(aString),
   auth: required({
-    expected: 'a text or bytes',
+    expected: 'a string or a Uint8Array',
     matches: (value) => aString.matches(value) || value instanceof Uint8Array,
   }),
 };
 const SESSION_FIELDS: OptionSchema<SessionHandover> = {
   id: required({ expected: 'the sessionId of another client', matches: (value) => typeof value === 'bigint' }),
-  password: required({ expected: 'its sessionPassword', matches: (value) => value instanceof Uint8Array }),
+  password: required({
+    expected: 'the sessionPassword of that client',
+    matches: (value) => value instanceof Uint8Array,
+  }),
 };
 
 /** @throws {InvalidArgumentError} */
@@ -202,5 +224,5 @@ export const checkSession = (session: SessionHandover): void => checkOptions('se
 
 function invalidPathError(path: unknown, reason: string): InvalidArgumentError {
   const formatted = typeof path === 'string' ? JSON.stringify(path) : describeValue(path);
-  return new InvalidArgumentError(`${formatted} is no path of a node: ${reason}`);
+  return new InvalidArgumentError(`${formatted} is not a valid znode path: ${reason}`);
 }
