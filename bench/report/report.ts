@@ -1,4 +1,6 @@
 /** The results as text, at most 100 columns wide. Of the rounds it shows the median, and the ends of the ratios. */
+
+import { median } from '#runtime/median.js';
 import { formatThousands } from '#testing/harness/chapter-text.node.js';
 import type { LoadResult } from '../load/load-plan.js';
 import type {
@@ -15,7 +17,7 @@ import type {
   SuccessorsResult,
 } from '../results.js';
 import { formatTopology } from '../servers/topology.js';
-import { median, ratioSpread, type Spread } from './statistics.js';
+import { ratioSpread, type Spread } from './statistics.js';
 
 /** A generator that uses more of its core than this may be what limits the figure. */
 const BUSY_GENERATOR_CORES = 0.85;

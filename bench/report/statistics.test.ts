@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { median, ratioSpread, spreadOf } from './statistics.js';
+import { median } from '#runtime/median.js';
+import { ratioSpread, spreadOf } from './statistics.js';
 
 describe('statistics of rounds', () => {
   test('the median of an odd number is the middle one, of an even number the mean of the two', () => {

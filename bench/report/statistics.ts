@@ -1,18 +1,10 @@
 /** The few numbers that a handful of rounds can honestly give: a middle and the two ends. */
+import { median } from '#runtime/median.js';
 
 export interface Spread {
   readonly median: number;
   readonly min: number;
   readonly max: number;
-}
-
-/** @throws {RangeError} when there is nothing to take the middle of */
-export function median(values: readonly number[]): number {
-  if (values.length === 0) throw new RangeError('median of nothing');
-  const sorted = [...values].sort((a, b) => a - b);
-  const middle = sorted.length >> 1;
-  const upper = sorted[middle] as number;
-  return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] as number) + upper) / 2;
 }
 
 export function spreadOf(values: readonly number[]): Spread {

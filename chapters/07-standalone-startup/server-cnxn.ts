@@ -47,6 +47,7 @@ import { RequestOrder } from '#12-request-processors/request-order.js';
 import { Latencies } from '#12-request-processors/stats/latencies.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import { formatAddress } from '#runtime/network-error.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 
 /** The server as seen by a connection. */
 export interface CnxnServer {
@@ -110,7 +111,6 @@ const FOUR_LETTER_WORD_BYTES = 4;
 const LENGTH_BYTES = 4;
 /** The length prefix plus the ReplyHeader. */
 const REPLY_HEADER_BYTES = 20;
-const NO_BYTES: Buffer = Buffer.alloc(0);
 
 export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection, BackloggedConnection {
   /** Replaced by the session's request order once the connection has a session. */

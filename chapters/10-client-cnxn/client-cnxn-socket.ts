@@ -6,12 +6,13 @@
  *
  * @apache ClientCnxnSocket
  */
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import type { Address, Connection, World } from '#00-introduction/world.js';
 import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { FrameLengthError, FrameParser } from '#06-network-protocol/framing.js';
 import { MultiTypeError } from '#06-network-protocol/multi.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 
 export interface FrameWriter {
   writeFrame(archive: BinaryOutputArchive): void;
@@ -57,7 +58,7 @@ export class ClientCnxnSocket {
     this.lastSendMs = world.clock.monotonicMs();
     this.lastHeardMs = this.lastSendMs;
     this.parser = new FrameParser(maxFrameBytes);
-    this.input = new BinaryInputArchive(EMPTY, 0, 0, maxFrameBytes);
+    this.input = new BinaryInputArchive(NO_BYTES, 0, 0, maxFrameBytes);
     this.connection = world.network.connect(address, {
       opened: () => {
         if (!this.isClosed) handler.onOpen();
@@ -142,8 +143,6 @@ export class ClientCnxnSocket {
     else output.replaceMemory(BATCH_BYTES);
   }
 }
-
-const EMPTY = Buffer.alloc(0);
 
 function isPeerProtocolError(error: unknown): error is Error {
   return (

@@ -25,9 +25,11 @@ import {
 } from '#15-fast-leader-election/connections/election-connection.js';
 import { ElectionListener } from '#15-fast-leader-election/connections/election-listener.js';
 import { encodeInitialMessage, type InitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
-import { PendingHandshakes } from '#15-fast-leader-election/connections/pending-handshakes.js';
 import { PeerLink } from '#15-fast-leader-election/peer-link.js';
 import { formatAddress } from '#runtime/network-error.js';
+import { PendingHandshakes } from '#runtime/pending-handshakes.js';
+
+const MAX_PENDING_HANDSHAKES = 64;
 
 export interface QuorumCnxOptions {
   readonly id: ServerId;
@@ -105,7 +107,11 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.options = { ...DEFAULTS, ...options };
     this.peer = peer;
     this.backoff = new ConnectBackoff(world.clock);
-    this.pendingHandshakes = new PendingHandshakes(world.clock, this.options.handshakeTimeoutMs);
+    this.pendingHandshakes = new PendingHandshakes(
+      world.clock,
+      this.options.handshakeTimeoutMs,
+      MAX_PENDING_HANDSHAKES,
+    );
     this.listener = new ElectionListener(world, this.options, (connection) => this.accept(connection));
   }
 

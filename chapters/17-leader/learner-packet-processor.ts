@@ -4,7 +4,7 @@
  *
  * @apache server.quorum.LearnerHandler#run
  */
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import type { Clock } from '#00-introduction/world.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
@@ -20,6 +20,7 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 
 /** A learner that takes part. */
 export interface LearnerLink {
@@ -126,5 +127,3 @@ export class LearnerPacketProcessor {
     return { session, ...decoded };
   }
 }
-
-const NO_BYTES = Buffer.alloc(0);

@@ -30,6 +30,7 @@ import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { encodeInt, encodePacket, epochZxid, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 
 export class ObserverMaster implements ObserverRelay, LearnerMaster {
   readonly member: EnsembleMember;
@@ -205,5 +206,3 @@ function readOpcode(request: Buffer): number {
   archive.readInt(); // its number
   return archive.readInt();
 }
-
-const NO_BYTES = Buffer.alloc(0);

@@ -7,8 +7,9 @@
  * @apache common.AtomicFileOutputStream
  */
 import { Buffer } from 'node:buffer';
-import { type Disk, DiskError } from '#00-introduction/world.js';
+import type { Disk } from '#00-introduction/world.js';
 import { replaceFile } from '#runtime/atomic-file.js';
+import { isMissingFile } from '#runtime/missing-file.js';
 
 /** A file that says something else than an epoch. */
 export class EpochFileError extends Error {
@@ -29,7 +30,7 @@ export function readEpochFile(disk: Disk, path: string): bigint | null {
   try {
     text = disk.readFile(path).toString('latin1');
   } catch (error) {
-    if (error instanceof DiskError && error.code === 'ENOENT') return null;
+    if (isMissingFile(error)) return null;
     throw error;
   }
   const [line = ''] = text.split(/\r\n|\r|\n/);

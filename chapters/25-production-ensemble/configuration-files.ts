@@ -28,6 +28,7 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import type { ConfigurationStore } from '#25-production-ensemble/membership.js';
 import type { WriteBarrier } from '#32-storage/txn-log.js';
 import { probeReplacement, replaceFileAsync } from '#runtime/atomic-file.js';
+import { ignoreMissingFile } from '#runtime/missing-file.js';
 import { isWildcard } from '#runtime/network-error.js';
 
 /** Where a configuration is that was proposed, and not known to be agreed to when the server went down. */
@@ -160,7 +161,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
       const [, proposed = '0'] = /^version=([\da-f]+)$/m.exec(text) ?? [];
       if (BigInt(`0x${proposed}`) <= version) await this.disk.removeAsync(path);
     } catch (error) {
-      if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
+      ignoreMissingFile(error);
     }
   }
 }

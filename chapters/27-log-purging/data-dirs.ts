@@ -5,6 +5,7 @@ import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
 import { hasValidSnapshotChecksum } from '#20-data-files/io/snapshot-checksum.js';
 import type { PurgeableDirs } from '#27-log-purging/purge.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
+import { ignoreMissingFile } from '#runtime/missing-file.js';
 
 /** More than one slice of the checksum needs, even of a compressed file. */
 const PREFETCH_BYTES = 0x20_0000;
@@ -58,7 +59,7 @@ export class DataDirs implements PurgeableDirs {
     try {
       await this.disk.removeAsync(`${directory}/${file.name}`);
     } catch (error) {
-      if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
+      ignoreMissingFile(error);
     }
     await this.disk.syncDirectoryAsync(directory);
   }

@@ -10,6 +10,7 @@ import type { Id } from '#05-jute/records/data.js';
 import { LearnerInfo, QuorumPacket } from '#05-jute/records/quorum.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 
 export const PacketType = {
   /** L→M: a client of this learner wants to write. */
@@ -88,8 +89,6 @@ export const txnOf = ({ zxid: packetZxid, data }: QuorumPacket): LoggedTxn => ({
   zxid: packetZxid,
   bytes: data ?? NO_BYTES,
 });
-
-const NO_BYTES = Buffer.alloc(0);
 
 /** Type, number, the length of the data, and no identities. */
 const PACKET_OVERHEAD_BYTES = 20;

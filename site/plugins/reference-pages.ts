@@ -5,8 +5,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
-import { median } from '../../bench/report/statistics';
 import type { BenchResults, LockResult, Machine, MeasurementSeries } from '../../bench/results';
+import { median } from '../../chapters/runtime/median';
 import { readExcludedFacts, readFacts } from '../../chapters/testing/harness/facts.node';
 import { type ChapterCoverage, coverageByChapter, type Proof } from '../../chapters/testing/harness/facts-coverage';
 import { chapterOf, chapters, chapterUrl, codeFolders, project } from '../book';

@@ -44,6 +44,7 @@ import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-ser
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { nextConfigPath } from '#25-production-ensemble/configuration-files.js';
+import { isMissingFile } from '#runtime/missing-file.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 
 export type Configuration = StandaloneConfiguration | PeerConfiguration;
@@ -347,7 +348,7 @@ function readText(path: string, disk: Disk): string | null {
   try {
     return decodeConfigFile(disk.readFile(path));
   } catch (error) {
-    if (error instanceof DiskError && error.code === 'ENOENT') return null;
+    if (isMissingFile(error)) return null;
     throw error;
   }
 }

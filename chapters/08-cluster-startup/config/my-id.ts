@@ -1,9 +1,10 @@
 /** Reads a server's ID from the first line of the `myid` file in its data directory. */
-import { type Disk, DiskError } from '#00-introduction/world.js';
+import type { Disk } from '#00-introduction/world.js';
 import { ConfigError, quoteValue } from '#07-standalone-startup/config/config-entry.js';
 import { parseServerId, SERVER_ID_FORMAT } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { isMissingFile } from '#runtime/missing-file.js';
 
 /**
  * @param sourceName the name of the server list in error messages, such as `zoo.cfg`
@@ -25,7 +26,7 @@ function readText(disk: Disk, path: string): string {
   try {
     return disk.readFile(path).toString('latin1');
   } catch (error) {
-    if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
+    if (!isMissingFile(error)) throw error;
     throw new ConfigError(`${path} is missing: create it with this server's ID, such as 1 for server.1`);
   }
 }

@@ -24,6 +24,7 @@ import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binar
 import { QuorumAuthPacket } from '#05-jute/records/quorum.js';
 import { decodeInitialMessage, InitialMessageError } from '#15-fast-leader-election/connections/initial-message.js';
 import { formatAddress } from '#runtime/network-error.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 import {
   type Credentials,
   DigestMd5Client,
@@ -80,8 +81,6 @@ const TOKEN_OFFSET = 16;
 const NO_TOKEN = -1;
 
 const Status = { inProgress: 0, success: 1, error: -1 } as const;
-
-const NO_BYTES = Buffer.alloc(0);
 
 /** Only the initial message on an election port starts with a small negative number, the protocol version. */
 const isInitialMessage = (bytes: Uint8Array): boolean =>

@@ -12,6 +12,7 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { AuthInfo, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 import {
   aBoolean,
   aFunction,
@@ -181,11 +182,9 @@ export function createTtlRecord(path: string, data: Data | undefined, options: C
   return { ...createRecord(path, data, options), ttl: options.ttlMs ?? 0 };
 }
 
-const EMPTY_BUFFER = Buffer.alloc(0);
-
 /** Does not copy the bytes, so the caller must not modify them until the call has completed. */
 export function toDataBuffer(data: Data | undefined): Buffer | null {
-  if (data === undefined) return EMPTY_BUFFER;
+  if (data === undefined) return NO_BYTES;
   if (data === null) return null;
   if (typeof data === 'string') return Buffer.from(data, 'utf8');
   if (!(data instanceof Uint8Array)) throw new InvalidArgumentError('data must be a Uint8Array, a string or null');

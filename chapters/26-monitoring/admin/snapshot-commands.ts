@@ -19,6 +19,7 @@ import type { AdminCommand, AdminRequest, CommandResponse } from '#26-monitoring
 import { RestoreError } from '#29-zab/member/ensemble-restore.js';
 import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { ignoreMissingFile } from '#runtime/missing-file.js';
 
 type Settings = Pick<
   ServerConfig,
@@ -116,10 +117,6 @@ const createRestoreHandler =
   };
 
 const UNCHANGED = 'nothing has changed';
-
-function ignoreMissingFile(error: unknown): void {
-  if (!(error instanceof DiskError) || error.code !== 'ENOENT') throw error;
-}
 
 async function saveUpload(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
   const file = await disk.openAsync(path, 'create');

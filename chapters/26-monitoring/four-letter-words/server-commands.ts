@@ -1,5 +1,5 @@
 /** The words about a server as a whole: how it does, how it is configured, and what it takes on the disk. */
-import { type Disk, DiskError } from '#00-introduction/world.js';
+import type { Disk } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
@@ -7,6 +7,7 @@ import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { formatBriefConnections } from '#26-monitoring/four-letter-words/connection-commands.js';
 import { formatDecimal, joinLines } from '#26-monitoring/text-format.js';
+import { isMissingFile } from '#runtime/missing-file.js';
 
 /**
  * `srvr`, and `stat` with a line for each client.
@@ -97,7 +98,7 @@ async function fileSizeBytes(disk: Disk, path: string): Promise<number> {
   try {
     return await disk.sizeAsync(path);
   } catch (error) {
-    if (error instanceof DiskError && error.code === 'ENOENT') return 0;
+    if (isMissingFile(error)) return 0;
     throw error;
   }
 }

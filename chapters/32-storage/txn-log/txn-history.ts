@@ -4,13 +4,14 @@
  *
  * @apache server.ZKDatabase#getProposalsFromTxnLog
  */
-import { type ByteRange, type Disk, DiskError } from '#00-introduction/world.js';
+import type { ByteRange, Disk } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { logsFrom, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { readEntries, TxnLogCursor } from '#20-data-files/io/txn-log-cursor.js';
 import { expectedNextZxid } from '#20-data-files/next-zxid.js';
 import type { CommittedLog, LoggedTxn } from '#32-storage/committed-log.js';
 import type { LogIndex } from '#32-storage/txn-log/log-index.js';
+import { isMissingFile } from '#runtime/missing-file.js';
 
 export interface LogSources {
   readonly disk: Disk;
@@ -127,7 +128,7 @@ export async function readHistory(
     return hasGap(snapshots, txns) ? null : txns;
   } catch (error) {
     // A purge has removed the log meanwhile.
-    if (error instanceof DiskError && error.code === 'ENOENT') return null;
+    if (isMissingFile(error)) return null;
     throw error;
   }
 }

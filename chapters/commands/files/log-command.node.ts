@@ -10,10 +10,10 @@ import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
 import { type CommandContext, FilesError, type Terminal } from '#commands/files/command-context.node.js';
 import { withSource } from '#commands/files/file-source.node.js';
 import { apacheLogLines } from '#commands/files/format/apache-log-format.js';
-import { formatJavaShortDate } from '#commands/files/format/java-date.node.js';
 import { logJsonLines } from '#commands/files/format/json-lines.js';
 import { describeUnreadTail, type RawLogEntry, readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { type EntryAction, rewriteLog } from '#commands/files/repair/rewrite-log.js';
+import { formatJavaShortDate } from '#commands/java-date.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 interface LogOptions {

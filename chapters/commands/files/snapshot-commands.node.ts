@@ -8,13 +8,13 @@ import { dumpSnapshot } from '#20-data-files/dump/dump-snapshot.js';
 import { type CommandContext, FilesError, type Terminal } from '#commands/files/command-context.node.js';
 import { withSource } from '#commands/files/file-source.node.js';
 import { printApacheSnapshot } from '#commands/files/format/apache-snapshot-format.js';
-import { formatJavaDate } from '#commands/files/format/java-date.node.js';
 import { printSnapshotJson } from '#commands/files/format/json-lines.js';
 import { SizeComparison } from '#commands/files/snapshot/compare-sizes.js';
 import { compareSnapshots, type Difference } from '#commands/files/snapshot/compare-snapshots.node.js';
 import { readBranchSizes } from '#commands/files/snapshot/snapshot-sizes.js';
 import { ncduLines, summarize, summaryLines } from '#commands/files/snapshot/snapshot-summary.js';
 import { readBreadthFirst, readDepthFirst } from '#commands/files/snapshot/sorted-nodes.node.js';
+import { formatJavaDate } from '#commands/java-date.js';
 
 // ------------------------------------------------------------------------------------------------ one snapshot
 

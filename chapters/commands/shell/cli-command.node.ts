@@ -10,8 +10,8 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
 import { CommandLineError, parseArgs } from '#commands/shell/command-line.js';
 import { formatShellError } from '#commands/shell/error-format.js';
-import { escapeControlCharacters } from '#commands/shell/escape-control-characters.js';
 import { Shell, ShellExitCode } from '#commands/shell/shell.js';
+import { escapeControlCharacters } from '#runtime/printable.js';
 
 const DEFAULT_SERVER = 'localhost:2181';
 const DEFAULT_TIMEOUT_MS = '30000';

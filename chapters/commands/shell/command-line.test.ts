@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
+import { formatJavaDate } from '#commands/java-date.js';
 import { parseAcl } from '#commands/shell/acl-parser.js';
 import { parseArgs, tokenize } from '#commands/shell/command-line.js';
-import { escapeControlCharacters } from '#commands/shell/escape-control-characters.js';
-import { formatJavaDate } from '#commands/shell/stat-printer.js';
+import { escapeControlCharacters } from '#runtime/printable.js';
 
 test('a line is split as in Apache’s shell', () => {
   expect(tokenize('  create /a  "two words" \'and "more"\' {"a":1} x"y ""')).toEqual([

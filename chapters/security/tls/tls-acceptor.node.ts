@@ -10,11 +10,13 @@ import type net from 'node:net';
 import tls from 'node:tls';
 import type { Log } from '#00-introduction/world.js';
 import { formatAddress } from '#runtime/network-error.js';
+import { RealClock } from '#runtime/node/real-clock.node.js';
 import { normalizeHost } from '#runtime/node/real-network.node.js';
-import { PendingHandshakes } from '#security/tls/pending-handshakes.node.js';
+import { PendingHandshakes } from '#runtime/pending-handshakes.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 
 const HANDSHAKE_BYTE = 0x16;
+const DEFAULT_MAX_HANDSHAKES = 256;
 /** In a second handshake somebody who has got in could show any certificate, and nobody would look at it. */
 const NO_RENEGOTIATION = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
 
@@ -43,7 +45,7 @@ export function createTlsAcceptor(
   onAccepted: (socket: net.Socket) => void,
 ): (socket: net.Socket) => void {
   const { maxHandshakes = 0, isOpen = () => true } = rules;
-  const pending = new PendingHandshakes(rules.handshakeTimeoutMs, maxHandshakes);
+  const pending = trackHandshakes(rules.handshakeTimeoutMs, maxHandshakes);
   let activeOptions = keys.current;
   const server = tls.createServer({
     ...activeOptions,
@@ -82,6 +84,43 @@ export function createTlsAcceptor(
         onAccepted(socket);
       });
     }
+  };
+}
+
+interface HandshakeTracker {
+  /** @returns false if the socket must be rejected */
+  tryAdd(socket: net.Socket): boolean;
+  /** @param socket the TCP socket, or the TLS socket that wraps it */
+  complete(socket: net.Socket): void;
+}
+
+/**
+ * By default a new connection evicts the oldest pending one. When thousands of clients reconnect at once, that evicts
+ * handshakes that are nearly done, so a configured `limit` (above 0) rejects the new connection instead.
+ */
+function trackHandshakes(timeoutMs: number, limit: number): HandshakeTracker {
+  const pending = new PendingHandshakes(new RealClock(), timeoutMs, limit > 0 ? limit : DEFAULT_MAX_HANDSHAKES);
+  // Node has no public link from a TLS socket to its TCP socket, but both have the same remote address.
+  const byAddress = new Map<string, net.Socket>();
+  const addressOf = ({ remoteAddress, remotePort }: net.Socket): string => `${remoteAddress} ${remotePort}`;
+  return {
+    tryAdd(socket) {
+      if (limit > 0 && pending.isFull) return false;
+      const address = addressOf(socket);
+      pending.add(socket);
+      byAddress.set(address, socket);
+      socket.once('close', () => {
+        pending.remove(socket);
+        // A newer connection may have reused the address.
+        if (byAddress.get(address) === socket) byAddress.delete(address);
+      });
+      return true;
+    },
+    complete(socket) {
+      const address = addressOf(socket);
+      pending.remove(byAddress.get(address) ?? socket);
+      byAddress.delete(address);
+    },
   };
 }
 

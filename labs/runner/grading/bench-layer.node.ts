@@ -1,7 +1,8 @@
 /** The last layer: how the time grows that the learner's code takes, measured in a process of its own. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
-import { formatFactor, formatGrowth, logLogSlope, median, type SlopeCheck } from '../checks/bench-checks.js';
+import { median } from '#runtime/median.js';
+import { formatFactor, formatGrowth, logLogSlope, type SlopeCheck } from '../checks/bench-checks.js';
 import { type Lab, LabError, type Workspace } from '../project.node.js';
 import type { BenchRequest, BenchResponse } from '../sandbox/bench-child.node.js';
 import { MEMORY_LIMIT_MB } from '../sandbox/watchdog.node.js';
