@@ -5,6 +5,7 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, relative, resolve } from 'node:path';
+import { releasedFileName } from '../migration/rename-table.node.js';
 import { type Lab, LabError } from '../project.node.js';
 
 export type Submission = FoundSubmission | MissingSubmission;
@@ -29,6 +30,9 @@ export const MAX_FILE_BYTES = 1_000_000;
 
 /** What systems leave in folders. */
 const IGNORED_NAMES = /^(?:\..*|__MACOSX)$/;
+
+/** The names under which a lab's file is accepted, the current one first. */
+const fileNamesOf = (lab: Lab): string[] => [lab.manifest.file, releasedFileName(lab)];
 
 /**
  * @param lab which one, when it is known
@@ -63,7 +67,11 @@ export function findSubmissions(
 export function submissionsInDir(labs: readonly Lab[], dir: string, student: string, lab: Lab | null): Submission[] {
   const wanted = lab === null ? labs : [lab];
   const sourceFiles = listSourceFiles(dir);
-  const all = wanted.flatMap((each) => submissionFor(each, dir, student, sourceFiles) ?? []);
+  const all = wanted.flatMap((each) =>
+    fileNamesOf(each)
+      .flatMap((file) => submissionFor(each, file, dir, student, sourceFiles) ?? [])
+      .slice(0, 1),
+  );
   if (all.length > 0) return all;
   const [only] = sourceFiles;
   // Students name files as they like; when there is one only, it is the one.
@@ -74,8 +82,13 @@ export function submissionsInDir(labs: readonly Lab[], dir: string, student: str
 }
 
 /** Null when there is no file of the lab's name. */
-function submissionFor(lab: Lab, dir: string, student: string, sourceFiles: readonly string[]): Submission | null {
-  const { file } = lab.manifest;
+function submissionFor(
+  lab: Lab,
+  file: string,
+  dir: string,
+  student: string,
+  sourceFiles: readonly string[],
+): Submission | null {
   const expectedPaths = [join('labs', lab.folder, file), join(lab.folder, file), file];
   const named = sourceFiles.filter((path) => basename(path) === file);
   const path = expectedPaths.find((candidate) => sourceFiles.includes(candidate)) ?? named[0];
@@ -114,17 +127,16 @@ const formatPaths = (paths: readonly string[]): string =>
 function submissionFromFile(labs: readonly Lab[], path: string, name: string, lab: Lab | null): Submission {
   const missing = (reason: string): Submission => ({ student: name, lab, path: null, reason });
   if (extname(name) !== '.ts') return missing('it is neither a folder nor a .ts file');
-  const labByName = labs.find(
-    ({ manifest }) =>
-      name === manifest.file || name.endsWith(`-${manifest.file}`) || name.endsWith(`_${manifest.file}`),
+  const labByName = labs.find((each) =>
+    fileNamesOf(each).some((file) => name === file || name.endsWith(`-${file}`) || name.endsWith(`_${file}`)),
   );
   const targetLab = lab ?? labByName;
   if (targetLab === undefined) {
     return missing(`for which lab is it? Say so with --lab 11, or call it NAME-${labs[0]?.manifest.file ?? 'file.ts'}`);
   }
   const stem = basename(name, '.ts');
-  const suffix = basename(targetLab.manifest.file, '.ts');
-  const student = stem === suffix ? stem : stem.replace(new RegExp(`[-_]${suffix}$`), '');
+  const suffixes = fileNamesOf(targetLab).map((file) => basename(file, '.ts'));
+  const student = stem.replace(new RegExp(`[-_](?:${suffixes.join('|')})$`), '');
   return { student, lab: targetLab, path };
 }
 

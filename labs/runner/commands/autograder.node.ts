@@ -35,7 +35,7 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
 // --------------------------------------------------------------------------------------------- Gradescope
 
 const EXECUTABLE_MODE = 0o755;
-const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json'];
+const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'labs/runner/migration/renames.json'];
 const PROJECT_DIRS = ['chapters', 'labs'];
 const PROJECT = 'zoowalk';
 

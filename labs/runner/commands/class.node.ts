@@ -9,6 +9,7 @@ import { readSeeds } from '../classroom/seeds.node.js';
 import { findSubmissions, MAX_FILE_BYTES, type Submission, submissionsInDir } from '../classroom/submissions.node.js';
 import { grade } from '../grading/grade.node.js';
 import { failureReason, firstFailure, type GradeResult } from '../grading/result.js';
+import { migrateSource } from '../migration/migrate-source.node.js';
 import {
   copyWorkspace,
   ensureDir,
@@ -127,7 +128,7 @@ export async function gradeFile(
   runner?: CheckRunner,
 ): Promise<GradedFile> {
   if (statSync(path).size > MAX_FILE_BYTES) return { result: null, message: 'the file is larger than a megabyte' };
-  writeFileSync(workspace.learnerFile(lab), readText(path));
+  writeFileSync(workspace.learnerFile(lab), await migrateSource(lab, readText(path)));
   const result = await grade(workspace, lab, { seeds, keepGoing: true, ...(runner ? { runner } : {}) });
   return { result, message: messageOf(result) };
 }

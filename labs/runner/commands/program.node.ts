@@ -1,7 +1,8 @@
 /** The verbs of `npm run lab`. What they do is in verbs/. */
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { findLab, type Lab, LabError, projectRoot } from '../project.node.js';
+import { migrateLearnerFile } from '../migration/learner-files.node.js';
+import { findLab, type Lab, LabError, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { autograder } from './autograder.node.js';
 import { gradeClass } from './class.node.js';
@@ -81,6 +82,13 @@ export function createProgram(labs: readonly Lab[]): Command {
       commandUsage: (command) => `npm run lab ${formatUsage(command)}`,
       subcommandTerm: (command) => formatUsage(command).replace(' -- [options]', ''),
       helpWidth: terminalTheme().terminal.width,
+    })
+    .hook('preAction', async (_, command) => {
+      for (const lab of labsToMigrate(command, labs)) {
+        const notice = await migrateLearnerFile(projectWorkspace, lab);
+        // On stderr, so that the output of --json stays JSON.
+        if (notice !== null) console.error(notice);
+      }
     })
     .exitOverride();
   const addCommand = (name: string, summary: string): Command =>
@@ -168,6 +176,13 @@ export function createProgram(labs: readonly Lab[]): Command {
     .option('--seeds <file>')
     .action(gradescope);
   return program;
+}
+
+/** The labs in which a command reads the learner's file. `watch` migrates on every save instead. */
+function labsToMigrate(command: Command, labs: readonly Lab[]): readonly Lab[] {
+  if (['list', 'finale', 'doctor'].includes(command.name())) return labs;
+  if (GLOBAL_COMMANDS.has(command.name()) || command.name() === 'watch') return [];
+  return [command.processedArgs[0] as Lab, ...(command.opts<{ with?: Lab[] }>().with ?? [])];
 }
 
 /** The number comes first when people type: `11 hint` is `hint 11`, and `11` is `run 11`. */

@@ -6,6 +6,7 @@ import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
 import { unwrittenGaps } from '../grading/unwritten.js';
+import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { formatReport, formatReportHead, formatTypesReport, type ReportContext } from '../report/report.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -55,6 +56,7 @@ function requireImplemented(other: Lab): void {
 
 /** Settles when the terminal is closed or Ctrl-C is pressed. */
 export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
+  let notice = await migrateLearnerFile(projectWorkspace, lab);
   ensureLearnerFile(projectWorkspace, lab);
   const path = projectWorkspace.learnerFile(lab);
   const runner = new CheckRunner(projectWorkspace, lab, []);
@@ -68,16 +70,18 @@ export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
   });
   process.once('SIGINT', () => process.exit(0));
   for (;;) {
-    const text = readOrEmpty(path);
-    if (!hasChanged(text)) {
+    if (!hasChanged(readOrEmpty(path))) {
       await new Promise<void>((resolve) => {
         wake = resolve;
       });
       continue;
     }
-    lastGraded = text;
+    // An editor that still has the original open may have saved it over the migrated file.
+    notice ??= await migrateLearnerFile(projectWorkspace, lab);
+    lastGraded = readOrEmpty(path);
     controller = new AbortController();
-    await gradeSaved(lab, flags, runner, controller.signal);
+    await gradeSaved(lab, flags, runner, controller.signal, notice);
+    notice = null;
   }
 
   /** An editor may empty the file before it writes it. */
@@ -87,9 +91,16 @@ export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
 }
 
 /** @param signal the file was saved again, and nobody wants to know more of this one */
-async function gradeSaved(lab: Lab, flags: RunFlags, runner: CheckRunner, signal: AbortSignal): Promise<void> {
+async function gradeSaved(
+  lab: Lab,
+  flags: RunFlags,
+  runner: CheckRunner,
+  signal: AbortSignal,
+  notice: string | null,
+): Promise<void> {
   const theme = terminalTheme(flags);
   process.stdout.write(process.stdout.isTTY ? '\x1b[2J\x1b[3J\x1b[H' : '\n');
+  if (notice !== null) process.stdout.write(`${notice}\n`);
   process.stdout.write(
     theme.dim(`${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} is being graded …\n`),
   );

@@ -9,6 +9,8 @@ import { createStarter } from '../generate/gaps.js';
 import { grade } from '../grading/grade.node.js';
 import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
+import { migrateSource } from '../migration/migrate-source.node.js';
+import { readReleasedAnswers } from '../migration/released-answers.node.js';
 import { type Lab, projectWorkspace, readText, type Workspace } from '../project.node.js';
 import { CheckRunner, type RunnerOptions } from '../sandbox/check-runner.node.js';
 import { dropInAnswers } from './answer-types.node.js';
@@ -36,7 +38,7 @@ export async function verifyLab(
 ): Promise<void> {
   for (const each of staticChecks(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
   const cases: VerifyCase[] = [];
-  for (const each of casesOf(lab)) {
+  for (const each of [...casesOf(lab), ...(await releasedCases(lab))]) {
     if (cache.get(cacheKey(lab, each), each.text) === undefined) cases.push(each);
     else onVerdict({ name: each.name, problem: null, isFromCache: true, seconds: 0 });
   }
@@ -89,6 +91,19 @@ export function sourcesOf(workspace: Workspace, lab: Lab, modules: readonly stri
   return modules
     .filter((path) => path !== workspace.learnerFile(lab) && path.startsWith(workspace.root))
     .map((path) => relative(workspace.root, path).replaceAll('\\', '/'));
+}
+
+/** A file that earned full marks in a released edition must still earn them. */
+function releasedCases(lab: Lab): Promise<VerifyCase[]> {
+  return Promise.all(
+    readReleasedAnswers(lab).map(async ({ release, text }): Promise<VerifyCase> => {
+      return {
+        name: `released answer ${release}`,
+        text: await migrateSource(lab, text),
+        expectation: { kind: 'full marks' },
+      };
+    }),
+  );
 }
 
 function casesOf(lab: Lab): VerifyCase[] {

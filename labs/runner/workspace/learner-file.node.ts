@@ -42,7 +42,7 @@ export function requireUtf8(workspace: Workspace, lab: Lab): void {
 /** Begins anew. @returns where the old file is kept; null when there was none */
 export function reset(workspace: Workspace, lab: Lab): string | null {
   const path = workspace.learnerFile(lab);
-  const backup = existsSync(path) ? createBackup(workspace, lab) : null;
+  const backup = existsSync(path) ? createBackup(workspace, path) : null;
   installStarter(workspace, lab);
   return backup;
 }
@@ -66,7 +66,7 @@ export function update(workspace: Workspace, lab: Lab): UpdateResult {
     conflicts++;
     return ['<<<<<<< yours', ...part.conflict.a, '=======', ...part.conflict.b, '>>>>>>> the new starter'];
   });
-  const backup = createBackup(workspace, lab);
+  const backup = createBackup(workspace, path);
   writeFileSync(path, merged.join(learnerSource.includes('\r\n') ? '\r\n' : '\n'));
   saveMergeBase(workspace, lab, starter);
   return { kind: 'merged', conflicts, backup };
@@ -99,8 +99,7 @@ function editorConfig({ condition }: Lab): string {
 }
 
 /** A copy beside the file, under the first name that is free. */
-function createBackup(workspace: Workspace, lab: Lab): string {
-  const path = workspace.learnerFile(lab);
+export function createBackup(workspace: Workspace, path: string): string {
   for (let number = 1; ; number++) {
     const backup = `${path}.before-${number}`;
     if (existsSync(backup)) continue;

@@ -3,7 +3,7 @@
  * shown, and the starter that they began with, which `update` needs.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ensureDir, type Lab, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
 
@@ -34,6 +34,18 @@ export function saveProgress(workspace: Workspace, lab: Lab, change: Partial<Pro
   const path = progressFile(workspace, lab);
   ensureDir(dirname(path));
   writeFileSync(path, `${JSON.stringify({ ...readProgress(workspace, lab), ...change }, null, 2)}\n`);
+}
+
+/** Runs an edit that does not change the behavior of the learner's file, so a file that has passed still counts as passed. */
+export function keepPassing(workspace: Workspace, lab: Lab, edit: () => void): void {
+  const wasPassing = isCurrentFilePassing(workspace, lab);
+  edit();
+  if (!wasPassing) return;
+  const path = progressFile(workspace, lab);
+  const { atime, mtime } = statSync(path);
+  saveProgress(workspace, lab, { passedFile: fingerprintOf(workspace, lab) });
+  // `lastLab` goes by the modification time.
+  utimesSync(path, atime, mtime);
 }
 
 export function clearProgress(workspace: Workspace, lab: Lab): void {
@@ -79,5 +91,5 @@ export function saveMergeBase(workspace: Workspace, lab: Lab, starter: string): 
 const progressFile = (workspace: Workspace, { folder }: Pick<Lab, 'folder'>): string =>
   workspace.path('labs', PROGRESS_DIR, `${folder}.json`);
 
-const mergeBaseFile = (workspace: Workspace, { folder, manifest }: Lab): string =>
-  workspace.path('labs', PROGRESS_DIR, folder, `${manifest.file}.starter`);
+export const mergeBaseFile = (workspace: Workspace, { folder, manifest }: Lab, file = manifest.file): string =>
+  workspace.path('labs', PROGRESS_DIR, folder, `${file}.starter`);
