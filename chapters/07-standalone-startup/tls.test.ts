@@ -39,7 +39,7 @@ const start = (config: StartServerOptions['config'] = {}) =>
 const worker = (name: string) => ({ ...authority.issue(name), ca: authority.cert });
 const W1 = 'CN=w1,OU=payout,O=Example';
 
-/** Whom the server says that it is. */
+/** Returns the common name in the server's certificate. */
 const nameOf = (port: number): Promise<string> =>
   new Promise((resolve, reject) => {
     const socket = tls.connect({ port, host: '127.0.0.1', ...worker(W1), rejectUnauthorized: false }, () => {
@@ -49,8 +49,8 @@ const nameOf = (port: number): Promise<string> =>
     socket.once('error', reject);
   });
 
-describe('a client with TLS', () => {
-  test('is who its certificate says, and others are kept from its nodes', async () => {
+describe('a TLS client', () => {
+  test("is authenticated as its certificate's subject, and x509 ACLs deny other clients", async () => {
     await using server = await start();
     const w1 = await connect(`127.0.0.1:${server.securePort}`, { tls: worker(W1) });
     await w1.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
@@ -68,7 +68,7 @@ describe('a client with TLS', () => {
     proves('TS-03');
   });
 
-  test('may do everything if its name is that of the super user', async () => {
+  test('bypasses ACLs if its subject is the superuser', async () => {
     await using server = await start({ 'X509AuthenticationProvider.superUser': 'CN=admin,O=Example' });
     const nobody = [{ perms: Perms.all, id: { scheme: 'digest', id: 'alice:x' } }];
     const admin = await connect(`127.0.0.1:${server.securePort}`, { tls: worker('CN=admin,O=Example') });
@@ -79,7 +79,7 @@ describe('a client with TLS', () => {
     await Promise.all([w1, admin].map((client) => client.close()));
   });
 
-  test('finds it at the port for all, where that takes both', async () => {
+  test('can use the plaintext port with port unification', async () => {
     await using server = await start({ secureClientPort: -1, 'client.portUnification': true });
     const clients = await Promise.all([
       connect(server.connectString, { tls: worker(W1) }),
@@ -92,8 +92,8 @@ describe('a client with TLS', () => {
     proves('TS-02');
   });
 
-  // Creating a symbolic link to a file is a privilege on Windows.
-  test.skipIf(isWindows)('gets the new certificate of a server that goes on', async () => {
+  // Creating a symbolic link to a file requires a privilege on Windows.
+  test.skipIf(isWindows)('sees a renewed server certificate without a server restart', async () => {
     const keyStore = file('renewed.pem', pemOf(new CertificateAuthority('CN=old').issue('CN=zoo1')));
     await using server = await start({ 'ssl.keyStore.location': keyStore, 'client.certReload': true });
     const before = await connect(`127.0.0.1:${server.securePort}`, {
@@ -102,7 +102,7 @@ describe('a client with TLS', () => {
     expect(await nameOf(server.securePort)).toBe('zoo1');
     file('renewed.pem', 'half written');
     expect(await nameOf(server.securePort)).toBe('zoo1');
-    // What can't be read, and what can't even be looked at.
+    // A key store that cannot be read (a directory), then one on which stat fails (a symlink loop).
     for (const target of [folder, keyStore]) {
       rmSync(keyStore);
       symlinkSync(target, keyStore);
@@ -114,7 +114,7 @@ describe('a client with TLS', () => {
     await before.close();
   });
 
-  test('is let in by an authority that is below another one, and nobody else of that one is', async () => {
+  test('is accepted only if the trusted intermediate CA issued its certificate and it has not expired', async () => {
     const ofTeam = new CertificateAuthority('CN=payout', authority);
     await using server = await start({ 'ssl.trustStore.location': file('payout.pem', ofTeam.cert) });
     const askRuok = (own: KeyAndCert): Promise<string> => {
@@ -126,7 +126,7 @@ describe('a client with TLS', () => {
     expect(await Promise.all(shown.map(askRuok))).toEqual(['imok', '', '']);
   });
 
-  test('sees no certificate of a server that has no leader, where the configuration says so', async () => {
+  test('is dropped before the handshake by a server that is not serving, if early drop is enabled', async () => {
     const early = 'netty.server.earlyDropSecureConnectionHandshakes';
     const world = realWorld();
     const properties = { ...CONFIG, secureClientPort: '0', dataDir: folder, clientPort: '0', [early]: 'true' };
@@ -139,17 +139,17 @@ describe('a client with TLS', () => {
     expect(await nameOf(server.securePort)).toBe('zoo1');
   });
 
-  test('is told at once of a key that is none', async () => {
+  test('fails immediately on invalid TLS options', async () => {
     await expect(connect('127.0.0.1:1', { tls: { key: 'no key', cert: 'none' } })).rejects.toThrow(
-      /^tls: a key or a certificate can't be used/,
+      /^tls: cannot load a key or certificate/,
     );
     await expect(connect('127.0.0.1:1', { tls: 'yes' as never })).rejects.toThrow(
-      'tls must be true, false, or an object',
+      'tls must be true, false, or an options object',
     );
   });
 });
 
-describe('a server does not start', () => {
+describe('the server fails to start', () => {
   const SECRET = 'correct horse';
   test.each([
     [{ 'ssl.keyStore.location': '' }, /^config\.secureClientPort is set, but ssl\.keyStore\.location is not: /],
@@ -168,9 +168,9 @@ describe('a server does not start', () => {
       /^config\.ssl\.enabledProtocols is "TLSv1\.1", but must be TLSv1\.2, TLSv1\.3 or both/,
     ],
     [{ 'ssl.crl': true }, /^config\.ssl\.crl is set, but this server can’t ask whether a certificate was revoked/],
-  ])('with %j, and says why', async (config, message) => {
+  ])('with %j, and reports the reason', async (config, message) => {
     const failure = await start({ 'ssl.keyStore.password': SECRET, ...config }).then(
-      () => new Error('it has started'),
+      () => new Error('expected the server to fail, but it started'),
       (error: Error) => error,
     );
     expect(failure.message).toMatch(message);
@@ -178,7 +178,7 @@ describe('a server does not start', () => {
   });
 });
 
-test.skipIf(isWindows)('the page about it has commands that work', async () => {
+test.skipIf(isWindows)('the commands in site/tls.md work', async () => {
   const page = readFileSync(new URL('../../site/tls.md', import.meta.url), 'utf8');
   const blocks = [...page.matchAll(/```(\w+)\n([\s\S]*?)```/g)];
   const [commands = '', zooCfg = '', clientCfg = ''] = blocks

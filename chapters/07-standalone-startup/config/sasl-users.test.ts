@@ -1,4 +1,4 @@
-/** What a configuration says of SASL: who may log in, and what stops the start or is worth a warning. */
+/** Tests the SASL configuration: the users that it defines, and its errors and warnings. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
@@ -33,10 +33,10 @@ function errorOf(lines: string, properties = {}, jaas = FILE): string {
     expect(error.message).not.toContain('TOPSECRET');
     return error.message;
   }
-  throw new Error('it was accepted');
+  throw new Error('expected a ConfigError, but the configuration was accepted');
 }
 
-test('the users are those of the section Server, or of another one that is named', () => {
+test('reads users from the Server section, or from the configured section', () => {
   expect(usersOf(PROVIDER)).toEqual({ super: 's', w1: 'TOPSECRET' });
   expect(usersOf(PROVIDER, { 'zookeeper.sasl.serverconfig': 'Other' })).toEqual({ w2: 'x' });
   expect(usersOf(`${PROVIDER}sasl.serverconfig=Other\n`)).toEqual({ w2: 'x' });
@@ -47,11 +47,11 @@ test('the users are those of the section Server, or of another one that is named
 });
 
 test.each(['jaas.conf', '=/etc/jaas.conf', 'file:/etc/jaas.conf', 'file:///etc/jaas.conf'])(
-  'the file can be named as for Java: %s',
+  "accepts Java's syntax for the JAAS file location: %s",
   (name) => expect(usersOf(PROVIDER, { [LOGIN]: name })).toHaveProperty('w1'),
 );
 
-test('superUser names one, and superUser.1 and the like more of them', () => {
+test('collects superusers from superUser and superUser.N', () => {
   const { saslSuperUsers } = read(`${PROVIDER}superUser=a\nsuperUser.1=b\n`, {
     ...WITH_FILE,
     'zookeeper.superUser.2': 'c',
@@ -60,30 +60,35 @@ test('superUser names one, and superUser.1 and the like more of them', () => {
   expect([...saslSuperUsers].sort()).toEqual(['a', 'b', 'c']);
 });
 
-describe('the server does not start', () => {
+describe('the server fails to start', () => {
   test.each([
-    ['without the file', PROVIDER, { [LOGIN]: '/none' }, `-D${LOGIN} is "/none", but there is no such file`],
     [
-      'without users when everybody has to be one',
+      'if the JAAS file is missing',
+      PROVIDER,
+      { [LOGIN]: '/none' },
+      `-D${LOGIN} is "/none", but the file does not exist`,
+    ],
+    [
+      'if SASL is required but there are no users',
       `${PROVIDER}sessionRequireClientSASLAuth=true\n`,
       { [LOGIN]: '' },
-      `nobody can log in by SASL: -D${LOGIN} names no file with users`,
+      `no client can authenticate with SASL: -D${LOGIN} is not set to a JAAS file`,
     ],
     [
-      'without the section that is named',
+      'if the configured section is missing',
       PROVIDER,
       { 'zookeeper.sasl.serverconfig': 'Srever' },
-      'nobody can log in by SASL: /etc/jaas.conf has no section "Srever" with user_NAME="password"',
+      'no client can authenticate with SASL: /etc/jaas.conf has no section "Srever" with user_NAME="password"',
     ],
     [
-      'in FIPS mode, which has no DIGEST-MD5',
+      'in FIPS mode, which disables DIGEST-MD5',
       `${PROVIDER}fips-mode=true\n`,
       {},
-      'fips-mode is true, and then nobody can log in by DIGEST-MD5, as /etc/jaas.conf has it; set it to false',
+      'fips-mode is true, which disables the DIGEST-MD5 authentication configured in /etc/jaas.conf; set fips-mode to false',
     ],
   ])('%s', (_, lines, properties, message) => expect(errorOf(lines, properties)).toBe(message));
 
-  test('with a file that can not be read, or that wants Kerberos', () => {
+  test('if the JAAS file is malformed or uses Kerberos', () => {
     expect(errorOf(PROVIDER, {}, `Server { ${MODULE} required user_w1="TOPSECRET" };`)).toMatch(
       /^\/etc\/jaas\.conf, line 1: something else stands where there must be/,
     );
@@ -92,23 +97,23 @@ describe('the server does not start', () => {
   });
 });
 
-describe('a warning says', () => {
+describe('the server warns', () => {
   test.each([
-    ['that nobody can log in', PROVIDER, {}, 'nobody can log in by SASL: '],
+    ['if no client can authenticate', PROVIDER, {}, 'no client can authenticate with SASL: '],
     [
-      'that no list can name who has',
+      'if ACLs cannot refer to SASL users',
       '',
       WITH_FILE,
-      'no access list can name the users of /etc/jaas.conf; set authPro',
+      'ACLs cannot refer to the users in /etc/jaas.conf; set authPro',
     ],
     [
-      'what people mean with a key that does nothing',
+      'about requireClientAuthScheme, and suggests the key that works',
       `${PROVIDER}requireClientAuthScheme=sasl\n`,
       WITH_FILE,
-      'zoo.cfg, line 4: requireClientAuthScheme has no effect: sessionRequireClientSASLAuth=true is what refuses clients',
+      'zoo.cfg, line 4: requireClientAuthScheme has no effect: set sessionRequireClientSASLAuth=true to reject clients',
     ],
     [
-      'that the file is not named in zoo.cfg',
+      'if the JAAS file is set in zoo.cfg instead of as a property',
       `${PROVIDER}${LOGIN}=/etc/jaas.conf\n`,
       WITH_FILE,
       `zoo.cfg, line 4: ${LOGIN} has no effect`,
@@ -119,7 +124,7 @@ describe('a warning says', () => {
     expect(warnings[0]).toContain(warning);
   });
 
-  test('nothing when all is as it should be', () => {
+  test('about nothing if the configuration is valid', () => {
     expect(read(PROVIDER, WITH_FILE).warnings).toEqual([]);
     expect(
       read(PROVIDER, { ...WITH_FILE, 'zookeeper.superUser.1': 'w1', 'zookeeper.superUser': 'w2' }).warnings,

@@ -19,7 +19,7 @@ const STRICT: QuorumSasl = {
   timeoutMs: 5000,
 };
 
-/** Notes what it is told. */
+/** A connection handler that records its events. */
 class Recorder implements ConnectionHandler {
   connection: Connection | null = null;
   heard = Buffer.alloc(0);
@@ -42,7 +42,7 @@ class Recorder implements ConnectionHandler {
   }
 }
 
-/** A server that listens, and one that connects; null: without SASL. */
+/** Connects one server to another and sends `say`. A null configuration disables SASL on that side. */
 async function meeting(listening: QuorumSasl | null, connecting: QuorumSasl | null, say: readonly Buffer[], seed = 1) {
   const simulation = new Simulation({ seed });
   const networkOf = (name: string, sasl: QuorumSasl | null): Network => {
@@ -65,11 +65,11 @@ async function meeting(listening: QuorumSasl | null, connecting: QuorumSasl | nu
   return { simulation, accepted, opened };
 }
 
-describe('a server that logs in', () => {
+describe('a server that authenticates', () => {
   test.each([
-    ['on a port for elections', WHO],
-    ['at a leader', FOLLOWER_INFO],
-  ])('%s is heard, and answered, as without SASL', async (_, first) => {
+    ['to an election port', WHO],
+    ['to a leader', FOLLOWER_INFO],
+  ])('%s exchanges data as it would without SASL', async (_, first) => {
     const { simulation, accepted, opened } = await meeting(STRICT, STRICT, [first, Buffer.from('more')]);
     expect(String(accepted.heard)).toBe(`${first}more`);
     expect(opened.hasDrained).toBe(true);
@@ -79,7 +79,7 @@ describe('a server that logs in', () => {
     proves('QS-4');
   });
 
-  test('is heard even if it says only who it is, and goes', async () => {
+  test('delivers its initial message even if it closes the connection right after it', async () => {
     const { simulation, accepted, opened } = await meeting(STRICT, STRICT, []);
     opened.connection?.write(WHO);
     opened.connection?.end();
@@ -89,37 +89,40 @@ describe('a server that logs in', () => {
   });
 
   test.each([
-    ['with another password', { username: 'zoo', password: 'Secret' }],
-    ['as nobody that is known', { username: 'zoe', password: 'secret' }],
-  ])('%s is not heard at all, and is told why', async (_, credentials) => {
+    ['with a wrong password', { username: 'zoo', password: 'Secret' }],
+    ['as an unknown user', { username: 'zoe', password: 'secret' }],
+  ])('%s delivers no data and gets an error', async (_, credentials) => {
     const { accepted, opened } = await meeting(STRICT, { ...STRICT, credentials }, [WHO, FOLLOWER_INFO]);
     expect([accepted.heard.length, accepted.isClosed]).toEqual([0, true]);
     expect(accepted.error?.message).toMatch(/there is no such user, or the password is another one$/);
-    expect(opened.error?.message).toMatch(/it does not know the user, or the password is another one$/);
+    expect(opened.error?.message).toMatch(/unknown user or wrong password$/);
     expect(`${accepted.error}${opened.error}`).not.toMatch(/secret/i);
   });
 });
 
-describe('a server that does not log in', () => {
-  test.each([WHO, FOLLOWER_INFO])('is refused where it has to', async (first) => {
+describe('a server that does not authenticate', () => {
+  test.each([WHO, FOLLOWER_INFO])('is rejected if SASL is required', async (first) => {
     const { accepted, opened } = await meeting(STRICT, null, [first, Buffer.from('and what it wants')]);
     expect([accepted.heard.length, accepted.isClosed, opened.isClosed]).toEqual([0, true, true]);
-    expect(accepted.error?.message).toMatch(/it does not log in$/);
+    expect(accepted.error?.message).toMatch(/the peer did not authenticate$/);
   });
 
-  test('is refused where it has to when it says nothing more', async () => {
+  test('times out if SASL is required and it sends only its initial message', async () => {
     const { simulation, accepted } = await meeting(STRICT, null, [WHO]);
     expect(accepted.isClosed).toBe(false);
     await simulation.runFor(4000);
-    expect([accepted.heard.length, accepted.error?.message]).toEqual([0, expect.stringMatching(/it took too long$/)]);
+    expect([accepted.heard.length, accepted.error?.message]).toEqual([
+      0,
+      expect.stringMatching(/the handshake timed out$/),
+    ]);
   });
 
-  test('is heard while an ensemble goes over to SASL', async () => {
+  test('is accepted while an ensemble migrates to SASL', async () => {
     const lenient = { ...STRICT, isRequired: false };
     const notYet = { ...lenient, credentials: null };
     for (const connecting of [null, notYet, lenient]) {
       const { simulation, accepted, opened } = await meeting(lenient, connecting, [WHO]);
-      expect(accepted.heard, 'it may wait to be called back').toEqual(WHO);
+      expect(accepted.heard, 'the peer may be waiting for a connection back').toEqual(WHO);
       opened.connection?.write(Buffer.from('a vote comes'));
       accepted.connection?.write(Buffer.from('another one'));
       await simulation.runFor(1000);
@@ -129,14 +132,16 @@ describe('a server that does not log in', () => {
   });
 });
 
-test('who logs in where there is no SASL learns what is missing', async () => {
+test('authenticating to a server without SASL fails with a hint about the setting', async () => {
   const { simulation, accepted, opened } = await meeting(null, STRICT, [FOLLOWER_INFO]);
   accepted.connection?.destroy();
   await simulation.runFor(1000);
-  expect(opened.error?.message).toMatch(/has hung up on .* does that server have quorum\.auth\.enableSasl=true\?$/);
+  expect(opened.error?.message).toMatch(
+    /closed the connection during .* does that server have quorum\.auth\.enableSasl=true\?$/,
+  );
 });
 
-test('whatever a stranger sends, nothing of it is passed on', async () => {
+test('a corrupted handshake never delivers any data', async () => {
   const random = new SeededRandom(5);
   const step = (token: string): Buffer => {
     const head = Buffer.alloc(16);

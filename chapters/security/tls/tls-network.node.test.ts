@@ -140,18 +140,18 @@ describe('who connects with TLS', () => {
   test('trusts no server that others have signed for, or that has the name of another one', async () => {
     const { port } = await listen({ clientAuth: 'none' });
     expect(await ask(port, {})).toMatch(
-      /^cannot connect to 127\.0\.0\.1:\d+: its certificate is signed by nobody who is known here/,
+      /^cannot connect to 127\.0\.0\.1:\d+: the peer's certificate is not signed by a trusted CA/,
     );
     const other = { current: { ...authority.issue('CN=zoo2', { hosts: ['zoo2'] }), ca: authority.cert } };
     const { port: otherPort } = await listen({ clientAuth: 'none' }, other);
-    expect(await ask(otherPort, known, 'hello', 'localhost')).toContain('its certificate is for another host');
+    expect(await ask(otherPort, known, 'hello', 'localhost')).toContain('certificate does not match the host name');
   });
 
   test('is told when nobody has TLS there', async () => {
     const plain = net.createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(0, '127.0.0.1');
     await new Promise((resolve) => plain.once('listening', resolve));
     expect(await ask((plain.address() as net.AddressInfo).port, known)).toContain(
-      'no TLS came about; does the server have it at this port?',
+      'TLS handshake failed; check that the server uses TLS on this port',
     );
     plain.close();
   });
