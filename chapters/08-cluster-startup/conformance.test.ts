@@ -1,4 +1,7 @@
-/** A member of an ensemble that has no leader, ours and Apache's; and one of ours among Apache's. */
+/**
+ * Conformance tests for an ensemble member without a leader (Zoowalk and Apache), and for a Zoowalk peer in an Apache
+ * ensemble.
+ */
 import { afterEach, expect, test } from 'vitest';
 import type { Log } from '#00-introduction/world.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
@@ -17,14 +20,14 @@ afterEach(async () => {
   for (const server of started.splice(0)) await server[Symbol.asyncDispose]();
 });
 
-/** The lines of three servers, on ports that are free. */
+/** The configuration of a three-server ensemble on free ports. */
 async function threeServers(): Promise<Record<string, string>> {
   const config: Record<string, string> = { tickTime: '500', initLimit: '30', syncLimit: '30' };
   for (const id of [1, 2, 3]) config[`server.${id}`] = `127.0.0.1:${await freePort()}:${await freePort()}`;
   return config;
 }
 
-/** A server that answers, and what it has logged. It is stopped after the test. */
+/** Starts a server, which is stopped after the test. */
 async function startOne(
   name: 'apache' | 'zoowalk',
   config: Record<string, string>,
@@ -39,25 +42,25 @@ async function startOne(
   return server;
 }
 
-describeServers('a member that does not know who it is', ({ name }) => {
+describeServers('a member without a valid myid', ({ name }) => {
   test.each<[string, number | undefined, RegExp]>([
-    ['without a file myid', undefined, /myid.* is missing/],
-    ['with the number of no server', 7, /\b7\b.* (not in the peer list|has no server\.7)/],
-    ['with a myid that is no number', Number.NaN, /NaN/],
+    ['with no myid file', undefined, /myid.* is missing/],
+    ['with a myid that matches no server line', 7, /\b7\b.* (not in the peer list|has no server\.7)/],
+    ['with a myid that is not a number', Number.NaN, /NaN/],
   ])('%s does not start', async (_, myId, message) => {
     await expect(startOne(name, await threeServers(), myId)).rejects.toThrow(message);
     proves('PE-02');
   });
 });
 
-describeServers('a member is warned', ({ name }) => {
-  test('of a role that is not that of its line, which counts', async () => {
+describeServers('a member logs a warning', ({ name }) => {
+  test('when peerType contradicts its server line, which takes precedence', async () => {
     const server = await startOne(name, { ...(await threeServers()), peerType: 'observer' }, 1);
     expect(server.logText()).toMatch(/WARN.*peer ?type.*/i);
     proves('PE-03');
   });
 
-  test('of two servers that vote, and of four', async () => {
+  test('when the ensemble has two or four voters', async () => {
     const { 'server.3': third = '', ...two } = await threeServers();
     expect((await startOne(name, two, 1)).logText()).toMatch(
       /WARN.*(No server failure will be|no failure is) tolerated/,
@@ -74,7 +77,7 @@ describeServers('a member without a quorum', ({ name }) => {
     return port;
   };
 
-  test('says that it does not serve, and that it is well', async () => {
+  test('reports that it is not serving, but answers ruok with imok', async () => {
     const port = await startMember();
     for (const word of ['srvr', 'stat', 'wchs']) {
       expect(await sendFourLetterWord(port, word)).toBe('This ZooKeeper instance is not currently serving requests\n');
@@ -84,7 +87,7 @@ describeServers('a member without a quorum', ({ name }) => {
     proves('FL-06', 'FL-09', 'PE-06');
   });
 
-  test('turns clients away', async () => {
+  test('rejects client connections', async () => {
     const port = await startMember();
     const connecting = connect(`127.0.0.1:${port}`, { sessionTimeoutMs: 4000, log: SILENT });
     await expect(connecting).rejects.toThrow();
@@ -92,8 +95,8 @@ describeServers('a member without a quorum', ({ name }) => {
   });
 });
 
-describeWithPeers([peers.apacheServer], 'a peer among servers of Apache', () => {
-  test('finds their leader, and looks with the other one when that is killed', async () => {
+describeWithPeers([peers.apacheServer], 'a Zoowalk peer in an Apache ensemble', () => {
+  test('follows the Apache leader, and holds an election with the remaining server when the leader is killed', async () => {
     const config = await threeServers();
     const apaches = await Promise.all(
       [2, 3].map((myId) => startApacheServer({ config, myId, logLevel: 'info', ready: 'serving' })),
@@ -106,7 +109,7 @@ describeWithPeers([peers.apacheServer], 'a peer among servers of Apache', () => 
     await ours.waitForLog(/serving clients as follower, in epoch 1/);
 
     await apaches[1]?.kill();
-    // It has taken over the tree as of 0x100000000, which the other one has not logged: so it leads.
+    // Server 1 synced to zxid 0x100000000, which server 2 has not logged, so server 1 wins.
     await ours.waitForLog(/serving clients as the leader, in epoch 2/);
     const two = apaches[0] as ApacheServer;
     await eventually(

@@ -1,4 +1,4 @@
-/** Real server processes whose server lines have host names, while DNS fails, hangs or changes. */
+/** Tests of real server processes whose server lines use host names, while DNS fails, hangs or changes. */
 import { describe, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
@@ -39,10 +39,11 @@ describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
     expect(zoo.logText()).toMatch(/cannot resolve zoo\d.test .*using its last known address, 127.0.0.1/);
   });
 
-  test('starts, writes and stops although four names hang', async () => {
+  test('starts, accepts writes and stops while four DNS lookups hang', async () => {
     using dns = new FakeDns({ ...namesAt('hang', 1, 2, 3, 4), ...namesAt('127.0.0.1', 5, 6) });
     await using zoo = await planWithNames([1, 2, 3, 4, 5, 6]);
-    // Four hanging names would fill the server's own thread pool. As observers, they leave two servers a quorum.
+    // Four hanging lookups would fill the server's own thread pool. Those servers are observers, so the other two form
+    // a quorum.
     for (const id of [1, 2, 3, 4]) Object.assign(zoo.member(id), { role: 'observer' });
     const servers = await Promise.all([5, 6].map((id) => start(zoo, dns, id)));
     await write(zoo, await zoo.waitUntilServing());

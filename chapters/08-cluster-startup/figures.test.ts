@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, and its transcripts, from the runs that it tells of. */
+/** Checks the figures and transcripts in this chapter against the simulated runs that they describe. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
@@ -16,13 +16,13 @@ import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node
 const TEXT = chapterText(import.meta.dirname);
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);
 
-/** As in the tables of the text: `follows 3`, `leads`, `looks`. */
+/** Formats a member's state as the chapter's tables do: `follows 3`, `leads`, `looks`. */
 function stateOf({ state, leader }: SimulatedMember): string {
   const verbs = { looking: 'looks', leading: 'leads', following: 'follows', observing: 'observes', down: 'is down' };
   return state === 'leading' || leader === null ? verbs[state] : `${verbs[state]} ${leader}`;
 }
 
-/** Runs until 10 000 ms; the leader is the greatest then. */
+/** Runs until 10,000 ms. By then the server with the highest ID is the leader. */
 async function toTenSeconds(zoo: SimulatedEnsemble): Promise<SimulatedEnsemble> {
   await zoo.settle(zoo.startAll());
   await zoo.simulation.runFor(10_000 - zoo.simulation.nowMs);
@@ -31,7 +31,7 @@ async function toTenSeconds(zoo: SimulatedEnsemble): Promise<SimulatedEnsemble> 
 
 const messagesOf = ({ machine }: SimulatedMember): string[] => machine.logEntries.map(({ message }) => message);
 
-test('from which state to which: only to and from looking', async () => {
+test('every state transition goes to or from LOOKING', async () => {
   const changes: Record<string, number> = {};
   for (const seed of SEEDS) {
     const zoo = new SimulatedEnsemble({ seed, observers: 1 });
@@ -61,7 +61,7 @@ test('from which state to which: only to and from looking', async () => {
   expect(Object.fromEntries(rows.map(([from, to, count]) => [`${from}, ${to}`, Number(count)]))).toEqual(changes);
 });
 
-test('who is connected to whom, when all is quiet', async () => {
+test('the open connections of an idle ensemble', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
   const open = new Map<number, string>();
   zoo.simulation.onEvent((event) => {
@@ -81,7 +81,7 @@ test('who is connected to whom, when all is quiet', async () => {
   );
 });
 
-test('what is said of a zoo.cfg', () => {
+test('the errors and warnings for a faulty zoo.cfg', () => {
   const zooCfg = TEXT.fenceAfter('The same zoo.cfg lies').join('\n');
   const said = (text: string, myId = '1'): string => {
     const { disk } = new Simulation({ seed: 1 }).machine('zoo1').world;
@@ -111,14 +111,14 @@ test('what is said of a zoo.cfg', () => {
     said(`${zooCfg}\npeerType=observer`),
     said(zooCfg.replace('zoo3', 'zoo2')),
   ];
-  // The text cuts some of them.
+  // The chapter truncates some of them.
   expect(shown).toEqual(
     all.map((line, i) => (shown[i]?.endsWith('…') ? `${line.slice(0, shown[i].length - 1)}…` : line)),
   );
 });
 
-describe('three servers, a second apart', () => {
-  test('what each of them says', async () => {
+describe('three servers started one second apart', () => {
+  test('the log of each server', async () => {
     const zoo = new SimulatedEnsemble({ seed: 7 });
     const rows: string[][] = [];
     let attempts = 0;
@@ -131,7 +131,7 @@ describe('three servers, a second apart', () => {
       await zoo.settle(zoo.member(id).start());
       await zoo.simulation.runFor(id * 1000 - zoo.simulation.nowMs);
     }
-    const leftOut = /is not there yet|no connection for elections/;
+    const leftOut = /is not there yet|cannot open an election connection/;
     expect(TEXT.table('| ms | | |')).toEqual(rows.filter(([, , message = '']) => !leftOut.test(message)));
     const at = (name: string, begin: string): number =>
       Number(rows.find(([, machine, message]) => machine === name && message?.startsWith(begin))?.[0]);
@@ -141,7 +141,7 @@ describe('three servers, a second apart', () => {
     expect(TEXT.prose).toContain(`\`zoo3\` needed ${at('zoo3', 'following') - at('zoo3', 'looking')} ms`);
   });
 
-  test('who leads, if they come sooner', async () => {
+  test('which server leads if they start closer together', async () => {
     const leaderWhen = async (apartMs: number): Promise<string> => {
       const leaders = new Set<string>();
       for (const seed of SEEDS) {
@@ -164,7 +164,7 @@ describe('three servers, a second apart', () => {
   });
 });
 
-test('a leader whose port for followers is taken', async () => {
+test('a leader whose quorum port is in use', async () => {
   const failures = new Set<string>();
   let latestMs = 0;
   for (const seed of SEEDS) {
@@ -186,7 +186,7 @@ test('a leader whose port for followers is taken', async () => {
   );
 });
 
-test('followers that a firewall keeps from their leader', async () => {
+test('followers that a firewall blocks from the quorum port', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7 });
   const { network } = zoo.simulation;
   const { listenerAt } = network;
@@ -217,8 +217,8 @@ test('a hundred observers that lose their leader', async () => {
   expect(TEXT.table('| `observer.election.DelayMs` | messages in 10 ms |')).toEqual(rows);
 });
 
-describe('a leader that is not heard', () => {
-  /** All changes after something has befallen the leader. */
+describe('an unresponsive leader', () => {
+  /** Injects a fault into the leader and returns every state change that follows. */
   async function rowsAfter(befall: (leader: SimulatedMember, zoo: SimulatedEnsemble) => void): Promise<string[][]> {
     const zoo = await toTenSeconds(new SimulatedEnsemble({ seed: 7 }));
     const rows = new Map<string, string[]>();
@@ -233,7 +233,7 @@ describe('a leader that is not heard', () => {
     return [...rows].map(([at, states]) => [at, ...states]);
   }
 
-  test('for 9 s stays it, and for 15 s is one of two for a while', async () => {
+  test('keeps its role after a 9 s pause, and briefly overlaps with its successor after a 15 s pause', async () => {
     expect(TEXT.prose).toContain('A pause of 9 seconds changes nothing');
     expect(await rowsAfter(({ machine }) => machine.freeze(9000))).toEqual([]);
     const rows = await rowsAfter(({ machine }) => machine.freeze(15_000));
@@ -251,19 +251,19 @@ describe('a leader that is not heard', () => {
     );
   });
 
-  test('because it is cut off notices by itself', async () => {
+  test('steps down on its own when it is partitioned', async () => {
     const rows = await rowsAfter(({ machine }, zoo) => zoo.simulation.network.isolate(machine.name));
     expect(rows.at(-1)?.at(-1)).toBe('looks');
     expect(TEXT.prose).toContain(`it counts along, and gives up at ${rows.at(-1)?.[0]} ms all by itself`);
   });
 });
 
-test('two of five look until a third one comes back', async () => {
+test('two of five servers stay in LOOKING until a third one restarts', async () => {
   const zoo = await toTenSeconds(new SimulatedEnsemble({ seed: 7, participants: 5 }));
   for (const id of [3, 4, 5]) zoo.member(id).crash();
   await zoo.simulation.runFor(3_600_000);
   expect(zoo.members.map(stateOf)).toEqual(['looks', 'looks', 'is down', 'is down', 'is down']);
-  const asked = messagesOf(zoo.member(1)).flatMap((line) => /asking again after (\d+) ms/.exec(line)?.[1] ?? []);
+  const asked = messagesOf(zoo.member(1)).flatMap((line) => /next notification timeout is (\d+) ms/.exec(line)?.[1] ?? []);
   expect(TEXT.prose).toContain(`less and less often, down to once in ${Number(asked.at(-1)) / 1000} seconds`);
   const backMs = zoo.simulation.nowMs;
   await zoo.settle(zoo.member(3).start());
@@ -279,7 +279,7 @@ test('an ensemble of one', async () => {
   expect(TEXT.prose).toContain(`finds a quorum in itself after ${Math.round(zoo.simulation.nowMs - beganMs)} ms`);
 });
 
-test('the number of zoo1, by mistake on zoo2', async () => {
+test('zoo2 misconfigured with the myid of zoo1', async () => {
   const run = async (quorumListenOnAllIps: boolean) => {
     const zoo = new SimulatedEnsemble({ seed: 7, peer: { quorumListenOnAllIps } });
     const wrong = new QuorumPeer(zoo.member(2).machine.world, { ...zoo.configuration, myId: serverId(1n) });
@@ -292,11 +292,11 @@ test('the number of zoo1, by mistake on zoo2', async () => {
   expect(TEXT.fenceAfter('It reads its own line in zoo.cfg')).toEqual([(await wrong.failed).message]);
   const { zoo, wrong: other } = await run(true);
   expect(other.state).toBe('looking');
-  const lines = messagesOf(zoo.member(2)).filter((line) => /^zoo1:\d+ has connected to the election port/.test(line));
+  const lines = messagesOf(zoo.member(2)).filter((line) => /^zoo1:\d+ connected to the election port/.test(line));
   expect(TEXT.fenceAfter('`zoo2` looked for ever')).toEqual(lines);
 });
 
-test('what servers say of their roles', async () => {
+test('the log lines about roles', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
   const lines: string[] = [];
   zoo.simulation.onEvent((event) => {

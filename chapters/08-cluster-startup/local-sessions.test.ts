@@ -1,4 +1,4 @@
-/** Sessions that one member of an ensemble keeps to itself, until they need the others. */
+/** Tests of local sessions, which exist on one ensemble member only until they are upgraded to global sessions. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { CLIENT_PORT, SimulatedEnsemble, type ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -20,13 +20,13 @@ beforeEach(() => start(true));
 
 const client = (name: string, to: number): Promise<ZooKeeper> => zoo.settle(zoo.connect(name, { to }));
 
-/** How many sessions each server knows that are known to all. */
+/** The number of global sessions on each server. */
 async function globalCounts(): Promise<number[]> {
   await zoo.simulation.runFor(100);
   return zoo.members.map(({ peer }) => peer?.database.sessionTimeoutsMs.size ?? -1);
 }
 
-/** What `mntr` says, asked from a machine of its own. */
+/** Reads `zk_local_sessions` from `mntr`, using a separate machine. */
 async function localCount(id: number): Promise<string | undefined> {
   const { network } = zoo.simulation.machine('monitor').world;
   let text = '';
@@ -44,8 +44,8 @@ async function localCount(id: number): Promise<string | undefined> {
 describe.each([
   ['a follower', FOLLOWER],
   ['the leader', LEADER],
-])('a session that only %s knows', (_, id) => {
-  test('costs no transaction, and reads and writes like any other', async () => {
+])('a local session on %s', (_, id) => {
+  test('needs no transaction, and can read and write', async () => {
     const writer = await client('alice', id);
     await zoo.settle(writer.create('/payout', '1'));
     const before = zoo.member(LEADER).peer?.database.lastLoggedZxid;
@@ -58,10 +58,10 @@ describe.each([
     proves('SE-13', 'SE-17');
   });
 
-  test('becomes one of all before its first ephemeral node, and outlives its server', async () => {
+  test('is upgraded before its first ephemeral node, and then survives a crash of its server', async () => {
     const worker = await client('alice', id);
     const { sessionId } = worker;
-    // One after the other, without a pause: the second finds the session on its way.
+    // Pipelined, so the second request arrives while the upgrade is in flight.
     await zoo.settle(Promise.all([worker.create('/w1', '', { mode: ephemeral }), worker.create('/plain')]));
     expect(worker.sessionId).toBe(sessionId);
     expect(await globalCounts()).toEqual([1, 1, 1]);
@@ -78,7 +78,7 @@ describe.each([
     proves('SE-14', 'SE-15');
   });
 
-  test('becomes one of all for an ephemeral node in a multi', async () => {
+  test('is upgraded for an ephemeral node in a multi', async () => {
     const worker = await client('alice', id);
     await zoo.settle(
       worker.multi([
@@ -89,7 +89,7 @@ describe.each([
     expect(await globalCounts()).toEqual([1, 1, 1]);
   });
 
-  test('is over for every other server, and is taken up again by its own', async () => {
+  test('can be resumed on its own server, but counts as expired on any other', async () => {
     const first = await client('alice', id);
     const { sessionId } = first;
     zoo.member(id).peer?.dropClients();
@@ -110,7 +110,7 @@ describe.each([
   });
 });
 
-test('without upgrading, a local session has no ephemeral nodes, and goes on', async () => {
+test('with upgrading disabled, a local session cannot create ephemeral nodes but stays usable', async () => {
   await start(false);
   for (const id of [FOLLOWER, LEADER]) {
     const worker = await client(`worker-${id}`, id);

@@ -1,6 +1,6 @@
 /**
- * A member that is sent a snapshot for the whole ensemble: it steps down as the leader, and keeps the snapshot for its next
- * epoch. What happens there is in `29-zab/member/ensemble-restore.ts`.
+ * The leader's side of restoring a whole ensemble from a snapshot: it steps down and keeps the snapshot for its next
+ * epoch. `29-zab/member/ensemble-restore.ts` takes over from there.
  */
 import type { Timer, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -17,12 +17,12 @@ interface Peer {
   readonly database: Database;
   readonly state: PeerState;
   readonly currentVote: Vote | null;
-  /** Null while it serves nobody. */
+  /** Null while the peer is not serving clients. */
   readonly server: object | null;
 }
 
 export class MemberRestore {
-  /** From the moment when this server steps down until it is known what has come of it. */
+  /** Set from the moment this server steps down until the outcome of the restore is known. */
   pending: EnsembleRestore | null = null;
   private readonly peer: Peer;
   private leader: Role | null = null;
@@ -31,7 +31,7 @@ export class MemberRestore {
     this.peer = peer;
   }
 
-  /** @returns the same roles; that of a leader can be ended from here */
+  /** @returns the same roles, wrapped so that `run` can stop the leader role */
   wrapRoles(roles: Roles): Roles {
     return {
       ...roles,
@@ -42,12 +42,12 @@ export class MemberRestore {
     };
   }
 
-  /** Null when this server leads, and serves. */
+  /** Null if this server is the leader and is serving, so it can accept a restore. */
   get rejectionReason(): string | null {
     const { state, server, currentVote } = this.peer;
     if (state === 'leading' && server !== null && this.pending === null) return null;
-    if (state === 'leading' || currentVote === null) return 'The ensemble has no leader that serves; try again later';
-    return `Server ${currentVote.leader} leads: send the snapshot there, and all servers take it over`;
+    if (state === 'leading' || currentVote === null) return 'The ensemble has no serving leader; try again later';
+    return `Server ${currentVote.leader} is the leader: send the snapshot there to restore all servers`;
   }
 
   /** @throws {RecoveryError | RestoreError} (as a rejection) */
@@ -59,14 +59,14 @@ export class MemberRestore {
     this.requireLeading();
     const restore = new EnsembleRestore(data);
     const { server, peer: quorumConfig } = peer.configuration;
-    // While it leads, it is for that role to give up.
+    // This timeout only covers the election. Once the server has a role, the role's own timeouts apply.
     const scheduleElectionTimeout = (): Timer =>
       peer.world.clock.schedule(quorumConfig.initLimitTicks * server.tickTimeMs, () => {
         if (peer.state === 'looking') this.abort('No leader was elected');
         else timer = scheduleElectionTimeout();
       });
     let timer = scheduleElectionTimeout();
-    peer.world.log.info('no longer leading: the next epoch is to begin with a snapshot that somebody has sent');
+    peer.world.log.info('stepping down to start the next epoch from an uploaded snapshot');
     this.pending = restore;
     this.leader?.stop();
     try {

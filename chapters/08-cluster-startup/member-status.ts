@@ -1,19 +1,19 @@
-/** What a member of a local ensemble and the program that has started it tell each other. */
+/** The messages exchanged between a member of a local ensemble and its parent process. */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 
-/** The first two are about its network to the other members: clients still reach it. */
-export type MemberCommand = 'cut off' | 'heal' | 'drop clients';
+/** The first two affect only the links to other members. Clients can still connect. */
+export type MemberCommand = 'partition' | 'heal' | 'drop clients';
 
 export interface MemberStatus {
   readonly state: PeerState;
-  /** Whether it is in step with its leader, or leads, and has clients served. */
+  /** Whether the member serves clients, as the leader or as a synchronized learner. */
   readonly isServing: boolean;
   readonly epoch: bigint;
-  /** The last transaction in its log. */
+  /** The last logged zxid. */
   readonly zxid: Zxid;
   readonly connections: number;
   readonly isPartitioned: boolean;
-  /** How many orders it has carried out. */
+  /** The number of commands that the member has executed. */
   readonly commandCount: number;
 }

@@ -1,9 +1,11 @@
-/** Two of three servers have lost their disks. Whether they may forget for all is what `db.autocreate` says. */
+/**
+ * Tests of `db.autocreate`, which decides whether two of three servers that lost their disks may elect an empty leader.
+ */
 import { expect, test } from 'vitest';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** Says that there are no data yet, as somebody who sets up a new ensemble. */
+/** Creates the `initialize` files, as an operator does when setting up a new ensemble. */
 function initialize(zoo: SimulatedEnsemble): void {
   for (const { machine } of zoo.members) {
     const { disk } = machine.world;
@@ -13,7 +15,7 @@ function initialize(zoo: SimulatedEnsemble): void {
   }
 }
 
-/** An ensemble that has written something is started again, with new disks in some of its servers. */
+/** Commits a write, crashes the ensemble, replaces the disks of `lost`, and restarts `started`. */
 async function afterLostDisks(lost: readonly number[], started: readonly number[], autocreateDb: boolean) {
   const zoo = new SimulatedEnsemble({ seed: 1, peer: { autocreateDb } });
   initialize(zoo);
@@ -28,7 +30,7 @@ async function afterLostDisks(lost: readonly number[], started: readonly number[
   return zoo;
 }
 
-/** After a power cut. */
+/** Restarts a server after a power loss. */
 async function startAgain(zoo: SimulatedEnsemble, id: number): Promise<void> {
   const member = zoo.member(id);
   member.machine.crash();
@@ -37,12 +39,12 @@ async function startAgain(zoo: SimulatedEnsemble, id: number): Promise<void> {
   await zoo.simulation.runFor(60_000);
 }
 
-test('by default, two servers that have lost their data forget for all', async () => {
+test('by default, two servers that lost their data elect an empty leader', async () => {
   const zoo = await afterLostDisks([1, 2], [1, 2], true);
   expect(zoo.leader).not.toBeNull();
 });
 
-test('with db.autocreate=false they elect nobody, however often they are started', async () => {
+test('with db.autocreate=false they elect no leader, even after a restart', async () => {
   const zoo = await afterLostDisks([1, 2], [1, 2], false);
   expect(zoo.states()).toEqual({ zoo1: 'looking', zoo2: 'looking', zoo3: 'down' });
   await startAgain(zoo, 2);
@@ -50,7 +52,7 @@ test('with db.autocreate=false they elect nobody, however often they are started
   proves('SN-12');
 });
 
-test('one that has lost its data gets them from a leader, and votes from then on', async () => {
+test('a server that lost its data syncs from the leader and then votes again', async () => {
   const zoo = await afterLostDisks([1], [1, 2, 3], false);
   expect(zoo.member(1).state).toBe('following');
   zoo.member(2).machine.crash();

@@ -1,9 +1,11 @@
 /**
- * What a member of an ensemble makes of an empty folder with `db.autocreate=false`. It may be new, or somebody has removed its
- * data. Two servers of the second kind would be a quorum that knows nothing. So it does not vote until a leader has sent it
- * everything, unless a file `initialize` says that there are no data yet.
+ * Detects an empty data directory on an ensemble member that runs with `db.autocreate=false`.
  *
- * A mark in the folder keeps that in mind, should the server be stopped before.
+ * The server may be new, or it may have lost its data. Two servers that lost their data could form a quorum and discard
+ * the whole history. Such a server therefore does not vote until it has synced with a leader, unless an `initialize`
+ * file says that the ensemble is new.
+ *
+ * A marker file preserves this state if the server restarts before it has synced.
  *
  * @apache server.persistence.FileTxnSnapLog#restore, zkServer-initialize.sh
  */
@@ -18,9 +20,9 @@ const INITIALIZE_FILE = 'initialize';
 const MARKER_FILE = 'data-missing';
 
 /**
- * To be called before the data are read: a start writes the first ones.
- * @param allowEmpty whether an empty folder is taken for a new one
- * @returns whether this server must not vote yet
+ * Must be called before the database is loaded, because loading writes the first snapshot.
+ * @param allowEmpty whether to treat an empty directory as a new server
+ * @returns true if this server must not vote yet
  */
 export function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolean): boolean {
   const { dataDir, dataLogDir, autocreateDataDir } = dirs;
@@ -38,7 +40,7 @@ export function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolea
   return true;
 }
 
-/** From now on it may vote. */
+/** Allows the server to vote again. */
 export function clearMissingDataMarker(disk: Disk, { dataDir }: DataDirs): void {
   removeIfExists(disk, `${dataDir}/${VERSION_DIR}`, MARKER_FILE);
 }

@@ -1,6 +1,6 @@
 /**
- * Stands at the port for clients while a peer serves nobody: before it has found a leader, and until it has caught up with
- * it. Clients are turned away, and try another server; people with a telnet get an answer.
+ * Handles the client port while a peer is not serving, that is, until it has found a leader and synced with it. It
+ * closes client connections, so that clients try another server, but still answers four-letter words.
  */
 import type { Clock, Log, World } from '#00-introduction/world.js';
 import { AccessControl } from '#03-acl/access-control.js';
@@ -29,7 +29,7 @@ export class NotServingServer implements CnxnServer {
   private readonly words: FourLetterWords;
   private readonly onFailure: (error: unknown) => void;
 
-  /** @param onFailure is told when something is wrong with the program itself */
+  /** @param onFailure called on an internal error */
   constructor(
     { log, clock }: Pick<World, 'log' | 'clock'>,
     config: ServerConfig,

@@ -1,4 +1,6 @@
-/** The election of a peer: its votes, its connections, and the ports at which it can be reached by others. */
+/**
+ * Wires Fast Leader Election to a peer: builds the election and its connection manager from the peer's configuration.
+ */
 import type { World } from '#00-introduction/world.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import type { Election } from '#08-cluster-startup/role.js';
@@ -11,7 +13,7 @@ export interface FastElectingPeer extends ElectingPeer {
   readonly configuration: PeerConfiguration;
 }
 
-/** Begins to listen at once. The first search waits until that works. */
+/** Starts listening on the election port immediately. `lookForLeader` waits until the port is bound. */
 export function createFastLeaderElection(peer: FastElectingPeer): Election {
   const { world, configuration } = peer;
   const { minNotificationIntervalMs, maxNotificationIntervalMs } = configuration.peer;
@@ -22,7 +24,7 @@ export function createFastLeaderElection(peer: FastElectingPeer): Election {
     { minNotificationIntervalMs, maxNotificationIntervalMs },
   );
   const listening = election.start();
-  // It is told of by the search that waits for it.
+  // A bind failure is reported by `lookForLeader`, which awaits this promise.
   listening.catch(() => {});
   return {
     async lookForLeader() {
@@ -35,7 +37,7 @@ export function createFastLeaderElection(peer: FastElectingPeer): Election {
 
 function connectionOptions({ id, verifier, configuration }: FastElectingPeer): QuorumCnxOptions {
   const { peer, server, quorum } = configuration;
-  // One that is to join, or was removed, is in no list but its own. It can be reached all the same.
+  // A joining or removed server appears only in its own configuration, but it must still be reachable.
   const self = verifier.allMembers.get(id) ?? quorum.allMembers.get(id);
   const handshakeTimeoutMs = peer.quorumConnectionTimeoutMs;
   return {

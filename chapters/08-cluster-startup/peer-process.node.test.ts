@@ -1,4 +1,4 @@
-/** Peers as processes of their own, as their users run them. */
+/** Tests of peers that run as separate processes, as they do in production. */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The lines of so many servers, on ports that are free. */
+/** The configuration of an ensemble of `count` servers on free ports. */
 async function ensembleOf(count: number): Promise<Record<string, string>> {
   const config: Record<string, string> = { tickTime: '200', initLimit: '75', syncLimit: '75' };
   for (let id = 1; id <= count; id++) config[`server.${id}`] = `127.0.0.1:${await freePort()}:${await freePort()}`;
@@ -28,13 +28,13 @@ const start = (config: Record<string, string>, myId: number): Promise<ZoowalkPro
   startZoowalkProcess({ config, myId, dataDir: join(folder, `data${myId}`) });
 
 describe('three processes', () => {
-  test('elect a leader, say so, elect another one when it is killed, and stop when told to', async () => {
+  test('elect a leader, report their modes, fail over when the leader is killed, and stop on SIGTERM', async () => {
     const config = await ensembleOf(3);
     const servers = await Promise.all([start(config, 1), start(config, 2), start(config, 3)]);
     const [one, two, three] = servers as [ZoowalkProcess, ZoowalkProcess, ZoowalkProcess];
     try {
       expect(one.logText()).toContain('Server 1, beside servers 2, 3, looks for a leader.\n');
-      // Which of two that have met first elect the greater one depends on how fast they start; all agree in the end.
+      // The winner depends on which two servers start first, but all three eventually agree.
       await Promise.all(servers.map((server) => server.waitForLog(/serving clients as (the leader|follower)/)));
       const leader = servers.find((server) => server.logText().includes('serving clients as the leader'));
       expect(leader).toBeDefined();
@@ -60,21 +60,21 @@ describe('three processes', () => {
 });
 
 describe('one process', () => {
-  test('alone among three looks on, and stops when told to', async () => {
+  test('without a quorum stays in LOOKING and stops on SIGTERM', async () => {
     await using server = await start(await ensembleOf(3), 2);
-    await server.waitForLog(/no leader yet; asking again/);
+    await server.waitForLog(/no leader yet; next notification timeout/);
     expect(await sendFourLetterWord(server.port, 'srvr')).toMatch(/^This ZooKeeper instance is not currently serving/);
     expect(await server.kill('SIGTERM')).toEqual(exitStatusAfter('SIGTERM'));
   });
 
-  test('as the only member of its ensemble leads', async () => {
+  test('leads an ensemble of one', async () => {
     await using server = await start({ ...(await ensembleOf(1)), standaloneEnabled: 'false' }, 1);
     expect(server.logText()).toContain('Server 1, beside no others, looks for a leader.\n');
     await server.waitForLog(/serving clients as the leader/);
     expect(await server.kill('SIGINT')).toEqual(exitStatusAfter('SIGINT'));
   });
 
-  test('whose port for votes is taken tries three times, then ends with 14', async () => {
+  test('whose election port is in use tries three times, then exits with code 14', async () => {
     const config = await ensembleOf(3);
     const port = Number(config['server.1']?.split(':')[2]);
     const other = await new Promise<Server>((resolve) => {
@@ -84,7 +84,7 @@ describe('one process', () => {
       await using server = await start(config, 1);
       expect(await server.exited).toEqual({ exitCode: 14, signal: null });
       expect(server.logText()).toContain(
-        `cannot listen on 127.0.0.1:${port}: the port is in use by another program (EADDRINUSE); the port is one of the server line\n`,
+        `cannot listen on 127.0.0.1:${port}: address already in use (EADDRINUSE); the port is one of the server line\n`,
       );
       proves('QC-13', 'FI-13');
     } finally {
@@ -92,26 +92,26 @@ describe('one process', () => {
     }
   });
 
-  test('whose address in the server line is not its own ends with 14, unless it listens on all it has', async () => {
-    // An address for examples, which no machine has.
+  test('whose server line has a non-local address exits with code 14, unless quorumListenOnAllIPs is set', async () => {
+    // An address reserved for documentation, which no machine has.
     const config = { ...(await ensembleOf(3)), 'server.1': `192.0.2.1:${await freePort()}:${await freePort()}` };
     await using server = await start(config, 1);
     expect(await server.exited).toEqual({ exitCode: 14, signal: null });
     expect(server.logText()).toContain(
-      ': this machine has no such address (EADDRNOTAVAIL); the server line has it: correct the line, or set ' +
+      ': the address is not assigned to this machine (EADDRNOTAVAIL); the server line has it: correct the line, or set ' +
         'quorumListenOnAllIPs=true if others reach this machine by it\n',
     );
     await using other = await start({ ...config, quorumListenOnAllIPs: 'true' }, 1);
-    await other.waitForLog(/no leader yet; asking again/);
+    await other.waitForLog(/no leader yet; next notification timeout/);
     expect(await other.kill('SIGTERM')).toEqual(exitStatusAfter('SIGTERM'));
     proves('CF-39', 'QC-13');
   });
 
-  test('that does not know who it is does not start', async () => {
+  test('without a valid myid does not start', async () => {
     const config = await ensembleOf(3);
     const dataDir = join(folder, 'data');
     const starting = (): Promise<ZoowalkProcess> => startZoowalkProcess({ config, dataDir });
-    await expect(starting()).rejects.toThrow(/it ended with 2\n.*\/myid is missing: it must say which of the servers/);
+    await expect(starting()).rejects.toThrow(/it ended with 2\n.*\/myid is missing: create it with this server's ID/);
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'myid'), '7\n');
     await expect(starting()).rejects.toThrow(

@@ -21,7 +21,7 @@ const voteFor = (leader: bigint): Vote => ({
   version: 2,
 });
 
-/** A promise, and those who settle it. */
+/** A promise with its resolve and reject functions. */
 interface Open<T> {
   readonly promise: Promise<T>;
   resolve(value: T): void;
@@ -38,7 +38,7 @@ function open<T>(): Open<T> {
   return { promise, resolve, reject };
 }
 
-/** A machine whose elections and roles end when the test says so. What happens is written down. */
+/** A state machine whose elections and roles end when the test says so. It records each event. */
 class Scripted {
   readonly simulation = new Simulation({ seed: 1 });
   readonly happened: string[] = [];
@@ -66,14 +66,17 @@ class Scripted {
     this.life.catch((error: Error) => this.happened.push(`ended: ${error.message}`));
   }
 
-  /** Lets everything happen that can happen within a time. @returns what did */
+  /**
+   * Advances the simulation.
+   * @returns the events in that period
+   */
   async runFor(forMs = 0): Promise<string[]> {
     this.happened.length = 0;
     await this.simulation.runFor(forMs);
     return [...this.happened];
   }
 
-  /** Ends the search; by default as an election does that tells of it first. */
+  /** Ends the election. Like Fast Leader Election, it calls `elected` before it returns the vote. */
   async elect(leader: bigint): Promise<string[]> {
     this.machine.elected(voteFor(leader));
     this.search?.resolve(this.machine.vote);
@@ -81,17 +84,17 @@ class Scripted {
   }
 
   private makeElection(): Election {
-    this.happened.push('an election is made');
+    this.happened.push('election created');
     let isShut = false;
     return {
       lookForLeader: () => {
-        this.happened.push('looks');
+        this.happened.push('looking');
         this.search = open();
         if (isShut) this.search.resolve(null);
         return this.search.promise;
       },
       shutdown: () => {
-        if (!isShut) this.happened.push('the election is shut down');
+        if (!isShut) this.happened.push('election shut down');
         isShut = true;
         this.search?.resolve(null);
       },
@@ -109,7 +112,7 @@ class Scripted {
           await promise;
         } finally {
           this.act = null;
-          this.happened.push(`no longer ${vote.state}`);
+          this.happened.push(`stopped ${vote.state}`);
         }
       },
       stop: () => this.act?.resolve(),
@@ -118,9 +121,9 @@ class Scripted {
 }
 
 describe('a peer', () => {
-  test('looks for a leader first', async () => {
+  test('starts by looking for a leader', async () => {
     const peer = new Scripted();
-    expect(peer.happened).toEqual(['an election is made', 'looks']);
+    expect(peer.happened).toEqual(['election created', 'looking']);
     expect(peer.machine).toMatchObject({ state: 'looking', vote: null });
   });
 
@@ -132,14 +135,14 @@ describe('a peer', () => {
     const peer = new Scripted({ id, role });
     await peer.runFor();
     peer.machine.elected(voteFor(leader));
-    // At once, before anything else can happen.
+    // The state changes synchronously.
     expect(peer.machine).toMatchObject({ state, vote: { leader, state } });
     peer.search?.resolve(peer.machine.vote);
     expect(await peer.runFor()).toEqual([`${state} under ${leader}`]);
     proves('EL-07', 'PE-07');
   });
 
-  test('believes an election that tells of its end only by its result', async () => {
+  test('accepts the result of an election that does not call elected', async () => {
     const peer = new Scripted();
     await peer.runFor();
     peer.search?.resolve(voteFor(3n));
@@ -147,29 +150,29 @@ describe('a peer', () => {
     expect(peer.machine.state).toBe('following');
   });
 
-  test('looks again when its role is over, with the election that it has', async () => {
+  test('reuses its election when its role ends', async () => {
     const peer = new Scripted();
     await peer.runFor();
     await peer.elect(3n);
     await peer.runFor(5 * TICK_MS);
     peer.act?.resolve();
-    expect(await peer.runFor()).toEqual(['no longer following', 'looks']);
+    expect(await peer.runFor()).toEqual(['stopped following', 'looking']);
     expect(peer.machine).toMatchObject({ state: 'looking', vote: null });
     expect(await peer.elect(1n)).toEqual(['leading under 1']);
     proves('PE-08', 'ZB-15');
   });
 
-  test('looks again when its role fails', async () => {
+  test('returns to LOOKING when its role fails', async () => {
     const peer = new Scripted();
     await peer.runFor();
     await peer.elect(1n);
     await peer.runFor(5 * TICK_MS);
-    peer.act?.reject(new Error('too few have followed'));
-    expect(await peer.runFor()).toEqual(['no longer leading', 'looks']);
+    peer.act?.reject(new Error('no quorum of followers'));
+    expect(await peer.runFor()).toEqual(['stopped leading', 'looking']);
     proves('PE-08', 'ZB-15');
   });
 
-  test('acts for its leader until the role has really ended', async () => {
+  test('keeps its state until the role has ended', async () => {
     const peer = new Scripted();
     await peer.runFor();
     await peer.elect(3n);
@@ -177,7 +180,7 @@ describe('a peer', () => {
     expect(peer.machine.state).toBe('following');
   });
 
-  test('is told of a leader only while it looks', async () => {
+  test('rejects an election result unless it is looking', async () => {
     const peer = new Scripted();
     await peer.runFor();
     await peer.elect(3n);
@@ -186,8 +189,8 @@ describe('a peer', () => {
   });
 });
 
-describe('a peer whose roles end too soon', () => {
-  /** How long it waits before it looks, after each of so many roles. */
+describe('a peer with short-lived roles', () => {
+  /** Runs roles of the given durations and returns the backoff after each. */
   async function pausesAfter(lastedMs: readonly number[], parts: Partial<PeerStateDependencies> = {}, role?: PeerRole) {
     const peer = new Scripted({ parts, ...(role ? { role } : {}) });
     await peer.runFor();
@@ -198,14 +201,14 @@ describe('a peer whose roles end too soon', () => {
       peer.happened.length = 0;
       peer.act?.resolve();
       const endedMs = peer.simulation.nowMs;
-      await peer.simulation.run({ until: () => peer.happened.includes('looks'), untilMs: endedMs + 10 * TICK_MS });
-      expect(peer.happened).toContain('looks');
+      await peer.simulation.run({ until: () => peer.happened.includes('looking'), untilMs: endedMs + 10 * TICK_MS });
+      expect(peer.happened).toContain('looking');
       pausesMs.push(peer.simulation.nowMs - endedMs);
     }
     return pausesMs;
   }
 
-  test('pauses longer and longer, up to a tick, and not any more after one that lasted', async () => {
+  test('backs off exponentially up to one tick, and resets after a long-lived role', async () => {
     const pauses = await pausesAfter([0, 0, 0, 0, 0, 0, TICK_MS, 0]);
     expect(pauses[6]).toBe(0);
     for (const [index, limitMs] of [100, 200, 400, 800, 1000, 1000].entries())
@@ -214,7 +217,7 @@ describe('a peer whose roles end too soon', () => {
     expect(Math.max(...pauses)).toBeGreaterThan(200);
   });
 
-  test('as an observer waits a random time in any case', async () => {
+  test('always adds a random delay if it is an observer', async () => {
     const pauses = await pausesAfter(
       [5 * TICK_MS, 5 * TICK_MS, 5 * TICK_MS],
       { observerElectionDelayMs: 200 },
@@ -232,21 +235,21 @@ describe('an election', () => {
     const peer = new Scripted();
     await peer.runFor();
     peer.machine.restartElection();
-    expect(await peer.runFor()).toEqual(['an election is made', 'looks']);
+    expect(await peer.runFor()).toEqual(['election created', 'looking']);
     expect(await peer.elect(1n)).toEqual(['leading under 1']);
   });
 
-  test('that fails is the end: nobody could reach this server', async () => {
+  test('that fails is fatal, because no peer could reach this server', async () => {
     const peer = new Scripted();
     await peer.runFor();
-    peer.search?.reject(new NetworkError('EADDRINUSE', 'the port is taken'));
-    expect(await peer.runFor()).toEqual(['ended: the port is taken']);
+    peer.search?.reject(new NetworkError('EADDRINUSE', 'the port is in use'));
+    expect(await peer.runFor()).toEqual(['ended: the port is in use']);
     await peer.machine.stop();
   });
 });
 
 describe('a peer that is stopped', () => {
-  test('while it looks gives up the search', async () => {
+  test('while looking aborts the election', async () => {
     const peer = new Scripted();
     await peer.runFor();
     const stopped = peer.machine.stop();
@@ -255,27 +258,27 @@ describe('a peer that is stopped', () => {
     await peer.life;
   });
 
-  test('while it acts ends its role first', async () => {
+  test('during a role ends the role first', async () => {
     const peer = new Scripted();
     await peer.runFor();
     await peer.elect(1n);
     const stopped = peer.machine.stop().then(() => peer.happened.push('stopped'));
-    expect(await peer.runFor()).toEqual(['no longer leading', 'stopped']);
+    expect(await peer.runFor()).toEqual(['stopped leading', 'stopped']);
     await stopped;
   });
 
-  test('while it pauses does not wait for the end of the pause', async () => {
+  test('during a backoff does not wait for it to elapse', async () => {
     const peer = new Scripted({ parts: { observerElectionDelayMs: 1_000_000_000 }, role: 'observer' });
     await peer.runFor();
     await peer.elect(3n);
     peer.act?.resolve();
-    expect(await peer.runFor()).toEqual(['no longer observing']);
+    expect(await peer.runFor()).toEqual(['stopped observing']);
     const stopped = peer.machine.stop().then(() => peer.happened.push('stopped'));
     expect(await peer.runFor()).toEqual(['stopped']);
     await stopped;
   });
 
-  test('before it lived has nothing to wait for', async () => {
+  test('before it has started returns immediately', async () => {
     const parts = new Scripted();
     const idle = new PeerStateMachine({
       world: parts.simulation.machine('other').world,
@@ -292,14 +295,14 @@ describe('a peer that is stopped', () => {
 });
 
 test.each([
-  ['a broken invariant', () => invariant('leader-counts-each-ack-once', false)],
+  ['an invariant violation', () => invariant('leader-counts-each-ack-once', false)],
   [
-    'a disk that fails',
+    'a disk error',
     () => {
       throw new DiskError('EIO', '/data/version-2/log.1');
     },
   ],
-])('%s in a role is the end', async (_, fail) => {
+])('%s in a role is fatal', async (_, fail) => {
   const peer = new Scripted();
   await peer.runFor();
   await peer.elect(1n);
@@ -309,8 +312,8 @@ test.each([
     peer.act?.reject(error);
   }
   const [last, ended] = await peer.runFor();
-  expect(last).toBe('no longer leading');
-  expect(ended).toMatch(/^ended: (invariant broken: leader-counts-each-ack-once|EIO)/);
+  expect(last).toBe('stopped leading');
+  expect(ended).toMatch(/^ended: (invariant violated: leader-counts-each-ack-once|EIO)/);
 });
 
 function never(): Role {

@@ -1,4 +1,4 @@
-/** A peer with an election whose end the test says; the elections themselves are those of chapter 15. */
+/** Tests of `QuorumPeer` with scripted elections. Chapter 15 tests the real election. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
@@ -24,7 +24,7 @@ const INIT_LIMIT = 5;
 const SYNC_LIMIT = 2;
 const SERVERS = 'server.1=zoo1:2888:3888\nserver.2=zoo2:2888:3888\nserver.3=zoo3:2888:3888';
 
-/** An election that ends when the test says so. */
+/** An election that ends when the test calls `elect`. */
 class ScriptedElection implements Election {
   searches = 0;
   isShut = false;
@@ -58,7 +58,7 @@ class ScriptedElection implements Election {
 interface ScriptedPeer {
   readonly peer: QuorumPeer;
   readonly elections: readonly ScriptedElection[];
-  /** The one that it uses. */
+  /** The current election. */
   readonly election: ScriptedElection;
 }
 
@@ -127,7 +127,7 @@ class ScriptedEnsemble {
     return scripted;
   }
 
-  /** Three peers, all of which elect one of them. */
+  /** Starts three peers and makes all of them elect `leader`. */
   async startAll(leader: bigint): Promise<ScriptedPeer[]> {
     const all = [await this.start(1n), await this.start(2n), await this.start(3n)];
     for (const { election } of all) election.elect(leader);
@@ -139,7 +139,7 @@ class ScriptedEnsemble {
     return [...this.peers.values()].map(({ peer }) => peer.state);
   }
 
-  /** What a server answers to a word until it hangs up. */
+  /** Sends a four-letter word and returns everything that the server writes before it closes the connection. */
   async ask(id: bigint, word: string): Promise<string> {
     let answer = '';
     const closed = new Promise<string>((resolve) => {
@@ -158,16 +158,16 @@ class ScriptedEnsemble {
   }
 }
 
-describe('a peer that serves nobody', () => {
+describe('a peer that is not serving', () => {
   const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n';
 
-  test.each(['while it looks', 'while it follows', 'while it leads'])('%s says so', async (when) => {
+  test.each(['while looking', 'while following', 'while leading'])('reports that %s', async (when) => {
     const ensemble = new ScriptedEnsemble();
     const { peer, election } = await ensemble.start(1n);
-    if (when !== 'while it looks') election.elect(when === 'while it leads' ? 1n : 3n);
+    if (when !== 'while looking') election.elect(when === 'while leading' ? 1n : 3n);
     await ensemble.simulation.runFor(0);
     expect(peer.state).toBe(
-      when === 'while it looks' ? 'looking' : when === 'while it leads' ? 'leading' : 'following',
+      when === 'while looking' ? 'looking' : when === 'while leading' ? 'leading' : 'following',
     );
     expect(await ensemble.ask(1n, 'srvr')).toBe(NOT_SERVING);
     expect(await ensemble.ask(1n, 'stat')).toBe(NOT_SERVING);
@@ -176,7 +176,7 @@ describe('a peer that serves nobody', () => {
     expect(await ensemble.ask(1n, 'wchs')).toBe('wchs is not executed because it is not in the whitelist.\n');
   });
 
-  test('says in its log what it is', async () => {
+  test('logs its ID, role, zxid and epoch', async () => {
     const ensemble = new ScriptedEnsemble();
     await ensemble.startAll(3n);
     const log = (id: bigint) => ensemble.machine(id).logEntries.map(({ message }) => message);
@@ -189,7 +189,7 @@ describe('a peer that serves nobody', () => {
     expect(log(3n)).toContain('serving clients as the leader, in epoch 1');
   });
 
-  test('turns clients away, who try another server', async () => {
+  test('rejects clients, which then try another server', async () => {
     const ensemble = new ScriptedEnsemble();
     await ensemble.start(1n);
     const serving = new StandaloneServer(
@@ -205,8 +205,8 @@ describe('a peer that serves nobody', () => {
   });
 });
 
-describe('the start of a peer', () => {
-  test('finds out what it has to vote with', async () => {
+describe('starting a peer', () => {
+  test('loads the zxid and epoch for its vote', async () => {
     const ensemble = new ScriptedEnsemble();
     const alone = new StandaloneServer(
       ensemble.machine(1n).world,
@@ -226,7 +226,7 @@ describe('the start of a peer', () => {
     proves('EL-02', 'FI-1', 'PE-01');
   });
 
-  test('fails when its data are not those of one server, and gives back the port', async () => {
+  test('fails on inconsistent epoch files and releases the client port', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer } = await ensemble.start(1n);
     peer.epochs.setAccepted(9n);
@@ -240,7 +240,7 @@ describe('the start of a peer', () => {
     await ensemble.simulation.settle(ensemble.machine(1n).world.network.listen({ host: '', port: 2181 }, () => {}));
   });
 
-  test('gets no further than the port for clients when that is taken', async () => {
+  test('fails before the election if the client port is in use', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer } = await ensemble.start(1n);
     const second = ensemble.make(1n);
@@ -250,8 +250,8 @@ describe('the start of a peer', () => {
   });
 });
 
-describe('the end of a peer', () => {
-  test('closes everything: its ports are free, its election is shut down', async () => {
+describe('stopping a peer', () => {
+  test('releases its ports and shuts down its election', async () => {
     const ensemble = new ScriptedEnsemble();
     const [one, , three] = await ensemble.startAll(3n);
     for (const scripted of [one, three]) {
@@ -263,7 +263,7 @@ describe('the end of a peer', () => {
     }
   });
 
-  test('is told of when it could not go on', async () => {
+  test('after a fatal error resolves `failed` and releases the client port', async () => {
     const ensemble = new ScriptedEnsemble();
     const { configuration } = ensemble.make(1n).peer;
     const failing = new QuorumPeer(ensemble.machine(2n).world, configuration, {
@@ -278,10 +278,10 @@ describe('the end of a peer', () => {
   });
 });
 
-describe('a newer configuration that another server goes by', () => {
+describe('a newer configuration from another server', () => {
   const NEWER = `${SERVERS}\nserver.4=zoo4:2888:3888\nversion=100000005`;
 
-  test('is taken over by a peer that looks, and it looks again', async () => {
+  test('is adopted by a looking peer, which restarts its election', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
     peer.processNewerConfig(NEWER);
@@ -295,7 +295,7 @@ describe('a newer configuration that another server goes by', () => {
     proves('EL-13');
   });
 
-  test('with the same servers does not end the search', async () => {
+  test('with the same members does not restart the election', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
     peer.processNewerConfig(`${SERVERS}\nversion=100000005`);
@@ -306,10 +306,10 @@ describe('a newer configuration that another server goes by', () => {
   });
 
   test.each([
-    ['nonsense', 'server.1=x'],
-    ['an older one', `${SERVERS.replace('zoo3', 'zoo9')}\nversion=0`],
-    ['one without voters', 'version=7fffffffffffffff'],
-  ])('is passed over when it is %s', async (_, text) => {
+    ['malformed', 'server.1=x'],
+    ['actually older', `${SERVERS.replace('zoo3', 'zoo9')}\nversion=0`],
+    ['without voters', 'version=7fffffffffffffff'],
+  ])('is ignored if it is %s', async (_, text) => {
     const ensemble = new ScriptedEnsemble();
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
     peer.processNewerConfig(text);
@@ -318,7 +318,7 @@ describe('a newer configuration that another server goes by', () => {
     expect(elections).toHaveLength(1);
   });
 
-  test('has the same oracle', async () => {
+  test('keeps the oracle', async () => {
     const ensemble = new ScriptedEnsemble();
     const two = SERVERS.replace(/\nserver\.3.*/, '');
     const { peer } = await ensemble.start(1n, { servers: two, askOracle: () => true, reconfigEnabled: true });
@@ -327,7 +327,7 @@ describe('a newer configuration that another server goes by', () => {
     expect(peer.verifier.containsQuorum(new Set([serverId(1n)]))).toBe(true);
   });
 
-  test('is passed over by a peer that has a leader, or whose ensemble must not be changed', async () => {
+  test('is ignored if the peer has a leader or reconfiguration is disabled', async () => {
     const ensemble = new ScriptedEnsemble();
     const fixed = await ensemble.start(1n);
     fixed.peer.processNewerConfig(NEWER);
@@ -341,14 +341,14 @@ describe('a newer configuration that another server goes by', () => {
 });
 
 describe('a leader and its followers', () => {
-  test('stay as they are while they hear each other', async () => {
+  test('keep their roles while they can reach each other', async () => {
     const ensemble = new ScriptedEnsemble();
     await ensemble.startAll(3n);
     await ensemble.simulation.runFor(60 * TICK_MS);
     expect(ensemble.states()).toEqual(['following', 'following', 'leading']);
   });
 
-  test('when the leader dies, they look', async () => {
+  test('the followers return to LOOKING when the leader crashes', async () => {
     const ensemble = new ScriptedEnsemble();
     await ensemble.startAll(3n);
     ensemble.machine(3n).crash();
@@ -357,7 +357,7 @@ describe('a leader and its followers', () => {
     proves('ZB-15');
   });
 
-  test('when the leader is cut off, all look: followers after syncLimit, the leader too', async () => {
+  test('when the leader is partitioned, all servers return to LOOKING after syncLimit', async () => {
     const ensemble = new ScriptedEnsemble();
     await ensemble.startAll(3n);
     await ensemble.simulation.runFor(3 * TICK_MS);
@@ -370,7 +370,7 @@ describe('a leader and its followers', () => {
     expect(ensemble.states()).toEqual(['looking', 'looking', 'looking']);
   });
 
-  test('a leader lives with as many as make a quorum, and not with fewer', async () => {
+  test('a leader steps down when it loses its quorum, and not before', async () => {
     const ensemble = new ScriptedEnsemble();
     await ensemble.startAll(3n);
     ensemble.machine(1n).crash();
@@ -381,7 +381,7 @@ describe('a leader and its followers', () => {
     expect(ensemble.states()[2]).toBe('looking');
   });
 
-  test('a leader whom nobody follows gives up after initLimit', async () => {
+  test('a leader without followers steps down after initLimit', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer, election } = await ensemble.start(3n);
     election.elect(3n);
@@ -392,7 +392,7 @@ describe('a leader and its followers', () => {
     expect(election.searches).toBe(2);
   });
 
-  test('a follower whose leader does not listen yet tries again, for about a second', async () => {
+  test('a follower retries for about a second if its leader is not listening yet', async () => {
     const ensemble = new ScriptedEnsemble();
     const one = await ensemble.start(1n);
     one.election.elect(3n);
@@ -413,7 +413,7 @@ describe('a leader and its followers', () => {
     proves('PE-09');
   });
 
-  test('an observer comes and goes without counting', async () => {
+  test('an observer does not count toward the quorum', async () => {
     const ensemble = new ScriptedEnsemble();
     const servers = SERVERS.replace('zoo2:2888:3888', 'zoo2:2888:3888:observer');
     const [one, two, three] = [
@@ -429,7 +429,7 @@ describe('a leader and its followers', () => {
     expect(three.peer.state).toBe('looking');
   });
 
-  test('strangers, nonsense and silence do a leader no harm', async () => {
+  test('unknown peers, malformed packets and idle connections do not disrupt a leader', async () => {
     const ensemble = new ScriptedEnsemble();
     const [, , three] = await ensemble.startAll(3n);
     const { network } = ensemble.simulation.machine('stranger').world;
@@ -451,7 +451,7 @@ describe('a leader and its followers', () => {
     await ensemble.simulation.runFor(20 * TICK_MS);
     expect(ensemble.states()).toEqual(['following', 'following', 'leading']);
     expect(three?.election.searches).toBe(1);
-    // Nor do they keep anybody out.
+    // They do not lock out a real follower either.
     crowd();
     await ensemble.simulation.runFor(TICK_MS);
     ensemble.machine(1n).kill();

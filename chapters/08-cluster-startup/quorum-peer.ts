@@ -1,9 +1,9 @@
 /**
- * A member of an ensemble: knows who it is and who the others are, reads what it has on its disk, and lives through the
- * states of `PeerStateMachine`. What it does in each of them are roles, which it is given.
+ * One server of an ensemble. It loads its database, tracks the membership, and runs the `PeerStateMachine` with the
+ * leader, follower and observer roles.
  *
- * The order of a start: the port for clients first, so that a second server with the same configuration gets no further;
- * then the data, without which it does not know what to vote for; then the election.
+ * Startup order matters. The client port is bound first, so that a second process with the same configuration fails
+ * before it touches the data. The database is loaded next, because the vote depends on it. The election comes last.
  *
  * @apache server.quorum.QuorumPeer
  */
@@ -48,23 +48,23 @@ import { type Database, openDatabase } from '#32-storage/database.js';
 import { formatAddress } from '#runtime/network-error.js';
 
 export interface QuorumPeerOptions {
-  /** The four-letter words that it answers. Default: none. */
+  /** The four-letter words that the peer answers. Default: none. */
   readonly words?: FourLetterWords;
-  /** Default: that of the world, which is for the other servers, too. */
+  /** The networks for client connections. Default: `world.network`, which also carries quorum traffic. */
   readonly clientNetworks?: ClientNetworks;
-  /** Makes an election, as often as one is needed. Default: fast leader election. */
+  /** Called whenever the peer needs a new election. Default: Fast Leader Election. */
   readonly createElection?: (peer: QuorumPeer) => Election;
-  /** What it does in the states. Default: it leads, follows and observes. */
+  /** The role for each state. Default: the real leader, follower and observer. */
   readonly roles?: (peer: QuorumPeer) => Roles;
 }
 
 const MISSING_DATA_WARNING =
-  'there are no data, and with db.autocreate=false this server does not vote until a leader has sent them; if the whole ' +
-  'ensemble is new, put an empty file named initialize into dataLogDir of each server, and start it again';
+  'no data found: with db.autocreate=false this server does not vote until it has synced with a leader. If the whole ' +
+  'ensemble is new, create an empty file named initialize in the dataLogDir of each server and restart it';
 
-const RECEIVED_CONFIG_NAME = 'the configuration of another server';
+const RECEIVED_CONFIG_NAME = 'the configuration received from another server';
 
-/** Of a server without a zoo.cfg. */
+/** For a server without a zoo.cfg, which has nowhere to persist its configuration. */
 const NO_OP_CONFIGURATION_STORE: QueuedConfigurationStore = {
   saveProposed: () => {},
   saveCommitted: () => {},
@@ -78,7 +78,7 @@ export class QuorumPeer implements ElectingPeer {
   readonly configuration: PeerConfiguration;
   readonly membership: Membership;
   readonly metrics: MemberMetrics;
-  /** Settles when the peer had to stop itself: its disk failed, its ports are taken, or it found itself wrong. */
+  /** Resolves when the peer has stopped on a fatal error: a disk failure, a port in use, or an invariant violation. */
   readonly failed: Promise<Error>;
 
   private readonly options: QuorumPeerOptions;
@@ -92,11 +92,11 @@ export class QuorumPeer implements ElectingPeer {
    */
   private hasSteppedDown = false;
   private storage: { readonly database: Database; readonly epochs: Epochs } | null = null;
-  /** That of the leader, once this server is in step with it. */
+  /** The leader's epoch, once this server has synchronized with it. */
   private establishedEpoch: bigint | null = null;
-  /** It has lost its data, or may have: its vote counts for nothing. */
+  /** True if this server may have lost its data, in which case its vote does not count. */
   private isMissingData = false;
-  /** For the next leader, if it was named by the last one. */
+  /** A vote for the successor that the previous leader designated, if any. */
   private designatedVote: Vote | null = null;
   private election: ReconfigurableElection | null = null;
   private stopping: Promise<void> | null = null;
@@ -140,8 +140,8 @@ export class QuorumPeer implements ElectingPeer {
   // --------------------------------------------------------------------------------------- life cycle
 
   /**
-   * Takes the port for clients, reads the data, and begins to look for a leader.
-   * @returns where clients will be served
+   * Binds the client port, loads the database, and starts looking for a leader.
+   * @returns the client address
    * @throws {DiskError | RecoveryError | TxnLogError | EpochFileError | NetworkError} (as a rejection)
    */
   async start(): Promise<Address> {
@@ -151,7 +151,8 @@ export class QuorumPeer implements ElectingPeer {
       const address = await this.cnxns.open();
       this.isMissingData = detectMissingData(world.disk, server, this.configuration.peer.autocreateDb);
       if (this.isMissingData) world.log.warn(MISSING_DATA_WARNING);
-      // Not to be followed by a snapshot: what is last in the log may never have been committed, and would be for ever then.
+      // Do not take a snapshot after loading. The tail of the log may be uncommitted, and a snapshot could not be
+      // truncated.
       const settings = {
         ...server,
         maxElementBytes: maxElementBytes(server),
@@ -178,27 +179,27 @@ export class QuorumPeer implements ElectingPeer {
     }
   }
 
-  /** Breaks the connections of all clients, who may connect again at once. */
+  /** Closes all client connections. Clients may reconnect immediately. */
   dropClients(): void {
     this.cnxns.closeConnections();
   }
 
-  /** Why `restore` is not for this server now; null when it is. */
+  /** Why this server cannot run `restore` at the moment, or null if it can. */
   get restoreRejectionReason(): string | null {
     return this.memberRestore.rejectionReason;
   }
 
   /**
-   * Puts a snapshot in the place of the data of the whole ensemble. Clients are disconnected, as by any election.
-   * @param snapshot in the folder of the snapshots, under any name
-   * @returns the transaction from which on others are counted
+   * Replaces the data of the whole ensemble with a snapshot. Clients are disconnected, as in any election.
+   * @param snapshot a file in the snapshot directory; it can have any name
+   * @returns the zxid of the restored state, which later transactions follow
    * @throws {RecoveryError | RestoreError} (as a rejection)
    */
   restore(snapshot: SnapshotFileName): Promise<Zxid> {
     return this.memberRestore.run(snapshot);
   }
 
-  /** Leaves the ensemble, and closes connections and files. */
+  /** Stops the peer and closes its connections and files. */
   stop(): Promise<void> {
     this.stopping ??= this.close();
     return this.stopping;
@@ -208,7 +209,7 @@ export class QuorumPeer implements ElectingPeer {
     const { world, configuration, storage } = this;
     if (storage !== null) auditServerEvent(world.log, configuration.server, 'serverStop', 'invoked');
     await this.stateMachine.stop();
-    this.memberRestore.abort('This server stops');
+    this.memberRestore.abort('This server is shutting down');
     await this.cnxns.close();
     await this.configurationStore.pending?.catch(() => {});
     await this.storage?.database.close();
@@ -217,20 +218,20 @@ export class QuorumPeer implements ElectingPeer {
   private fail(error: unknown): void {
     if (this.stopping) return;
     const cause = error instanceof Error ? error : new Error(String(error));
-    this.world.log.error('stopping: this server can take no part any more', cause);
-    // Closing files may fail as well; the first failure is the one to tell of.
+    this.world.log.error('shutting down after a fatal error', cause);
+    // Closing files may fail too. Report the original error.
     const report = (): void => this.reportFailure(cause);
     this.stop().then(report, report);
   }
 
-  // ------------------------------------------------------------------------------------ what it is now
+  // ------------------------------------------------------------------------------------- current state
 
-  /** The configuration in force. */
+  /** The committed configuration. */
   get verifier(): QuorumVerifier {
     return this.membership.committed;
   }
 
-  /** One that was proposed later, if there is one. */
+  /** A later configuration that has been proposed but not committed, if any. */
   get lastSeenVerifier(): QuorumVerifier | null {
     return this.membership.proposed;
   }
@@ -243,14 +244,17 @@ export class QuorumPeer implements ElectingPeer {
     return this.stateMachine.state;
   }
 
-  /** Under whom this server is, with its state; null while it is looking, or has stepped down as leader. */
+  /**
+   * The vote for this server's leader, with this server's state. Null while it is looking or after it has stepped down
+   * as leader.
+   */
   get currentVote(): Vote | null {
     const { vote } = this.stateMachine;
     if (this.hasSteppedDown) return null;
     return vote && { ...vote, peerEpoch: this.establishedEpoch ?? vote.peerEpoch };
   }
 
-  /** For people who look on. */
+  /** The peer's status, for monitoring. */
   get report(): Omit<MemberStatus, 'isPartitioned' | 'commandCount'> {
     const { state, cnxns, epochs, database } = this;
     return {
@@ -262,7 +266,7 @@ export class QuorumPeer implements ElectingPeer {
     };
   }
 
-  /** Who serves the clients; null while nobody does. */
+  /** The server that handles client requests; null while the peer is not serving. */
   get server(): ZooKeeperServer | null {
     const { currentServer } = this.cnxns;
     return currentServer instanceof ZooKeeperServer ? currentServer : null;
@@ -276,7 +280,7 @@ export class QuorumPeer implements ElectingPeer {
     return this.loadedStorage.epochs;
   }
 
-  // ------------------------------------------------------------------------------------- for its roles
+  // -------------------------------------------------------------------------------- used by the roles
 
   get member(): EnsembleMember {
     const { world, id, membership, cnxns, database, epochs, metrics } = this;
@@ -322,7 +326,7 @@ export class QuorumPeer implements ElectingPeer {
     );
   }
 
-  // --------------------------------------------------------------------------------- for the election
+  // ----------------------------------------------------------------------------- used by the election
 
   private createElection(): Election {
     const election = (this.options.createElection ?? createFastLeaderElection)(this);
@@ -330,10 +334,10 @@ export class QuorumPeer implements ElectingPeer {
     return withReadOnlyMode(election, { member: () => this.member, onFailure: (error) => this.fail(error) });
   }
 
-  /** The last transaction in its log. */
   lastLoggedZxid(): Zxid {
     if (this.isMissingData) return UNKNOWN_ZXID;
-    // A snapshot that it is about to restore counts as one more. It was the leader, so nobody else of its epoch has that many.
+    // A pending restore counts as one more transaction. This server was the leader, so no other server of its epoch has
+    // a zxid that high, and it wins the election.
     return zxid(this.database.lastLoggedZxid + (this.seeksReelection ? 1n : 0n));
   }
 
@@ -341,17 +345,17 @@ export class QuorumPeer implements ElectingPeer {
     return this.memberRestore.pending !== null;
   }
 
-  /** The epoch that it has last taken part in. */
+  /** The last epoch in which this server synchronized with a leader, or was the leader. */
   currentEpoch(): bigint {
     return this.loadedStorage.epochs.current;
   }
 
-  /** A search has ended. The state changes at once. */
+  /** Called when an election ends. The state changes synchronously. */
   elected(vote: Vote): void {
     this.establishedEpoch = null;
     this.hasSteppedDown = false;
     this.metrics.onElectionEnd();
-    if (vote.leader !== this.id) this.memberRestore.abort(`Server ${vote.leader} was elected meanwhile`);
+    if (vote.leader !== this.id) this.memberRestore.abort(`Server ${vote.leader} was elected instead`);
     this.stateMachine.elected(vote);
   }
 
@@ -363,8 +367,9 @@ export class QuorumPeer implements ElectingPeer {
   }
 
   /**
-   * While this server looks, another one goes by a newer configuration. Where clients may change the ensemble, this server
-   * was away when they did, and takes it over.
+   * Handles a newer configuration that another server sent during an election. If reconfiguration is enabled, this
+   * server has missed a change and adopts the new configuration.
+   *
    * @apache server.quorum.QuorumPeer#processReconfig
    */
   processNewerConfig(text: string): void {
@@ -373,20 +378,21 @@ export class QuorumPeer implements ElectingPeer {
     try {
       const newer = parseQuorum(text, RECEIVED_CONFIG_NAME, quorumOptions);
       if (newer.version <= this.verifier.version) return;
-      if (newer.votingMembers.size === 0) throw new ConfigError(`${RECEIVED_CONFIG_NAME} names no server that votes`);
+      if (newer.votingMembers.size === 0) throw new ConfigError(`${RECEIVED_CONFIG_NAME} has no voting members`);
       const { committed, proposed } = this.membership;
       this.membership.activate(newer);
-      // The search would go on asking for a quorum of a proposal that is overtaken now.
+      // Restart if the proposed configuration was superseded, too. Otherwise the election would still wait for its
+      // quorum.
       if (newer.equals(committed) && this.membership.proposed === proposed) return;
-      this.world.log.info(`the ensemble has changed: looking again, among\n${text}`);
+      this.world.log.info(`the membership has changed; restarting the election with\n${text}`);
       this.stateMachine.restartElection();
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      this.world.log.warn('a configuration that another server has sent is passed over', error);
+      this.world.log.warn('ignoring an invalid configuration from another server', error);
     }
   }
 
-  // ------------------------------------------------------------------------- when the ensemble changes
+  // ---------------------------------------------------------------------------------- reconfiguration
 
   private createConfigurationStore(): QueuedConfigurationStore {
     const { world, id, configuration } = this;
@@ -403,7 +409,7 @@ export class QuorumPeer implements ElectingPeer {
     });
   }
 
-  /** Another configuration is in force: this server may be at other addresses in it. */
+  /** Called when a new configuration is committed. It may give this server new addresses. */
   private onConfigChange(previous: QuorumVerifier): void {
     const [oldServer, newServer] = [previous, this.verifier].map((configuration) =>
       configuration.allMembers.get(this.id),
@@ -412,7 +418,7 @@ export class QuorumPeer implements ElectingPeer {
     if (newServer.clientAddress !== null) void this.cnxns.reconfigure(newServer.clientAddress);
     const electionAddressKey = (server = this.configuration.quorum.allMembers.get(this.id)): string =>
       (server?.addresses ?? []).map(({ election }) => formatAddress(election)).join();
-    // One that looks begins again in any case.
+    // A looking server restarts its election anyway.
     if (electionAddressKey(oldServer) !== electionAddressKey(newServer) && this.state !== 'looking')
       this.election?.rebind();
   }

@@ -1,4 +1,4 @@
-/** A member that is cut off, and clients that are content with reading what it knows. */
+/** Tests of read-only mode on a partitioned member. */
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -21,7 +21,7 @@ function cutOff(zoo: SimulatedEnsemble, isCut: boolean): void {
   }
 }
 
-test('is read from while it is cut off, and left when the ensemble is there again', async () => {
+test('a partitioned member serves reads, and the client returns to read-write mode when the partition heals', async () => {
   const zoo = await started();
   cutOff(zoo, true);
   const reader = await zoo.settle(zoo.connect('reader', { to: 1, canBeReadOnly: true, sessionTimeoutMs: 30_000 }));
@@ -43,7 +43,7 @@ test('is read from while it is cut off, and left when the ensemble is there agai
   expect(await zoo.settle(reader.create('/w1', '', { mode: CreateMode.ephemeral }))).toBe('/w1');
 });
 
-test('turns away who wants to write, and sessions of the ensemble', async () => {
+test('a read-only server rejects read-write clients and global sessions', async () => {
   const zoo = await started();
   const worker = await zoo.settle(zoo.connect('worker', { to: 1, canBeReadOnly: true, sessionTimeoutMs: 30_000 }));
   const { sessionId } = worker;
@@ -53,18 +53,18 @@ test('turns away who wants to write, and sessions of the ensemble', async () => 
   expect(reader.state).toBe('ConnectedReadOnly');
   await expect(zoo.settle(zoo.connect('writer', { to: 1, connectTimeoutMs: 5000 }))).rejects.toThrow();
   expect(worker.state).toBe('Disconnected');
-  // The others go on, and know the session.
+  // The other servers still have a quorum and still know the session.
   worker.updateServerList('zoo2:2181');
   await zoo.simulation.runUntil(() => worker.state === 'SyncConnected');
   expect((await zoo.settle(worker.exists('/w1')))?.ephemeralOwner).toBe(sessionId);
   proves('SE-18');
 });
 
-test('an ordinary election is no reason to serve readers', async () => {
+test('a normal election does not trigger read-only mode', async () => {
   const zoo = await started();
   zoo.leader?.crash();
   await zoo.untilAgreed();
   await zoo.simulation.runFor(10_000);
   const messages = zoo.members.flatMap(({ machine }) => machine.logEntries.map(({ message }) => message));
-  expect(messages.filter((message) => message.includes('content with reading'))).toEqual([]);
+  expect(messages.filter((message) => message.includes('read-only mode'))).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /**
- * A member that has looked for a leader for a while without finding one is probably cut off. With `readonlymode.enabled` it
- * then serves clients that are content with reading what it knows, until it has found one.
+ * Read-only mode. A member that cannot find a leader for a while is probably partitioned. With `readonlymode.enabled`,
+ * it serves possibly stale reads to clients that allow it, until it finds a leader.
  *
  * @apache server.quorum.ReadOnlyZooKeeperServer
  */
@@ -11,16 +11,16 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createMemberReport } from '#29-zab/member/member-report.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 
-/** An ordinary election takes less, and a tick is what the network may need to come back. */
+/** Longer than a normal election. The grace period is also at least one tick, to ride out a brief network failure. */
 const MIN_GRACE_MS = 2000;
 
 export interface ReadOnlyModePeer {
   member(): EnsembleMember;
-  /** Told when something is wrong with the program itself. */
+  /** Called on an internal error. */
   onFailure(error: unknown): void;
 }
 
-/** @param election is what it was, besides */
+/** Wraps an election so that a read-only server runs while it takes longer than the grace period. */
 export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): Election {
   return {
     async lookForLeader() {
@@ -44,7 +44,7 @@ export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): El
   };
 }
 
-/** No other server is there to know of its sessions. */
+/** Its sessions are local, because it cannot reach other servers. */
 function startReadOnlyServer(member: EnsembleMember, onFailure: (error: unknown) => void): ZooKeeperServer {
   const quorumConfig = { ...member.quorumConfig, localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
   const { size } = member.database.sessionTimeoutsMs;
@@ -54,7 +54,7 @@ function startReadOnlyServer(member: EnsembleMember, onFailure: (error: unknown)
     (owner) => new ReadOnlyChain(owner, report, size),
     onFailure,
   );
-  member.world.log.warn('no leader is to be found: serving clients that are content with reading');
+  member.world.log.warn('cannot find a leader: entering read-only mode');
   server.start();
   return server;
 }

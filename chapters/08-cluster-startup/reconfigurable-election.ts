@@ -1,6 +1,6 @@
 /**
- * The election of a peer whose ensemble may change: it can go on at other addresses, and end before it has begun, when it was
- * said already who leads.
+ * Wraps an election to support reconfiguration: it can rebind to new addresses, and it skips the election when the
+ * previous leader designated a successor.
  */
 import type { Election } from '#08-cluster-startup/role.js';
 import type { Vote } from '#14-leader-election/vote.js';
@@ -10,7 +10,7 @@ export class ReconfigurableElection implements Election {
   private readonly consumeDesignatedVote: () => Vote | null;
   private election: Election;
 
-  /** @param consumeDesignatedVote gives the vote for a leader that was named, once; else null */
+  /** @param consumeDesignatedVote returns the vote for a designated leader once, and null otherwise */
   constructor(createElection: () => Election, consumeDesignatedVote: () => Vote | null) {
     this.createElection = createElection;
     this.consumeDesignatedVote = consumeDesignatedVote;
@@ -22,7 +22,7 @@ export class ReconfigurableElection implements Election {
     return vote === null ? this.election.lookForLeader() : Promise.resolve(vote);
   }
 
-  /** To be called while nobody is looked for: others are answered at the new addresses from now on. */
+  /** Moves to this server's new election addresses. Must not be called while `lookForLeader` is in progress. */
   rebind(): void {
     this.election.shutdown();
     this.election = this.createElection();

@@ -1,20 +1,21 @@
-/** What the state machine of a peer is put together from. */
+/** The interfaces that the peer's state machine depends on: elections and roles. */
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { Role } from '#29-zab/member/ensemble-member.js';
 
 export type { Role } from '#29-zab/member/ensemble-member.js';
 
-/** How a leader is found. It goes on answering other servers while this one is not looking. */
+/** A leader election algorithm. It keeps replying to other servers while this one is not looking. */
 export interface Election {
   /**
-   * Looks for a leader, or becomes it. Whoever made the election has told it whom to tell of the end: that comes first.
-   * @returns the vote that won; null when the election was shut down, before or meanwhile
-   * @throws {NetworkError} (as a rejection) this server can't be reached by others
+   * Runs an election, which this server may win. If the election was created with a peer to notify, it notifies that
+   * peer before the promise resolves.
+   * @returns the winning vote, or null if the election was shut down before or during the call
+   * @throws {NetworkError} (as a rejection) if other servers cannot reach this one
    */
   lookForLeader(): Promise<Vote | null>;
-  /** Ends a search that is under way, and all connections. */
+  /** Aborts any `lookForLeader` in progress and closes all connections. */
   shutdown(): void;
 }
 
-/** Which role begins in which state, under which vote. */
+/** For each state other than looking, a function that creates its role from the winning vote. */
 export type Roles = Readonly<Record<Exclude<PeerState, 'looking'>, (vote: Vote) => Role>>;

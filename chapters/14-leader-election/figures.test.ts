@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the functions and the runs that it tells of. */
+/** Checks the figures in this chapter against the functions and simulated runs that they describe. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -25,7 +25,7 @@ function listOf(voters: number, lines: readonly string[] = []): QuorumVerifier {
   return parseQuorum([...upTo(voters).map((id) => serverLine(id)), ...lines].join('\n'), 'zoo.cfg');
 }
 
-/** All sets of the servers 1 to n. */
+/** Yields every subset of the servers 1 to `count`. */
 function* setsOf(count: number): Generator<Set<ServerId>> {
   const ids = upTo(count).map((id) => serverId(BigInt(id)));
   for (let bits = 0; bits < 2 ** count; bits++) yield new Set(ids.filter((_, index) => bits & (1 << index)));
@@ -37,7 +37,7 @@ function smallestQuorum(list: QuorumVerifier): number {
 }
 
 describe('quorums', () => {
-  test('how large a majority is, how many may fail, and how long there is none', () => {
+  test('majority size, failures tolerated and expected downtime', () => {
     const rows = upTo(7).map((servers) => {
       const list = listOf(servers);
       let hours = 0;
@@ -55,7 +55,7 @@ describe('quorums', () => {
     expect(TEXT.prose).toContain(`the table has ${rows[3]?.[3]} instead of ${rows[2]?.[3]}`);
   });
 
-  test('by groups, and by majority', () => {
+  test('hierarchical quorums compared with majorities', () => {
     const [majority, groups] = [listOf(9), listOf(9, ['group.1=1:2:3', 'group.2=4:5:6', 'group.3=7:8:9'])];
     const rows = new Map(['3', '4', '5', '6 and more'].map((size) => [size, [0, 0, 0] as [number, number, number]]));
     for (const set of setsOf(9)) {
@@ -70,7 +70,7 @@ describe('quorums', () => {
     expect(TEXT.answerTo('Nine servers, three groups')).toBe(`${groups.failuresTolerated}`);
   });
 
-  test('by other groups', () => {
+  test('other group layouts', () => {
     const large = listOf(15, ['group.1=1:2:3:4:5', 'group.2=6:7:8:9:10', 'group.3=11:12:13:14:15']);
     const [less, more, mayFail] = [smallestQuorum(large), smallestQuorum(listOf(15)), large.failuresTolerated];
     expect(TEXT.prose).toContain(
@@ -81,7 +81,7 @@ describe('quorums', () => {
     expect(TEXT.prose).toContain(`goes from ${before.failuresTolerated} to ${after.failuresTolerated}`);
   });
 
-  test('by groups that are a mistake', () => {
+  test('the errors for invalid groups', () => {
     const { disk } = new Simulation({ seed: 1 }).machine('zoo1').world;
     const head = ['dataDir=/data', 'initLimit=10', 'syncLimit=5', ...upTo(3).map((id) => serverLine(id))];
     const errors = [['group.1=1:2:3', 'group.2=3'], ['group.1=1:2:3', '', 'weight.2=-1'], ['group.1=1:2']].map(
@@ -118,7 +118,7 @@ test('how a vote is counted', () => {
   expect(table.map(([, ...counted]) => counted)).toEqual(rows);
 });
 
-test('epochs of other servers or days', () => {
+test('the error for an epoch file that is older than the log', () => {
   const { world } = new Simulation({ seed: 1 }).machine('zoo1');
   world.disk.makeDirectories('/data/version-2');
   for (const name of ['currentEpoch', 'acceptedEpoch']) {
@@ -130,7 +130,7 @@ test('epochs of other servers or days', () => {
   expect(load).toThrow(new EpochFileError(TEXT.fenceAfter('If the parts of a folder are of').join(' ')));
 });
 
-/** What the servers did at each moment at which one of them had changed, by milliseconds as the text writes them. */
+/** The servers' states at each state change, keyed by the time as the chapter formats it. */
 class StateRows extends Map<string, string[]> {
   constructor(simulation: Simulation, members: readonly SimulatedMember[]) {
     super();
@@ -146,7 +146,7 @@ class StateRows extends Map<string, string[]> {
     this.set(`${Math.round(atMs)}`.replace(/^(\d{2,})(\d{3})$/, '$1 $2'), cells);
   }
 
-  /** The table shows some of them. */
+  /** Asserts that the rows of the chapter's table are a subset of these. */
   expectIn(header: string): void {
     const table = TEXT.table(header).map((cells) => cells.map((cell) => cell.replaceAll('*', '')));
     expect(table).toEqual(table.map(([at = '']) => [at, ...(this.get(at) ?? [])]));
@@ -158,7 +158,7 @@ function stateOf({ state, leader }: SimulatedMember): string {
   return state === 'following' ? `follows ${leader}` : verbs[state];
 }
 
-describe('four servers, cut in two halves', () => {
+describe('four servers partitioned into two halves', () => {
   async function run(change?: (list: QuorumVerifier) => void): Promise<StateRows> {
     const zoo = new SimulatedEnsemble({ seed: 7, participants: 4 });
     change?.(zoo.verifier);
@@ -176,14 +176,14 @@ describe('four servers, cut in two halves', () => {
     return rows;
   }
 
-  test('have two leaders, when half of them is enough', async () => {
+  test('have two leaders if half of the servers count as a quorum', async () => {
     const rows = await run((list) => {
       list.containsQuorum = (ids) => 2 * [...ids].filter((id) => list.votingMembers.has(id)).length >= 4;
     });
     rows.expectIn('| ms, with `>=` | zoo1 | zoo2 | zoo3 | zoo4 |');
   });
 
-  test('have none, when it takes more, until they are whole again', async () => {
+  test('have no leader until the partition heals if a quorum is a strict majority', async () => {
     const rows = await run();
     rows.expectIn('| ms, with `>` | zoo1 | zoo2 | zoo3 | zoo4 |');
     const changes = [...rows].map(([at, states]) => ({ atMs: Number(at.replace(' ', '')), states }));
@@ -193,8 +193,8 @@ describe('four servers, cut in two halves', () => {
   });
 });
 
-describe('three servers become five, one zoo.cfg after the other', () => {
-  /** Restarts servers, each with a list of three or five, a minute apart. */
+describe('growing from three servers to five with a rolling restart', () => {
+  /** Restarts servers one minute apart, each with a list of three or five servers. */
   async function run(seed: number, restarts: readonly (readonly [id: number, servers: 3 | 5])[]) {
     const { simulation, configuration } = new SimulatedEnsemble({ seed });
     const member = (id: number, servers: number): SimulatedMember =>
@@ -217,7 +217,7 @@ describe('three servers become five, one zoo.cfg after the other', () => {
     return { rows, mostLeaders, end: members.map(stateOf), epochs };
   }
 
-  test('the leader first: two of three elect one, three of five another', async () => {
+  test('restarting the leader first causes split brain', async () => {
     const { rows, end, epochs } = await run(7, [[3, 5]]);
     rows.expectIn('| ms | zoo1 | zoo2 | zoo3 | zoo4 | zoo5 |');
     expect([...rows.values()].at(-1)).toEqual(end);
@@ -225,7 +225,7 @@ describe('three servers become five, one zoo.cfg after the other', () => {
     expect(TEXT.prose).toContain(`both in epoch ${epochs[0]}.`);
   });
 
-  test('the followers first, the leader last: one leader at a time', async () => {
+  test('restarting the followers first keeps one leader at a time', async () => {
     const seeds = 10;
     expect(TEXT.prose).toContain(`a minute apart, went well with each of ${seeds} seeds`);
     for (let seed = 0; seed < seeds; seed++) {
@@ -238,7 +238,7 @@ describe('three servers become five, one zoo.cfg after the other', () => {
     }
   });
 
-  test('a follower first, and then the leader crashes and comes back: two leaders', async () => {
+  test('a leader crash after the first follower restart causes split brain', async () => {
     const { end } = await run(7, [
       [1, 5],
       [3, 3],
@@ -247,7 +247,7 @@ describe('three servers become five, one zoo.cfg after the other', () => {
   });
 });
 
-test('three servers that vote, and three that observe: two of the first crash', async () => {
+test('three voters and three observers lose their leader when two voters crash', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 3 });
   await zoo.settle(zoo.startAll());
   await zoo.simulation.runFor(10_000);

@@ -24,14 +24,14 @@ function errorOf(text: string, options?: QuorumOptions): string {
     if (error instanceof ConfigError) return error.message;
     throw error;
   }
-  throw new Error('it was accepted');
+  throw new Error('expected a ConfigError');
 }
 
 const THREE = 'server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n';
 const GROUPS = `${THREE}server.4=d:1:2:observer\ngroup.1=1:2\ngroup.2=3\nweight.1=2\n`;
 
-describe('servers without groups', () => {
-  test('decide by majority, observers aside', () => {
+describe('a configuration without groups', () => {
+  test('uses a majority of the voters and ignores observers', () => {
     const quorum = parse(`${THREE}server.4=d:1:2:observer\nserver.5=e:1:2:observer\n`);
     expect(quorum).toBeInstanceOf(QuorumMaj);
     expect([...quorum.votingMembers.keys()]).toEqual([1n, 2n, 3n]);
@@ -44,7 +44,7 @@ describe('servers without groups', () => {
     proves('EL-18');
   });
 
-  test('are printed as the servers, then the version', () => {
+  test('is formatted as the server lines followed by the version', () => {
     expect(parse(`version=1f0000002a\n${THREE}`).toText()).toBe(
       'server.1=a:1:2:participant\nserver.2=b:1:2:participant\nserver.3=c:1:2:participant\nversion=1f0000002a',
     );
@@ -52,7 +52,7 @@ describe('servers without groups', () => {
     proves('EL-21');
   });
 
-  test('are the same as others with the same version, or with the same servers', () => {
+  test('equals another one with the same version or the same servers', () => {
     const one = parse(`${THREE}version=5`);
     expect(one.equals(parse(`${THREE}version=6`))).toBe(true);
     expect(one.equals(parse('server.9=x:1:2\nversion=5'))).toBe(true);
@@ -64,8 +64,8 @@ describe('servers without groups', () => {
   });
 });
 
-describe('servers in groups', () => {
-  test('decide by weight and by groups', () => {
+describe('a configuration with groups', () => {
+  test('requires a weighted majority in a majority of the groups', () => {
     const quorum = parse(GROUPS);
     expect(quorum).toBeInstanceOf(QuorumHierarchical);
     expect(quorum.containsQuorum(ids(1, 3))).toBe(true);
@@ -76,11 +76,11 @@ describe('servers in groups', () => {
     proves('EL-19', 'RC-03');
   });
 
-  test('a weight alone, without a group, is a mistake', () => {
+  test('rejects a weight when no groups are defined', () => {
     expect(errorOf(`${THREE}weight.2=3`)).toBe('servers, line 1: server.1 is in no group');
   });
 
-  test('are printed with their groups and weights', () => {
+  test('is formatted with its groups and weights', () => {
     const printed =
       'server.1=a:1:2:participant\nserver.2=b:1:2:participant\nserver.3=c:1:2:participant\nserver.4=d:1:2:observer\n' +
       'group.1=1:2\ngroup.2=3\nweight.1=2\nweight.2=1\nweight.3=1\nversion=0';
@@ -89,7 +89,7 @@ describe('servers in groups', () => {
     proves('EL-21');
   });
 
-  test('are the same as others with the same version, or the same servers, groups and weights', () => {
+  test('equals another one with the same version, or the same servers, groups and weights', () => {
     const one = parse(`${GROUPS}version=5`);
     expect(one.equals(parse(`${GROUPS}weight.2=1\nversion=6`))).toBe(true);
     expect(one.equals(parse(`${GROUPS}weight.2=2\nversion=5`))).toBe(true);
@@ -108,18 +108,18 @@ describe('two servers with an oracle', () => {
       return says;
     };
     const quorum = parse(text, { askOracle });
-    if (!(quorum instanceof QuorumOracleMaj)) throw new Error('it has no oracle');
+    if (!(quorum instanceof QuorumOracleMaj)) throw new Error('expected a QuorumOracleMaj');
     return { quorum, asked: () => asked };
   };
   const TWO = 'server.1=a:1:2\nserver.2=b:1:2\n';
 
-  test('one of them may go on when the oracle says so', () => {
+  test('one server is a quorum if the oracle allows it', () => {
     expect(two(TWO, true).quorum.containsQuorum(ids(1))).toBe(true);
     expect(two(TWO, false).quorum.containsQuorum(ids(1))).toBe(false);
     proves('EL-20');
   });
 
-  test('it is not asked when both agree, when the other one follows, or when there are three', () => {
+  test('the oracle is not consulted if both agree, the other server follows, or there are three', () => {
     const { quorum, asked } = two(TWO, true);
     expect(quorum.containsQuorum(ids(1, 2))).toBe(true);
     quorum.onFollowerCountChange(1);
@@ -135,35 +135,35 @@ describe('two servers with an oracle', () => {
   });
 });
 
-describe('a mistake', () => {
+describe('an invalid configuration', () => {
   test.each([
     ['server.1=a:1', 'servers, line 1: server.1 is "a:1", but must be host:port:port,'],
-    ['server.=a:1:2', 'what follows "server." must be a whole number from 0 to 9223372036854775806'],
-    ['server.one=a:1:2', 'what follows "server." must be a whole number'],
-    ['server.9223372036854775807=a:1:2', 'what follows "server." must be a whole number'],
-    ['server.-1=a:1:2', 'what follows "server." must be a whole number'],
-    [`${THREE}server.01=d:1:2`, 'servers, line 4: server.01 is the same as servers, line 1: server.1'],
-    [`${THREE}group=1`, 'what follows "group." must be a whole number'],
-    [`${THREE}group.1=1,2`, 'line 4: group.1 is "1,2", but must be the numbers of servers with colons between them'],
+    ['server.=a:1:2', 'the ID after "server." must be an integer from 0 to 9223372036854775806'],
+    ['server.one=a:1:2', 'the ID after "server." must be an integer'],
+    ['server.9223372036854775807=a:1:2', 'the ID after "server." must be an integer'],
+    ['server.-1=a:1:2', 'the ID after "server." must be an integer'],
+    [`${THREE}server.01=d:1:2`, 'servers, line 4: server.01 duplicates servers, line 1: server.1'],
+    [`${THREE}group=1`, 'the ID after "group." must be an integer'],
+    [`${THREE}group.1=1,2`, 'line 4: group.1 is "1,2", but must be server IDs separated by colons'],
     [`${THREE}group.1=`, 'line 4: group.1 is "", but must be'],
-    [`${THREE}group.1=1:2:3\nweight.1=heavy`, 'weight.1 is "heavy", but must be a whole number from 0 to 2147483647'],
+    [`${THREE}group.1=1:2:3\nweight.1=heavy`, 'weight.1 is "heavy", but must be an integer from 0 to 2147483647'],
     [`${THREE}group.1=1:2:3\nweight.1=-1`, 'line 5: weight.1 is -1, but a weight must not be negative'],
-    [`${THREE}group.1=1:2:3:4`, 'line 4: group.1 has the server 4, but there is no server.4'],
-    [`${THREE}group.1=1:2\ngroup.2=2:3`, 'line 5: group.2 has the server 2, which is in group.1 already'],
-    [`${THREE}version=xyz`, 'line 4: version is "xyz", but must be a hexadecimal number'],
-    [`${THREE}version=8000000000000000`, 'but must be a hexadecimal number'],
-    [`${THREE}clientPort=2181`, 'line 4: clientPort does not belong to the servers, groups and weights'],
+    [`${THREE}group.1=1:2:3:4`, 'line 4: group.1 contains server 4, but there is no server.4'],
+    [`${THREE}group.1=1:2\ngroup.2=2:3`, 'line 5: group.2 contains server 2, which is already in group.1'],
+    [`${THREE}version=xyz`, 'line 4: version is "xyz", but must be a 63-bit hexadecimal number'],
+    [`${THREE}version=8000000000000000`, 'but must be a 63-bit hexadecimal number'],
+    [`${THREE}clientPort=2181`, 'line 4: clientPort is not allowed here; expected server.N, group.N or weight.N'],
     ['server.1=a:1:2|b:1:2', 'has several addresses, but multiAddress.enabled is not set to true'],
   ])('%j', (text, message) => {
     expect(errorOf(text)).toContain(message);
   });
 
-  test('several addresses are none where they are enabled', () => {
+  test('multiple addresses are valid if multiAddress is enabled', () => {
     expect(parse('server.1=b:1:2|a:1:2', { multiAddressEnabled: true }).toText()).toContain('=a:1:2|b:1:2:participant');
   });
 });
 
-/** Configurations of every kind, as people write them. */
+/** Valid configuration texts of every kind. */
 const anyText: fc.Arbitrary<string> = fc
   .uniqueArray(fc.bigInt({ min: 0n, max: 2n ** 63n - 2n }), { minLength: 1, maxLength: 30 })
   .chain((numbers) =>
@@ -187,7 +187,7 @@ const anyText: fc.Arbitrary<string> = fc
     ].join('\n');
   });
 
-test('what is printed and read again is the same', () => {
+test('a configuration survives a round trip through toText', () => {
   fc.assert(
     fc.property(anyText, (text) => {
       const quorum = parse(text);
@@ -200,7 +200,7 @@ test('what is printed and read again is the same', () => {
   );
 });
 
-test('whatever another server sends is read, or is a mistake of one line', () => {
+test('arbitrary text either parses or causes a one-line ConfigError', () => {
   const bytes = fc.string({ unit: 'binary', maxLength: 200 });
   const nearly = anyText.chain((text) =>
     fc
@@ -220,8 +220,8 @@ test('whatever another server sends is read, or is a mistake of one line', () =>
   );
 });
 
-describeWithPeers([peers.apacheServer], "Apache's text of a configuration", () => {
-  /** What one server of an ensemble prints that needs no other. */
+describeWithPeers([peers.apacheServer], "Apache's configuration text", () => {
+  /** Starts an Apache ensemble with one voter and returns its `/zookeeper/config`. */
   async function printedByApache(servers: string): Promise<string> {
     const config = Object.fromEntries(servers.split('\n').map((line) => line.split('=') as [string, string]));
     await using server = await startApacheServer({
@@ -237,9 +237,9 @@ describeWithPeers([peers.apacheServer], "Apache's text of a configuration", () =
   }
 
   test.each([
-    ['of a majority', ''],
-    ['of groups', '\ngroup.7=1:16\ngroup.20=5000000000:2\nweight.1=3\nweight.16=0\nweight.2=0\nweight.5000000000=0'],
-  ])('%s is ours, byte for byte', async (_, groups) => {
+    ['for a majority quorum', ''],
+    ['for groups', '\ngroup.7=1:16\ngroup.20=5000000000:2\nweight.1=3\nweight.16=0\nweight.2=0\nweight.5000000000=0'],
+  ])('%s matches ours byte for byte', async (_, groups) => {
     const servers =
       `server.1=127.0.0.1:${await freePort()}:${await freePort()}\nserver.16=10.0.0.16:1:2:observer;2181\n` +
       'server.19=[2001:db8::1]:1:2:Observer;[::1]:3\nserver.200=127.0.0.1:1:2:observer;10.0.0.1:3\n' +

@@ -1,6 +1,6 @@
 /**
- * Reads the configuration of an ensemble: the keys `server.N`, `group.N`, `weight.N` and `version`, wherever they stand.
- * That is zoo.cfg, a dynamic configuration file, the node `/zookeeper/config`, or what another server has sent.
+ * Parses the configuration of an ensemble: the keys `server.N`, `group.N`, `weight.N` and `version`. They can come from
+ * zoo.cfg, a dynamic configuration file, the `/zookeeper/config` node, or another server.
  */
 import { parseConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { type ConfigEntry, ConfigError, invalidValueError } from '#07-standalone-startup/config/config-entry.js';
@@ -16,37 +16,43 @@ import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { parseServerLine } from '#14-leader-election/server-line.js';
 
 export interface QuorumOptions {
-  /** Whether a server may have more than one address. Default: no. */
+  /** Whether a server may have more than one address. Default: false. */
   readonly multiAddressEnabled?: boolean;
-  /** Whom an ensemble of two asks when one of them is alone; then groups mean nothing. Default: nobody. */
+  /**
+   * The oracle that decides whether one of two servers may continue alone. With an oracle, groups are ignored. Default:
+   * none.
+   */
   readonly askOracle?: (() => boolean) | null;
 }
 
-/** Whether a key belongs to the configuration of an ensemble. A `version` only does where nothing else stands. */
+/**
+ * Whether a key describes the membership. `version` is excluded, because it counts only in a text that has no other
+ * settings.
+ */
 export function isQuorumKey(key: string): boolean {
   return /^server\.|^group|^weight/.test(key);
 }
 
 /**
- * @param text as `QuorumVerifier.toText` has it, or the file
- * @param name what errors call it
- * @throws {ConfigError} for keys that don't belong there, too
+ * @param text the output of `QuorumVerifier.toText`, or the contents of a file
+ * @param name the name of the source in error messages
+ * @throws {ConfigError} if the text is invalid or contains any other key
  */
 export function parseQuorum(text: string, name: string, options: QuorumOptions = {}): QuorumVerifier {
   const entries = [...parseConfigFile({ name, text }).values()];
   const unknownEntry = entries.find(({ key }) => !isQuorumKey(key) && key !== 'version');
   if (unknownEntry)
-    throw new ConfigError(`${unknownEntry.label} does not belong to the servers, groups and weights in this place`);
+    throw new ConfigError(`${unknownEntry.label} is not allowed here; expected server.N, group.N or weight.N`);
   return readQuorum(entries, options);
 }
 
-/** The same configuration under another version. */
+/** Returns a copy of a configuration with a different version. */
 export const withVersion = (configuration: QuorumVerifier, version: bigint, options: QuorumOptions): QuorumVerifier =>
-  // Of two lines with one key the last one counts.
-  parseQuorum(`${configuration.toText()}\nversion=${version.toString(16)}`, 'the configuration in force', options);
+  // If a key appears twice, the last line wins.
+  parseQuorum(`${configuration.toText()}\nversion=${version.toString(16)}`, 'the committed configuration', options);
 
 /**
- * @param entries other keys are passed over
+ * @param entries unrelated keys are ignored
  * @throws {ConfigError}
  */
 export function readQuorum(entries: Iterable<ConfigEntry>, options: QuorumOptions = {}): QuorumVerifier {
@@ -60,8 +66,7 @@ export function readQuorum(entries: Iterable<ConfigEntry>, options: QuorumOption
     if (!isQuorumKey(entry.key)) continue;
     const { kind, id } = readKey(entry);
     const name = `${kind}.${id}`;
-    if (entriesByName.has(name))
-      throw new ConfigError(`${entry.label} is the same as ${entriesByName.get(name)?.label}`);
+    if (entriesByName.has(name)) throw new ConfigError(`${entry.label} duplicates ${entriesByName.get(name)?.label}`);
     entriesByName.set(name, entry);
     if (kind === 'server') servers.set(id, parseServerLine(id, entry, options.multiAddressEnabled ?? false));
     else if (kind === 'group') groups.set(id, readGroup(entry));
@@ -71,25 +76,25 @@ export function readQuorum(entries: Iterable<ConfigEntry>, options: QuorumOption
   if (groups.size + weights.size === 0) return new QuorumMaj(servers.values(), version);
 
   const quorum = new QuorumHierarchical(servers.values(), { groups, weights }, version);
-  // An ensemble without voters is wrong for another reason, and is for the caller to refuse.
+  // An ensemble without voters is a different error, which the caller reports.
   const error =
     quorum.votingMembers.size === 0 ? null : findGroupConfigError({ roles: rolesOf(servers), groups, weights });
   if (error) throw new ConfigError(`${entriesByName.get(error.key)?.label ?? error.key} ${error.problem}`);
   return quorum;
 }
 
-/** The last number of 63 bits means "an observer without a number" on the wire. */
+/** 2^63 - 1 is reserved on the wire for an observer without an ID. */
 const MAX_SERVER_ID = 2n ** 63n - 2n;
-export const SERVER_ID_FORMAT = `a whole number from 0 to ${MAX_SERVER_ID}`;
+export const SERVER_ID_FORMAT = `an integer from 0 to ${MAX_SERVER_ID}`;
 
 function readKey(entry: ConfigEntry): { readonly kind: 'server' | 'group' | 'weight'; readonly id: ServerId } {
   const [, kind, text = ''] = /^(server|group|weight)(?:\.(.*))?$/.exec(entry.key) ?? [];
   const id = parseServerId(text);
-  if (id === null) throw new ConfigError(`${entry.label}: what follows "${kind}." must be ${SERVER_ID_FORMAT}`);
+  if (id === null) throw new ConfigError(`${entry.label}: the ID after "${kind}." must be ${SERVER_ID_FORMAT}`);
   return { kind: kind as 'server' | 'group' | 'weight', id };
 }
 
-/** @returns null for what is none */
+/** @returns null if the text is not a valid server ID */
 export function parseServerId(text: string): ServerId | null {
   const id = /^\+?\d{1,30}$/.test(text) ? BigInt(text.replace('+', '')) : -1n;
   return id >= 0n && id <= MAX_SERVER_ID ? serverId(id) : null;
@@ -98,20 +103,20 @@ export function parseServerId(text: string): ServerId | null {
 function readGroup(entry: ConfigEntry): readonly ServerId[] {
   return entry.value.split(':').map((text) => {
     const id = parseServerId(text.trim());
-    if (id === null) throw invalidValueError(entry, 'the numbers of servers with colons between them, such as 1:2:3');
+    if (id === null) throw invalidValueError(entry, 'server IDs separated by colons, such as 1:2:3');
     return id;
   });
 }
 
 function readWeight(entry: ConfigEntry): number {
   const weight = /^[+-]?\d+$/.test(entry.value) ? Number(entry.value) : Number.NaN;
-  if (!(Math.abs(weight) <= INT_MAX)) throw invalidValueError(entry, `a whole number from 0 to ${INT_MAX}`);
+  if (!(Math.abs(weight) <= INT_MAX)) throw invalidValueError(entry, `an integer from 0 to ${INT_MAX}`);
   return weight + 0;
 }
 
 function readVersion(entry: ConfigEntry): bigint {
   if (!/^0*[\da-f]{1,16}$/i.test(entry.value) || BigInt(`0x${entry.value}`) >= 2n ** 63n) {
-    throw invalidValueError(entry, 'a hexadecimal number of 63 bits');
+    throw invalidValueError(entry, 'a 63-bit hexadecimal number');
   }
   return BigInt(`0x${entry.value}`);
 }

@@ -1,4 +1,4 @@
-/** Groups: servers have weights and are in groups, and a decision needs most groups, each by most of its weight. */
+/** The quorum verifier for groups and weights: a quorum needs a weighted majority in a majority of the groups. */
 import {
   formatServerLines,
   inJavaHashMapOrder,
@@ -19,7 +19,7 @@ export class QuorumHierarchical implements QuorumVerifier {
   readonly observingMembers: ReadonlyMap<ServerId, QuorumServer>;
   private readonly config: GroupConfig;
 
-  /** @param groups without mistakes: see `findGroupMistake` */
+  /** The groups and weights must be valid; see `findGroupConfigError`. */
   constructor(
     servers: Iterable<QuorumServer>,
     { groups, weights }: Pick<GroupConfig, 'groups' | 'weights'>,

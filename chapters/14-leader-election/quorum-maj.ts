@@ -1,4 +1,4 @@
-/** Majority: more than half of the servers that vote. */
+/** The default quorum verifier: a quorum is more than half of the voters. */
 
 import { formatServerLines, membersOf, rolesOf, sameMembers } from '#14-leader-election/quorum-members.js';
 import type { QuorumServer } from '#14-leader-election/quorum-server.js';
@@ -30,7 +30,7 @@ export class QuorumMaj implements QuorumVerifier {
   }
 
   get failuresTolerated(): number {
-    // A majority is what one group decides in which all weigh the same.
+    // A majority quorum is a hierarchical quorum with one group and equal weights.
     const groups = new Map([[1n, [...this.votingMembers.keys()]]]);
     return failuresTolerated({ roles: rolesOf(this.allMembers), groups, weights: new Map() });
   }

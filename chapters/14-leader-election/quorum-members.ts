@@ -1,4 +1,4 @@
-/** What every kind of configuration has in common: its servers, by id, in the order in which Apache's prints them. */
+/** Helpers that all quorum verifiers share: the members by ID, in the order in which Apache prints them. */
 import { formatQuorumServer, type PeerRole, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
@@ -16,25 +16,24 @@ export function membersOf(servers: Iterable<QuorumServer>): Members {
   return { all, voting: withRole('participant'), observing: withRole('observer') };
 }
 
-/** What each server may do. */
 export function rolesOf(servers: ReadonlyMap<ServerId, QuorumServer>): ReadonlyMap<ServerId, PeerRole> {
   return new Map([...servers].map(([id, { role }]) => [id, role]));
 }
 
-/** The lines `server.N=…` of a configuration's text. */
+/** Formats the `server.N=…` lines of a configuration. */
 export function formatServerLines(config: Pick<QuorumVerifier, 'allMembers'>): string[] {
   return [...config.allMembers.values()].map((server) => `server.${server.id}=${formatQuorumServer(server)}`);
 }
 
-/** Whether two configurations say the same of every server. */
+/** Whether two configurations have identical server lines. */
 export function sameMembers(one: QuorumVerifier, other: QuorumVerifier): boolean {
-  // Both print their servers in an order that depends on the ids only.
+  // The order of the lines depends only on the IDs.
   return formatServerLines(one).join('\n') === formatServerLines(other).join('\n');
 }
 
 /**
- * Sorts a map by its keys as Java's `HashMap<Long, …>` would run through it. For ids below 16 that is their order. It
- * matters to nobody but to those who compare the texts of two servers, which thereby are the same byte for byte.
+ * Sorts a map into the iteration order of Java's `HashMap<Long, …>`, which is ascending for IDs below 16. This makes
+ * our configuration text identical to Apache's, byte for byte, for tools that compare the two.
  */
 export function inJavaHashMapOrder<Id extends bigint, T>(map: ReadonlyMap<Id, T>): ReadonlyMap<Id, T> {
   let buckets = 16;

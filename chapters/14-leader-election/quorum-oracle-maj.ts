@@ -1,15 +1,15 @@
 /**
- * Majority with a tie-breaker, for ensembles of two. Without it, when one of the two servers fails the other must stop
- * as well. Something outside that knows better, the *oracle*, may tell it to go on alone.
+ * A majority quorum with a tiebreaker, for two-server ensembles. Normally, when one of two servers fails, the other
+ * must stop too. An external *oracle* can allow it to continue alone.
  *
- * The law of quorums does not hold here: whoever answers for the oracle has to see to it that it never tells both
- * servers to go on while they don't hear of each other.
+ * Quorum intersection does not hold here. The oracle must guarantee that it never allows both servers to continue while
+ * they are partitioned from each other.
  */
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
-/** With more voters the oracle is not asked. */
+/** With more voters, the oracle is never consulted. */
 const MAX_VOTERS = 2;
 
 /** @apache server.quorum.flexible.QuorumOracleMaj */
@@ -17,20 +17,20 @@ export class QuorumOracleMaj extends QuorumMaj {
   private readonly askOracle: () => boolean;
   private needsOracle = true;
 
-  /** @param askOracle whether this server may go on alone; is asked anew each time */
+  /** @param askOracle returns whether this server may continue alone; the result is never cached */
   constructor(servers: Iterable<QuorumServer>, version: bigint, askOracle: () => boolean) {
     super(servers, version);
     this.askOracle = askOracle;
   }
 
-  /** A leader says how many followers it has: as long as the other server follows, nobody has to be asked. */
+  /** Called by the leader. While the other server follows, the oracle is not needed. */
   onFollowerCountChange(count: number): void {
     this.needsOracle = count === 0 && this.votingMembers.size === MAX_VOTERS;
   }
 
   /**
-   * Whether this server has to believe the other one that says that it leads: no quorum will ever confirm it, since the
-   * other one leads by the word of the oracle.
+   * Whether this server must accept the other server's claim to be the leader. No quorum will ever confirm that claim,
+   * because the other server leads on the oracle's authority.
    */
   get mustFollow(): boolean {
     return this.votingMembers.size <= MAX_VOTERS && !this.askOracle();

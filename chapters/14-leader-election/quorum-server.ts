@@ -1,33 +1,36 @@
-/** One server of an ensemble, as every other server knows it. */
+/** The ID, addresses and role of one ensemble member. */
 import type { Address } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
-/** Participants vote and may lead; observers do neither, and only learn what was decided. */
+/** Participants vote and can become the leader. Observers do neither and only receive committed transactions. */
 export type PeerRole = 'participant' | 'observer';
 
 /**
- * What a line `server.N=…` says.
+ * A parsed `server.N=…` line.
  *
  * @apache server.quorum.QuorumPeer.QuorumServer
  */
 export interface QuorumServer {
   readonly id: ServerId;
-  /** At least one; more than one when the server can be reached over several networks. */
+  /** At least one; several if the server is reachable over several networks. */
   readonly addresses: readonly ServerAddress[];
-  /** Where its clients connect to. Null when the line does not say. */
+  /** The address for clients; null if the line omits it. */
   readonly clientAddress: Address | null;
   readonly role: PeerRole;
 }
 
-/** A server on one network: one host, two ports. */
+/** A server's address on one network: one host with two ports. */
 export interface ServerAddress {
-  /** Where a leader waits for its followers. */
+  /** Where a leader accepts connections from its learners. */
   readonly quorum: Address;
-  /** Where votes arrive. */
+  /** Where the server receives election notifications. */
   readonly election: Address;
 }
 
-/** As the line is printed: the role always stands in it, addresses are sorted by host, IPv6 is in brackets. */
+/**
+ * Formats the value of a server line in canonical form: an explicit role, addresses sorted by host, and IPv6 in
+ * brackets.
+ */
 export function formatQuorumServer(server: QuorumServer): string {
   const addresses = [...server.addresses]
     .sort((a, b) => (a.quorum.host < b.quorum.host ? -1 : Number(a.quorum.host > b.quorum.host)))
@@ -35,7 +38,7 @@ export function formatQuorumServer(server: QuorumServer): string {
   return `${addresses.join('|')}:${server.role}${server.clientAddress ? `;${formatAddress(server.clientAddress)}` : ''}`;
 }
 
-/** `host:port`, and `[host]:port` for IPv6, whose hosts have colons of their own. */
+/** Formats `host:port`, or `[host]:port` for an IPv6 address. */
 export const formatAddress = (address: Address): string => `${formatHost(address.host)}:${address.port}`;
 
 const formatHost = (host: string): string => (host.includes(':') ? `[${host}]` : host);

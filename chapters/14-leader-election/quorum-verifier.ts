@@ -1,33 +1,35 @@
-/** The configuration of an ensemble: who is in it, and which sets of its servers may decide for all. */
+/** The interface to an ensemble's configuration: its members, and which sets of them form a quorum. */
 import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
 /**
- * Its one law, whatever the kind: **two quorums always have a server in common**. That server has seen what the first
- * of them decided, and so the second can't decide otherwise in ignorance.
+ * Every implementation must guarantee quorum intersection: **any two quorums share a server**. That server has seen the
+ * first quorum's decision, so the second cannot unknowingly contradict it.
  *
  * @apache server.quorum.flexible.QuorumVerifier
  */
 export interface QuorumVerifier {
-  /** The zxid of the transaction that made this configuration; 0 for one that was read from a file. */
+  /** The zxid of the transaction that created this configuration; 0 for a static configuration file. */
   readonly version: bigint;
-  /** By their ids, as all three maps. */
+  /** All three maps are keyed by server ID. */
   readonly votingMembers: ReadonlyMap<ServerId, QuorumServer>;
   readonly observingMembers: ReadonlyMap<ServerId, QuorumServer>;
   readonly allMembers: ReadonlyMap<ServerId, QuorumServer>;
 
-  /** How much the server's vote counts. 0 for one that does not vote, and such a server must not lead. */
+  /**
+   * The weight of the server's vote. It is 0 for a non-voter, and a server with weight 0 must not become the leader.
+   */
   weightOf(id: ServerId): number;
 
-  /** Whether these servers may decide for all. Those among them that don't vote don't count. */
+  /** Whether these servers form a quorum. Non-voters among them are ignored. */
   containsQuorum(ids: ReadonlySet<ServerId>): boolean;
 
-  /** How many servers may fail, whichever they are, so that the others can still decide. */
+  /** The largest number of failures that leaves a quorum, no matter which servers fail. */
   readonly failuresTolerated: number;
 
-  /** As it goes into notifications, `/zookeeper/config` and the dynamic configuration file. */
+  /** The text form used in notifications, `/zookeeper/config` and the dynamic configuration file. */
   toText(): string;
 
-  /** Whether both have one version, or else say the same of every server. */
+  /** Whether both have the same version or, failing that, the same members. */
   equals(other: QuorumVerifier): boolean;
 }

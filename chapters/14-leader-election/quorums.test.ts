@@ -16,7 +16,7 @@ const ids = (...numbers: number[]): Set<ServerId> => new Set(numbers.map((number
 const oneTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 
 interface Described {
-  /** Numbers of participants, and observers. */
+  /** The IDs of the participants and of the observers. */
   readonly voters: readonly number[];
   readonly observers?: readonly number[];
   readonly groups: readonly (readonly number[])[];
@@ -43,7 +43,7 @@ describe('a majority', () => {
     [5, 3],
     [6, 4],
     [7, 4],
-  ])('of %i is %i and no fewer', (voters, needed) => {
+  ])('of %i voters needs exactly %i', (voters, needed) => {
     const all = ids(...oneTo(voters));
     expect(hasMajority(ids(...oneTo(needed)), all)).toBe(true);
     expect(hasMajority(ids(...oneTo(needed - 1)), all)).toBe(false);
@@ -72,12 +72,12 @@ describe('groups', () => {
     [[1, 4, 7], false],
     [[2, 3, 8, 9], true],
     [[], false],
-  ])('three of three servers, %j: %j', (agreed, expected) => {
+  ])('three groups of three: %j is a quorum: %j', (agreed, expected) => {
     expect(hasGroupMajority(ids(...agreed), threeByThree)).toBe(expected);
     proves('EL-19');
   });
 
-  test('of two groups both have to be won, by more than half of the weight', () => {
+  test('with two groups, a quorum needs more than half of the weight of both', () => {
     const config = configOf({
       voters: [1, 2, 3, 4, 5],
       groups: [
@@ -87,11 +87,11 @@ describe('groups', () => {
       weights: { 1: 2 },
     });
     expect(hasGroupMajority(ids(1, 4, 5), config)).toBe(false); // 2 of 4 is not more than half
-    expect(hasGroupMajority(ids(1, 2, 4), config)).toBe(false); // 1 of 2 neither
+    expect(hasGroupMajority(ids(1, 2, 4), config)).toBe(false); // nor is 1 of 2
     expect(hasGroupMajority(ids(1, 2, 4, 5), config)).toBe(true);
   });
 
-  test('without weight are as if they were not there', () => {
+  test('with zero weight are ignored', () => {
     const config = configOf({
       voters: oneTo(5),
       groups: [
@@ -106,20 +106,20 @@ describe('groups', () => {
     proves('EL-19');
   });
 
-  test('observers and strangers in the set count for nothing', () => {
+  test('observers and unknown servers do not count', () => {
     const config = configOf({ voters: [1, 2, 3], observers: [4], groups: [[1, 2, 3, 4]] });
     expect(hasGroupMajority(ids(1, 4, 9), config)).toBe(false);
     expect(hasGroupMajority(ids(1, 2), config)).toBe(true);
   });
 
-  test('the weight of a server is 1 unless it is given, and 0 of who has no vote', () => {
+  test('a weight defaults to 1 for a voter and is 0 for a non-voter', () => {
     const config = configOf({ voters: [1, 2], observers: [3], groups: [[1, 2]], weights: { 2: 5 } });
     expect([1, 2, 3, 4].map((id) => effectiveWeight(config, serverId(BigInt(id))))).toEqual([1, 5, 0, 0]);
     proves('EL-19');
   });
 });
 
-describe('failures that are tolerated', () => {
+describe('failures tolerated', () => {
   test.each([
     [1, 0],
     [2, 0],
@@ -128,13 +128,13 @@ describe('failures that are tolerated', () => {
     [5, 2],
     [6, 2],
     [7, 3],
-  ])('by a majority of %i: %i', (voters, tolerated) => {
+  ])('by a majority quorum of %i voters: %i', (voters, tolerated) => {
     expect(failuresTolerated(configOf({ voters: oneTo(voters), groups: [oneTo(voters)] }))).toBe(tolerated);
   });
 
   test.each<[string, Described, number]>([
     [
-      'three by three',
+      'three groups of three',
       {
         voters: oneTo(9),
         groups: [
@@ -146,7 +146,7 @@ describe('failures that are tolerated', () => {
       3,
     ],
     [
-      'two by three',
+      'two groups of three',
       {
         voters: oneTo(6),
         groups: [
@@ -156,9 +156,9 @@ describe('failures that are tolerated', () => {
       },
       1,
     ],
-    ['one heavy one', { voters: oneTo(3), groups: [[1, 2, 3]], weights: { 1: 3 } }, 0],
+    ['one server with most of the weight', { voters: oneTo(3), groups: [[1, 2, 3]], weights: { 1: 3 } }, 0],
     [
-      'one group without weight',
+      'one group with zero weight',
       {
         voters: oneTo(5),
         groups: [
@@ -173,7 +173,7 @@ describe('failures that are tolerated', () => {
     expect(failuresTolerated(configOf(described))).toBe(tolerated);
   });
 
-  test('are as many as it takes to find a set that can decide nothing, less one', () => {
+  test('is one less than the fewest failures that leave no quorum', () => {
     fc.assert(
       fc.property(anyGroups, (config) => {
         const servers = [...config.roles.keys()];
@@ -188,13 +188,13 @@ describe('failures that are tolerated', () => {
   });
 });
 
-describe('a mistake in groups and weights', () => {
+describe('invalid groups and weights', () => {
   test.each<[Described, string]>([
     [{ voters: [1, 2], groups: [[1]] }, 'server.2 is in no group'],
-    [{ voters: [1, 2], groups: [[1, 2], [2]] }, 'group.2 has the server 2, which is in group.1 already'],
-    [{ voters: [1], groups: [[1, 1]] }, 'group.1 has the server 1, which is in group.1 already'],
-    [{ voters: [1], groups: [[1, 7]] }, 'group.1 has the server 7, but there is no server.7'],
-    [{ voters: [1], groups: [[1]], weights: { 7: 1 } }, 'weight.7 is a weight for a server, but there is no server.7'],
+    [{ voters: [1, 2], groups: [[1, 2], [2]] }, 'group.2 contains server 2, which is already in group.1'],
+    [{ voters: [1], groups: [[1, 1]] }, 'group.1 contains server 1, which is already in group.1'],
+    [{ voters: [1], groups: [[1, 7]] }, 'group.1 contains server 7, but there is no server.7'],
+    [{ voters: [1], groups: [[1]], weights: { 7: 1 } }, 'weight.7 is set, but there is no server.7'],
     [{ voters: [1], groups: [[1]], weights: { 1: -1 } }, 'weight.1 is -1, but a weight must not be negative'],
     [
       { voters: [1], observers: [2], groups: [[1]], weights: { 2: 1 } },
@@ -202,7 +202,7 @@ describe('a mistake in groups and weights', () => {
     ],
     [
       { voters: [1, 2], groups: [[1, 2]], weights: { 1: 0, 2: 0 } },
-      'weight.1 is 0, and so are all others, so that no vote counts',
+      'weight.1 is 0, like all other weights, so no quorum is possible',
     ],
   ])('%j', (described, expected) => {
     const mistake = findGroupConfigError(configOf(described));
@@ -210,7 +210,7 @@ describe('a mistake in groups and weights', () => {
     proves('EL-19');
   });
 
-  test('there is none in these', () => {
+  test('valid edge cases are accepted', () => {
     expect(findGroupConfigError(configOf({ voters: [1, 2], groups: [[1], [2]], weights: { 1: 0 } }))).toBeNull();
     expect(
       findGroupConfigError(configOf({ voters: [1], observers: [2], groups: [[1, 2]], weights: { 2: 0 } })),
@@ -219,7 +219,7 @@ describe('a mistake in groups and weights', () => {
   });
 });
 
-/** Up to nine servers in up to four groups, with weights from 0 to 3; no mistakes. */
+/** Valid configurations of up to nine servers in up to four groups, with weights from 0 to 3. */
 const anyGroups: fc.Arbitrary<GroupConfig> = fc
   .array(fc.record({ group: fc.integer({ min: 0, max: 3 }), weight: fc.integer({ min: 0, max: 3 }) }), {
     minLength: 1,
@@ -241,8 +241,8 @@ const anyGroups: fc.Arbitrary<GroupConfig> = fc
 const someOf = (config: GroupConfig): fc.Arbitrary<Set<ServerId>> =>
   fc.subarray([...config.roles.keys()]).map((chosen) => new Set(chosen));
 
-describe('the law of quorums', () => {
-  test('two majorities have a voter in common', () => {
+describe('quorum properties', () => {
+  test('any two majorities share a voter', () => {
     const sets = fc.tuple(fc.integer({ min: 1, max: 9 }), fc.nat(511), fc.nat(511));
     fc.assert(
       fc.property(sets, ([size, one, other]) => {
@@ -255,7 +255,7 @@ describe('the law of quorums', () => {
     );
   });
 
-  test('two decisions by groups have a server in common whose vote weighs something', () => {
+  test('any two hierarchical quorums share a server with nonzero weight', () => {
     const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), someOf(config), someOf(config)));
     fc.assert(
       fc.property(cases, ([config, a, b]) => {
@@ -266,7 +266,7 @@ describe('the law of quorums', () => {
     );
   });
 
-  test('all servers together decide, and whoever joins takes no decision away', () => {
+  test('the full ensemble is a quorum, and so is any superset of a quorum', () => {
     const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), someOf(config), someOf(config)));
     fc.assert(
       fc.property(cases, ([config, a, b]) => {
@@ -276,7 +276,7 @@ describe('the law of quorums', () => {
     );
   });
 
-  test("is counted as Apache's servers do it, with whole numbers", () => {
+  test("the result matches Apache's integer arithmetic", () => {
     const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), someOf(config)));
     fc.assert(
       fc.property(cases, ([config, set]) => {

@@ -1,40 +1,44 @@
 /**
- * Which sets of servers may decide for all: the arithmetic behind every `QuorumVerifier`.
+ * The arithmetic behind every `QuorumVerifier`: which sets of servers form a quorum.
  *
- * There are two kinds. By **majority**, more than half of the servers that vote. By **groups**, as for servers in
- * several data centres: each server has a weight and is in one group; a group is won with more than half of its
- * weight, and the decision with more than half of the groups that weigh anything.
+ * There are two kinds. A **majority** quorum is more than half of the voters. A **hierarchical** quorum suits servers
+ * in several data centers: each server has a weight and belongs to one group. A set of servers has a quorum in a group
+ * if it holds more than half of the group's weight. It is a quorum of the ensemble if it has a quorum in more than half
+ * of the groups with nonzero weight.
  *
- * Both keep the law of quorums: two of them always have a server in common, one that votes and, among groups, one whose
- * vote weighs something. "More than half" is what makes it so, once for majorities, twice for groups.
+ * Both kinds guarantee quorum intersection: any two quorums share a voter, and in the hierarchical case one with
+ * nonzero weight. That follows from "more than half", applied once for majorities and twice for groups.
  */
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
-/** Groups as they are configured: `group.1=1:2:3`, `weight.3=0`. */
+/** The configured groups and weights, such as `group.1=1:2:3` and `weight.3=0`. */
 export interface GroupConfig {
-  /** Every server of the ensemble; at least one participant. */
+  /** Every server of the ensemble, including at least one participant. */
   readonly roles: ReadonlyMap<ServerId, PeerRole>;
-  /** Servers by the number of their group; in the order of the configuration, where one may stand twice by mistake. */
+  /**
+   * The members of each group by group ID, in configuration order. In an invalid configuration, a server may appear
+   * twice.
+   */
   readonly groups: ReadonlyMap<bigint, readonly ServerId[]>;
-  /** Whole numbers, for the servers that were given one. */
+  /** Integer weights, only for the servers that have one configured. */
   readonly weights: ReadonlyMap<ServerId, number>;
 }
 
-/** A configuration that would break the law of quorums, or under which nothing could ever be decided. */
+/** Describes a configuration that would violate quorum intersection or in which no quorum is possible. */
 export interface GroupConfigError {
-  /** The key that is wrong: `group.2`, `weight.3`, `server.5`; of several any. */
+  /** The offending key, such as `group.2`, `weight.3` or `server.5`. If there are several, any one of them. */
   readonly key: string;
-  /** What about it: a clause that follows the key. */
+  /** What is wrong, as a clause that follows the key in the error message. */
   readonly problem: string;
 }
 
-/** The servers that vote: a set of their ids, or a map by them. */
+/** The voters, as a set of IDs or a map keyed by ID. */
 export type Voters = Pick<ReadonlySet<ServerId>, 'has' | 'size'>;
 
 /**
- * Whether more than half of the voters are in a set.
- * @param ids servers that have agreed to something; some of them may not be voters, and don't count
+ * Whether `ids` contains more than half of the voters.
+ * @param ids the servers that have agreed; it may include non-voters, which do not count
  * @param voters at least one
  * @lab 14.1
  */
@@ -45,8 +49,9 @@ export function hasMajority(ids: ReadonlySet<ServerId>, voters: Voters): boolean
 }
 
 /**
- * How much a server's vote counts: what was configured, or 1. The vote of a server that is no participant does not
- * count, which is 0.
+ * The weight of a server's vote: the configured weight, or 1 if none is configured. Any server that is not a
+ * participant has weight 0.
+ *
  * @lab 14.2
  */
 export function effectiveWeight(config: Pick<GroupConfig, 'roles' | 'weights'>, id: ServerId): number {
@@ -54,10 +59,12 @@ export function effectiveWeight(config: Pick<GroupConfig, 'roles' | 'weights'>, 
 }
 
 /**
- * What is wrong with groups and weights. Each participant has to be in a group, and no server may stand in them twice;
- * who is in a group or has a weight has to be a server; no weight is negative, and an observer's is 0 if it has one; of
- * all participants at least one has a vote that counts.
- * @returns the first mistake that is found; null when there is none
+ * Validates groups and weights. The rules are:
+ * - Every participant is in a group, and no server appears in the groups more than once.
+ * - Every ID that is in a group or has a weight is a configured server.
+ * - No weight is negative, and an observer's weight, if configured, is 0.
+ * - At least one participant has a nonzero weight.
+ * @returns the first error found, or null if the configuration is valid
  * @lab 14.3
  */
 export function findGroupConfigError(config: GroupConfig): GroupConfigError | null {
@@ -65,15 +72,15 @@ export function findGroupConfigError(config: GroupConfig): GroupConfigError | nu
   for (const [group, ids] of config.groups) {
     for (const id of ids) {
       const key = `group.${group}`;
-      if (!config.roles.has(id)) return { key, problem: `has the server ${id}, but there is no server.${id}` };
+      if (!config.roles.has(id)) return { key, problem: `contains server ${id}, but there is no server.${id}` };
       const other = groupOf.get(id);
-      if (other !== undefined) return { key, problem: `has the server ${id}, which is in group.${other} already` };
+      if (other !== undefined) return { key, problem: `contains server ${id}, which is already in group.${other}` };
       groupOf.set(id, group);
     }
   }
   for (const [id, weight] of config.weights) {
     const key = `weight.${id}`;
-    if (!config.roles.has(id)) return { key, problem: `is a weight for a server, but there is no server.${id}` };
+    if (!config.roles.has(id)) return { key, problem: `is set, but there is no server.${id}` };
     if (weight < 0) return { key, problem: `is ${weight}, but a weight must not be negative` };
     if (weight > 0 && config.roles.get(id) === 'observer')
       return { key, problem: `is ${weight}, but server.${id} is an observer, whose vote does not count` };
@@ -81,13 +88,14 @@ export function findGroupConfigError(config: GroupConfig): GroupConfigError | nu
   const voters = [...config.roles.keys()].filter((id) => config.roles.get(id) === 'participant');
   for (const id of voters) if (!groupOf.has(id)) return { key: `server.${id}`, problem: 'is in no group' };
   if (voters.some((id) => effectiveWeight(config, id) > 0)) return null;
-  return { key: `weight.${voters[0]}`, problem: 'is 0, and so are all others, so that no vote counts' };
+  return { key: `weight.${voters[0]}`, problem: 'is 0, like all other weights, so no quorum is possible' };
 }
 
 /**
- * Whether a group is won: more than half of its weight has agreed. A group without weight is never won.
- * @param ids servers that have agreed to something; some may be in other groups
- * @param group the servers of this one
+ * Whether the servers in `ids` hold more than half of a group's weight. A group with zero total weight never has a
+ * quorum.
+ * @param ids the servers that have agreed; it may include members of other groups
+ * @param group the members of this group
  * @lab 14.4
  */
 export function hasGroupQuorum(ids: ReadonlySet<ServerId>, group: readonly ServerId[], config: GroupConfig): boolean {
@@ -102,9 +110,9 @@ export function hasGroupQuorum(ids: ReadonlySet<ServerId>, group: readonly Serve
 }
 
 /**
- * Whether more than half of the groups are won. Groups without weight are as if they were not there.
- * @param ids servers that have agreed to something
- * @param config without mistakes
+ * Whether `ids` has a quorum in more than half of the groups. Groups with zero total weight are ignored entirely.
+ * @param ids the servers that have agreed
+ * @param config a valid configuration
  * @lab 14.5
  */
 export function hasGroupMajority(ids: ReadonlySet<ServerId>, config: GroupConfig): boolean {
@@ -116,10 +124,10 @@ export function hasGroupMajority(ids: ReadonlySet<ServerId>, config: GroupConfig
 }
 
 /**
- * How many servers may fail, whichever they are, so that those that are left can still decide. With a majority of n
- * servers it is the largest number below n / 2. Among groups it is what it takes to keep enough of them from being won,
- * if the failures hit where it hurts most, less one.
- * @param config without mistakes
+ * The largest number of servers that can fail, no matter which ones, while the rest still form a quorum. For a majority
+ * of n servers, it is the largest integer below n / 2. With groups, it is one less than the number of worst-case
+ * failures that deny a quorum to enough groups.
+ * @param config a valid configuration
  * @lab 14.6
  */
 export function failuresTolerated(config: GroupConfig): number {
@@ -132,7 +140,9 @@ export function failuresTolerated(config: GroupConfig): number {
 }
 
 /**
- * How many servers of a group have to fail, the heaviest first, until it can't be won. 0 for a group without weight.
+ * The number of a group's servers that must fail, heaviest first, for the group to lose its quorum. 0 for a group with
+ * zero weight.
+ *
  * @lab 14.6 helper
  */
 function failuresToBlockGroup(group: readonly ServerId[], config: GroupConfig): number {

@@ -15,11 +15,11 @@ function errorOf(value: string, multiAddressEnabled = false): string {
     if (error instanceof ConfigError) return error.message;
     throw error;
   }
-  throw new Error('it was accepted');
+  throw new Error('expected a ConfigError');
 }
 
 describe('a server line', () => {
-  test('has a host, two ports, a role, and an address for clients', () => {
+  test('has a host, two ports, a role and a client address', () => {
     expect(parse('zoo1:2888:3888:observer;10.0.0.1:2181')).toEqual({
       id: 1n,
       addresses: [{ quorum: { host: 'zoo1', port: 2888 }, election: { host: 'zoo1', port: 3888 } }],
@@ -42,17 +42,17 @@ describe('a server line', () => {
     ['[fe80::1%eth0]:1:2', '[fe80::1%eth0]:1:2:participant'],
     ['zoo1:0:65535', 'zoo1:0:65535:participant'],
     ['zoo1:+1:02', 'zoo1:1:2:participant'],
-    // What Java leaves of an empty piece at the end: nothing.
+    // As in Java, a trailing empty field is dropped.
     ['zoo1:1:2;', 'zoo1:1:2:participant'],
     ['zoo1:1:2:', 'zoo1:1:2:participant'],
     ['zoo1:1:2|', 'zoo1:1:2:participant'],
-  ])('%s is printed as %s', (line, printed) => {
+  ])('%s is formatted as %s', (line, printed) => {
     expect(formatQuorumServer(parse(line))).toBe(printed);
     expect(formatQuorumServer(parse(printed))).toBe(printed);
     proves('RC-02');
   });
 
-  test('can have several addresses where that is enabled', () => {
+  test('can have several addresses if multiAddress is enabled', () => {
     const server = parse('zoo1:1:2|[::1]:3:4|net2:5:6:observer;7', true);
     expect(server.addresses.map(({ election }) => election)).toEqual([
       { host: 'zoo1', port: 2 },
@@ -66,14 +66,14 @@ describe('a server line', () => {
     proves('RC-01', 'RC-02');
   });
 
-  test('has one role, whichever of its addresses it stands behind', () => {
+  test('has one role, which may follow any of its addresses', () => {
     expect(parse('a:1:2:observer|b:1:2', true).role).toBe('observer');
     expect(parse('a:1:2:observer|b:1:2:OBSERVER', true).role).toBe('observer');
     expect(errorOf('a:1:2:observer|b:1:2:participant', true)).toContain('has several roles');
     proves('RC-01');
   });
 
-  test('needs two ports, which differ', () => {
+  test('needs two different ports', () => {
     expect(errorOf('zoo1:2888:2888')).toBe(
       'zoo.cfg, line 3: server.1 is "zoo1:2888:2888", but its two ports must not be the same',
     );
@@ -104,11 +104,11 @@ describe('a server line', () => {
     '[]:2888:3888',
     'zoo1:2888:3888;[::1:2181',
     'zoo1:2888:3888;[::1]',
-  ])('%j is none', (line) => {
+  ])('%j is rejected', (line) => {
     expect(errorOf(line)).toContain(`zoo.cfg, line 3: server.1 is "${line}", but must be host:port:port,`);
   });
 
-  test('no piece of several addresses may be wrong', () => {
+  test('is rejected if any of its addresses is invalid', () => {
     expect(errorOf('a:1:2||b:1:2', true)).toContain('but must be host:port:port');
   });
 });

@@ -1,11 +1,12 @@
 /**
- * The line by which a server of an ensemble is known: `server.1=zoo1:2888:3888:participant;2181`.
+ * Parses a server line, such as `server.1=zoo1:2888:3888:participant;2181`.
  *
  *     line    = address { "|" address } [ ";" [ host ":" ] port ]
  *     address = host ":" port ":" port [ ":" role ]
  *     role    = "participant" | "observer"
  *
- * The ports are those for followers and for votes, the one behind `;` is for clients. An IPv6 host is in brackets.
+ * An address has the quorum port and then the election port. The client port follows the `;`. An IPv6 host is in
+ * brackets.
  */
 import type { Address } from '#00-introduction/world.js';
 import { canonicalIpv6 } from '#03-acl/ip-address.js';
@@ -19,18 +20,18 @@ import type { PeerRole, QuorumServer, ServerAddress } from '#14-leader-election/
 import type { ServerId } from '#14-leader-election/server-id.js';
 
 const SERVER_LINE_FORMAT =
-  'host:port:port, then maybe :participant or :observer, then maybe ;port or ;host:port (IPv6 in brackets; a port is 0 to 65535)';
-/** Where clients connect to when the line only says by which port. */
+  'host:port:port, optionally followed by :participant or :observer, and by ;port or ;host:port (IPv6 in brackets; ports from 0 to 65535)';
+/** The client host if the line gives only a client port. */
 const WILDCARD_HOST = '0.0.0.0';
 
 /**
- * @param entry `server.N` and what it is set to
+ * @param entry the `server.N` key and its value
  * @param multiAddressEnabled whether a server may have more than one address
- * @throws {ConfigError} with what would be right
+ * @throws {ConfigError} if the line is invalid
  * @apache server.quorum.QuorumPeer.QuorumServer
  */
 export function parseServerLine(id: ServerId, entry: ConfigEntry, multiAddressEnabled: boolean): QuorumServer {
-  // As in Java, nothing is left of an empty piece at the end: `h:1:2;` says no more than `h:1:2`.
+  // As in Java, a trailing empty field is dropped: `h:1:2;` equals `h:1:2`.
   const [servers = '', client, ...rest] = splitLikeJava(entry.value, ';');
   const addresses = splitLikeJava(servers, '|').map((text) => parseAddress(text, entry));
   if (addresses.length === 0 || rest.length > 0) throw invalidValueError(entry, SERVER_LINE_FORMAT);
@@ -38,7 +39,7 @@ export function parseServerLine(id: ServerId, entry: ConfigEntry, multiAddressEn
     throw new ConfigError(`${entry.label} has several addresses, but multiAddress.enabled is not set to true`);
   }
   const roles = new Set(addresses.map(({ role }) => role).filter((role) => role !== null));
-  if (roles.size > 1) throw new ConfigError(`${entry.label} has several roles, but a server has one`);
+  if (roles.size > 1) throw new ConfigError(`${entry.label} has several roles, but a server can have only one`);
   const [role = 'participant'] = roles;
   return {
     id,
@@ -70,7 +71,7 @@ function parseClientAddress(text: string, entry: ConfigEntry): Address {
   return { host, port: clientPort };
 }
 
-/** The host, and what follows behind colons. */
+/** Splits off the host and returns it with the remaining colon-separated fields. */
 function splitHost(text: string): { readonly host: string; readonly rest: readonly string[] } {
   const bracketed = /^\[([^\]]*)\](?::(.*))?$/.exec(text);
   if (bracketed) {
@@ -90,7 +91,7 @@ function parsePort(text: string): number | null {
   return port <= 65535 ? port : null;
 }
 
-/** Without the empty ones at the end. */
+/** Splits a string and drops trailing empty fields, like Java's `String.split`. */
 function splitLikeJava(text: string, separator: string): string[] {
   const all = text.split(separator);
   while (all.at(-1) === '') all.pop();

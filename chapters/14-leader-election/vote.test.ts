@@ -20,13 +20,13 @@ const CHANGES: [string, Partial<Vote>][] = [
   ['peerEpoch', { peerEpoch: 2n }],
 ];
 
-describe('votes are the same', () => {
+describe('sameVote', () => {
   const [follower, leader]: Vote[] = [
     { ...LOOKING, state: 'following' },
     { ...LOOKING, state: 'leading' },
   ] as const;
 
-  test.each(CHANGES)('while one of their servers looks: not with another %s', (_, change) => {
+  test.each(CHANGES)('if either sender is looking, a different %s makes the votes differ', (_, change) => {
     expect(sameVote(LOOKING, { ...LOOKING, version: 1 })).toBe(true);
     expect(sameVote(LOOKING, { ...LOOKING, ...change })).toBe(false);
     expect(sameVote({ ...follower, ...change }, LOOKING)).toBe(false);
@@ -34,13 +34,13 @@ describe('votes are the same', () => {
     proves('EL-10');
   });
 
-  test.each(CHANGES)('when both servers have a leader, and another %s', (field, change) => {
+  test.each(CHANGES)('if neither sender is looking, only leader and peerEpoch matter: %s', (field, change) => {
     const matters = field === 'leader' || field === 'peerEpoch';
     expect(sameVote(follower, { ...leader, ...change })).toBe(!matters);
     proves('EL-10');
   });
 
-  test('when both have a leader, and one is of a release that does not say its epoch: by the leader only', () => {
+  test('compares only the leader if neither is looking and one release does not send its epoch', () => {
     const old = { ...leader, version: 0, peerEpoch: -1n };
     expect(sameVote(follower, old)).toBe(true);
     expect(sameVote(old, follower)).toBe(true);

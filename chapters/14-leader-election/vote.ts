@@ -1,30 +1,30 @@
-/** A vote: whom a server wants to lead, and what speaks for it. */
+/** A vote: the proposed leader, with the zxid and epoch that rank it. */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
-/** What a server is doing. It looks for a leader, or it has one, or it is one. */
+/** A server's state in the ensemble. */
 export type PeerState = 'looking' | 'following' | 'leading' | 'observing';
 
 /** @apache server.quorum.Vote */
 export interface Vote {
-  /** The server that should lead. */
+  /** The proposed leader. */
   readonly leader: ServerId;
-  /** The last transaction in that server's log. */
+  /** The proposed leader's last logged zxid. */
   readonly zxid: Zxid;
-  /** The epoch that this server has last taken part in; a log of a later epoch goes before a longer one. */
+  /** The proposed leader's current epoch. A later epoch ranks above a higher zxid. */
   readonly peerEpoch: bigint;
-  /** The round of voting in which this was said. */
+  /** The election round in which the vote was cast. */
   readonly electionEpoch: bigint;
-  /** What the server that cast it was doing. */
+  /** The sender's state. */
   readonly state: PeerState;
-  /** Of the message that brought it; 0 for those of releases that did not send `peerEpoch`. */
+  /** The version of the notification that carried the vote; 0 for old releases that did not send `peerEpoch`. */
   readonly version: number;
 }
 
 /**
- * Whether two votes speak for the same leader, so that they count together. While servers are looking, all that was
- * said has to match. A leader that is established was elected in a round that the others may not have seen, so there
- * only it and its epoch count; and among servers of different releases only it.
+ * Whether two votes count toward the same quorum. If either sender is looking, the leader, zxid, round and epoch must
+ * all match. An established leader may have been elected in a round that other servers never saw, so then only the
+ * leader and its epoch are compared. Between an old and a new release, only the leader is.
  */
 export function sameVote(one: Vote, other: Vote): boolean {
   if (one.leader !== other.leader) return false;

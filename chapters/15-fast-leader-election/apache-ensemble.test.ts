@@ -1,7 +1,7 @@
 /**
- * Our peers and Apache's servers vote in one ensemble. A peer of ours that follows does not follow for long, and one that
- * leads does not serve; so it is the votes that are looked at: what our peer says, and what Apache's servers make of it,
- * in their logs, in `srvr`, and in whom they call up as their leader.
+ * Interoperability tests in which Zoowalk peers and Apache servers vote in one ensemble. Our peers only vote here: they
+ * do not follow for long or serve as the leader. The tests therefore check our peer's state, the Apache servers' logs
+ * and `srvr` output, and which server they connect to as their leader.
  */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
@@ -17,12 +17,12 @@ import type { ApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { EnsembleUnderTest, eventually } from '#testing/processes/ensemble-under-test.node.js';
 
-/** How often the server has come to the end of an election as a leader, or as a follower. */
+/** The number of elections that the server has finished in the given state. */
 function elections(server: ApacheServer, as: 'LEADING' | 'FOLLOWING'): number {
   return server.logText().split(`${as} - LEADER ELECTION TOOK`).length - 1;
 }
 
-/** Waits until one of our peers says of itself what it should. */
+/** Waits until one of our peers reports the given state. */
 function becomes(member: VotingMember, stateText: string): Promise<void> {
   return eventually(
     `our server is ${stateText}`,
@@ -31,8 +31,8 @@ function becomes(member: VotingMember, stateText: string): Promise<void> {
   );
 }
 
-describeWithPeers([peers.apacheServer], 'one ensemble', () => {
-  test('two of theirs and one of ours: all have the same leader, also when it was killed', async () => {
+describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
+  test('two Apache servers and one of ours agree on a leader, before and after a failover', async () => {
     proves('EL-01', 'EL-06', 'EL-07', 'EL-08', 'EL-11', 'QC-05');
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using ours = await VotingMember.start(zoo, 1);
@@ -57,13 +57,13 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
       leader = 2 + modes.indexOf('leader');
       return modes.includes('leader') && modes.includes('follower');
     };
-    await eventually('one of them leads the other', oneLeads, () => two.logText() + three.logText());
-    // It comes late, whatever it has thought until now.
+    await eventually('one Apache server leads and the other follows', oneLeads, () => two.logText() + three.logText());
+    // Whatever its state was, our peer now joins an established ensemble.
     ours.peer.lookForLeader();
     await becomes(ours, `following ${leader}`);
   });
 
-  test('one of theirs and two of ours: theirs leads, since its id is the largest', async () => {
+  test('one Apache server and two of ours elect the Apache server, which has the highest ID', async () => {
     proves('EL-01', 'EL-09', 'QC-05');
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using one = await VotingMember.start(zoo, 1);
@@ -75,7 +75,7 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
     expect(elections(three, 'FOLLOWING')).toBe(0);
   });
 
-  test('one of theirs and two of ours: ours leads, and theirs finds it again after a restart', async () => {
+  test('one Apache server and two of ours elect ours, and Apache finds it again after a restart', async () => {
     proves('EL-01', 'EL-08', 'EL-09', 'EL-11');
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using one = await VotingMember.start(zoo, 1);
@@ -84,7 +84,7 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
     await becomes(one, 'following 3');
     for (const visits of [1, 2]) {
       const two = await zoo.startApache(2);
-      await eventually('2 comes to follow 3', () => three.followers.length >= visits, two.logText);
+      await eventually('2 connects to 3 as a follower', () => three.followers.length >= visits, two.logText);
       expect(elections(two, 'LEADING')).toBe(0);
       await zoo.kill(2);
     }
@@ -93,9 +93,9 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
   });
 
   test.each([
-    ['by its epoch', { epoch: 2, zxid: 0x1_0000_0000n }, { epoch: 1, zxid: 0x1_0000_0009n }],
-    ['by its zxid', { epoch: 1, zxid: 0x1_0000_0009n }, { epoch: 1, zxid: 0x1_0000_0008n }],
-  ])('the smallest id leads %s', async (_why, log, otherLog) => {
+    ['with a later epoch', { epoch: 2, zxid: 0x1_0000_0000n }, { epoch: 1, zxid: 0x1_0000_0009n }],
+    ['with a higher zxid', { epoch: 1, zxid: 0x1_0000_0009n }, { epoch: 1, zxid: 0x1_0000_0008n }],
+  ])('the lowest ID wins %s', async (_why, log, otherLog) => {
     proves('EL-01', 'NF-3', 'NF-5');
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using two = await VotingMember.start(zoo, 2, otherLog);
@@ -103,19 +103,20 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
     const three = await zoo.startApache(3);
     await becomes(one, 'leading 1');
     await becomes(two, 'following 1');
-    await eventually('3 comes to follow 1', () => one.followers.includes(3), three.logText);
+    await eventually('3 connects to 1 as a follower', () => one.followers.includes(3), three.logText);
     expect([two.followers, elections(three, 'LEADING')]).toEqual([[], 0]);
   });
 
-  test('observers of both kinds find the leader, and count for nothing', async () => {
+  test('Apache and Zoowalk observers find the leader and do not count toward a quorum', async () => {
     proves('EL-02', 'EL-12', 'EL-16');
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [4, 5]);
     const two = await zoo.startApache(2);
     const five = await zoo.startApache(5);
     await using four = await VotingMember.start(zoo, 4);
-    // Three servers of five, one of them a voter: nobody can lead. Each has asked often enough by then.
+    // Three of five servers are up, but only one is a voter, so there is no quorum. Wait for several retries to be
+    // sure.
     const asked = (server: ApacheServer): number => server.logText().split('Notification time out').length - 1;
-    await eventually('all have asked', () => asked(two) >= 3 && asked(five) >= 3, two.logText);
+    await eventually('all have resent their votes', () => asked(two) >= 3 && asked(five) >= 3, two.logText);
     expect([four.stateText, elections(two, 'LEADING')]).toEqual(['looking', 0]);
     expect(five.logText()).not.toContain('OBSERVING');
 
@@ -129,20 +130,24 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
       return leader > 1 && (await zoo.modeOf(5)) === 'observer';
     };
     await eventually('one leads, and 5 observes', oneLeads, () => two.logText() + three.logText() + five.logText());
-    // The observer asks ever more seldom, and may not have asked since.
+    // The observer backs off, so it may not have sent a notification since.
     for (const { peer } of [one, four]) if (peer.state !== 'looking') peer.lookForLeader();
     await becomes(one, `following ${leader}`);
     await becomes(four, `observing ${leader}`);
   });
 
-  test('an observer of theirs that is rounds ahead: to a voter of theirs it talks without end, to ours it does not', async () => {
+  test('an Apache observer in a later round causes a notification storm with an Apache voter, but not with ours', async () => {
     proves('ED-03');
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [4]);
     const four = await zoo.startApache(4);
     const notifications = (): number => four.logText().split('n.sid:2').length - 1;
     await using ours = await VotingMember.start(zoo, 2);
     await lift(zoo, 4, 6n);
-    await eventually('it has asked', () => four.logText().split('Notification time out').length > 4, four.logText);
+    await eventually(
+      'the observer has resent its vote',
+      () => four.logText().split('Notification time out').length > 4,
+      four.logText,
+    );
     expect(notifications()).toBeLessThan(20);
 
     await ours[Symbol.asyncDispose]();
@@ -151,14 +156,14 @@ describeWithPeers([peers.apacheServer], 'one ensemble', () => {
   });
 });
 
-/** Tells an observer, as server 3, that there is a later round. */
+/** Poses as server 3 and moves an observer to a later round. */
 async function lift(zoo: EnsembleUnderTest, observer: number, electionEpoch: bigint): Promise<void> {
   const host = '127.0.0.1';
   const { electionPort } = zoo.member(3);
   const leader = serverId(3n);
   const vote = { leader, zxid: zxid(0n), peerEpoch: 0n, electionEpoch, state: 'looking', version: 2 } as const;
   let calls = 0;
-  // It has the larger id, so it connects back.
+  // The observer has the higher ID, so it connects back.
   const server = createServer((socket) => {
     calls++;
     socket.on('error', () => {});

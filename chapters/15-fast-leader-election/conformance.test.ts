@@ -1,6 +1,6 @@
 /**
- * A server that is looking for a leader, ours and Apache's, and the test as all the others: what goes over its election
- * port, byte by byte. The server is number 2; 1 and 3 vote, 4 observes.
+ * Conformance tests of the election port's wire protocol, run against Zoowalk and Apache. The server under test is
+ * server 2 and is looking. The test plays the voters 1 and 3 and the observer 4.
  */
 import { Buffer } from 'node:buffer';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
@@ -22,7 +22,10 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 const HOST = '127.0.0.1';
 const sid = (id: number | bigint): ServerId => serverId(BigInt(id));
 
-/** Two voters more, that never come: servers 2 and 3 are no quorum then, and 2 looks on whatever 3 votes for. */
+/**
+ * Two more voters that never start. Servers 2 and 3 are then no quorum, so server 2 keeps looking however server 3
+ * votes.
+ */
 const TWO_ABSENT = {
   'server.5': `${HOST}:${await freePort()}:${await freePort()}`,
   'server.6': `${HOST}:${await freePort()}:${await freePort()}`,
@@ -35,8 +38,11 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-describeServers('a server that is looking', ({ name }) => {
-  /** Starts it. @returns what the others know of it */
+describeServers('a looking server', ({ name }) => {
+  /**
+   * Starts server 2.
+   * @returns a handle for connecting to it as the other servers
+   */
   async function startLooking(properties: Record<string, string> = {}): Promise<Looking> {
     const ports = new Map<number, { readonly quorum: number; readonly election: number }>();
     for (const id of [1, 2, 3, 4]) ports.set(id, { quorum: await freePort(), election: await freePort() });
@@ -53,7 +59,7 @@ describeServers('a server that is looking', ({ name }) => {
     return new Looking(ports);
   }
 
-  test('tells a voter with a larger id what it votes for, in its own words and bytes', async () => {
+  test('sends its vote to a voter with a higher ID in the expected wire format', async () => {
     proves('NF-1', 'NF-2', 'NF-3', 'NF-4', 'NF-5', 'NF-6', 'NF-7', 'EL-02', 'EL-03', 'EL-21', 'QC-05', 'QC-06');
     const looking = await startLooking();
     const three = await looking.connect(encodeInitialMessage(sid(3), [looking.addressOf(3)], false));
@@ -64,7 +70,7 @@ describeServers('a server that is looking', ({ name }) => {
     expect(encodeNotification({ vote, config: looking.config })).toEqual(bytes);
   });
 
-  test('knows a server by its bare id', async () => {
+  test('accepts an initial message that is only a server ID', async () => {
     proves('QC-02');
     const looking = await startLooking();
     const bare = Buffer.alloc(8);
@@ -73,7 +79,7 @@ describeServers('a server that is looking', ({ name }) => {
     expect((await hear(three)).leader).toBe(2n);
   });
 
-  test('connects back to one with a smaller id', async () => {
+  test('connects back to a server with a lower ID', async () => {
     proves('QC-01', 'QC-05');
     const looking = await startLooking();
     const listener = await listen();
@@ -88,11 +94,11 @@ describeServers('a server that is looking', ({ name }) => {
     expect(decodeNotification(frame).vote).toMatchObject({ leader: 2n, state: 'looking' });
   });
 
-  test.each(['0.0.0.0', '[::]'])('does not connect back to %s, but to where the configuration says', async (host) => {
+  test.each(['0.0.0.0', '[::]'])('connects back to the configured address if the peer advertises %s', async (host) => {
     proves('QC-04');
     const looking = await startLooking();
     const listener = await listen(looking.addressOf(1).port);
-    // The port is that of nobody.
+    // Nothing listens on the advertised port.
     const text = Buffer.from(`${host}:${UNUSED_PORT}`);
     const introduction = Buffer.alloc(20 + text.length);
     introduction.writeBigInt64BE(-65536n, 0);
@@ -104,7 +110,7 @@ describeServers('a server that is looking', ({ name }) => {
     expect((await caller.read(16)).readBigInt64BE(8)).toBe(2n);
   });
 
-  test('gives one without an id an id below all others, and so connects back to it', async () => {
+  test('assigns a negative ID to an anonymous observer, and therefore connects back to it', async () => {
     proves('QC-03');
     const looking = await startLooking();
     const listener = await listen();
@@ -117,19 +123,19 @@ describeServers('a server that is looking', ({ name }) => {
   test.each<[string, Buffer]>([
     ['an unknown version', introductionWith({ version: -65534n })],
     ['no address', introductionWith({ lengthBytes: 0 })],
-    ['too many addresses', introductionWith({ lengthBytes: 2049 })],
+    ['an oversized address list', introductionWith({ lengthBytes: 2049 })],
     ['an address without a port', introductionWith({ text: 'somewhere' })],
-  ])('turns away who introduces itself with %s', async (_what, introduction) => {
+  ])('rejects an initial message with %s', async (_what, introduction) => {
     proves('QC-02');
     const looking = await startLooking();
     const three = await looking.connect(introduction);
     expect(await three.receiveRemaining()).toEqual(Buffer.alloc(0));
-    // And it lives on.
+    // The server still accepts connections.
     const next = await looking.connect(encodeInitialMessage(sid(3), [looking.addressOf(3)], false));
     expect((await hear(next)).leader).toBe(2n);
   });
 
-  test.each([0, -1, 524_289])('ends a connection with a message of %i bytes', async (lengthBytes) => {
+  test.each([0, -1, 524_289])('closes the connection on a message length of %i bytes', async (lengthBytes) => {
     proves('QC-06');
     const looking = await startLooking();
     const three = await looking.introduce(3);
@@ -139,7 +145,7 @@ describeServers('a server that is looking', ({ name }) => {
     await three.closed;
   });
 
-  test('drops what is no notification, and goes on', async () => {
+  test('drops malformed notifications and keeps the connection', async () => {
     proves('NF-8');
     const looking = await startLooking();
     const three = await looking.introduce(3);
@@ -151,26 +157,26 @@ describeServers('a server that is looking', ({ name }) => {
     const wrongState = Buffer.from(better);
     wrongState.writeInt32BE(7, 0);
     three.send(wrongState);
-    // A vote that is not better, in a later round: the answer shows that nothing has been taken over before.
+    // Send a worse vote in a later round. The reply shows that the server adopted none of the messages above.
     three.send(notification({ leader: 1, electionEpoch: 5n }));
     expect(await hearUntil(three, ({ electionEpoch }) => electionEpoch === 5n)).toMatchObject({ leader: 2n });
   });
 
-  test('reads the messages of older releases', async () => {
+  test('parses the notifications of older releases', async () => {
     proves('NF-8');
     const looking = await startLooking(TWO_ABSENT);
     const three = await looking.introduce(3);
-    // Without an epoch: that of the zxid counts.
+    // Without an epoch field, the zxid's epoch is used.
     three.send(notification({ leader: 3, zxid: 0x4_0000_0001n, peerEpoch: 0n }).subarray(0, 28));
     expect(await hearUntil(three, ({ leader }) => leader === 3n)).toMatchObject({ peerEpoch: 4n });
-    // Without a version, and with one that has no configuration.
+    // First without a version, then with version 1, which has no configuration.
     three.send(notification({ leader: 3, zxid: 0x5_0000_0001n, peerEpoch: 5n }).subarray(0, 40));
     expect(await hearUntil(three, ({ peerEpoch }) => peerEpoch === 5n)).toMatchObject({ leader: 3n });
     three.send(notification({ leader: 3, zxid: 0x6_0000_0001n, peerEpoch: 6n, version: 1 }).subarray(0, 44));
     expect(await hearUntil(three, ({ peerEpoch }) => peerEpoch === 6n)).toMatchObject({ leader: 3n });
   });
 
-  test('takes over a better vote, by epoch, zxid and id, and no other', async () => {
+  test('adopts a vote only if it is better by epoch, zxid and ID', async () => {
     proves('EL-01', 'EL-05');
     const looking = await startLooking(TWO_ABSENT);
     const three = await looking.introduce(3);
@@ -189,7 +195,7 @@ describeServers('a server that is looking', ({ name }) => {
     for (const { isBetter, ...vote } of steps) {
       three.send(notification({ ...vote, version: 2 }));
       if (isBetter) expected = { leader: BigInt(vote.leader), zxid: vote.zxid, peerEpoch: vote.peerEpoch };
-      // A vote of 3 for the worst there is: it only makes the server count again, and speak to nobody.
+      // The worst possible vote only makes the server recount. It sends nothing in response.
       three.send(notification({ leader: 1, zxid: 0n, peerEpoch: 0n }));
       if (isBetter) {
         const wanted = { ...expected };
@@ -198,13 +204,13 @@ describeServers('a server that is looking', ({ name }) => {
         ).toMatchObject(wanted);
       }
     }
-    // A later round begins with its own vote again.
+    // In a later round, the server starts from its initial vote.
     three.send(notification({ leader: 1, zxid: 0n, peerEpoch: 0n, electionEpoch: 2n }));
     const begun = await hearUntil(three, ({ electionEpoch }) => electionEpoch === 2n);
     expect(begun).toMatchObject({ leader: 2n, zxid: 0n, peerEpoch: 0n });
   });
 
-  test('answers one in an earlier round with its own, and does not count its vote', async () => {
+  test('replies to a vote from an earlier round with its own, and does not count it', async () => {
     proves('EL-05');
     const looking = await startLooking();
     const three = await looking.introduce(3);
@@ -214,7 +220,7 @@ describeServers('a server that is looking', ({ name }) => {
     expect(await hear(three)).toMatchObject({ leader: 2n, zxid: 0n, electionEpoch: 8n, state: 'looking' });
   });
 
-  test('passes over a vote whose zxid is -1', async () => {
+  test('ignores a vote whose zxid is -1', async () => {
     proves('EL-05');
     const looking = await startLooking();
     const three = await looking.introduce(3);
@@ -223,27 +229,27 @@ describeServers('a server that is looking', ({ name }) => {
     expect(await hearUntil(three, ({ electionEpoch }) => electionEpoch > 1n)).toMatchObject({ electionEpoch: 3n });
   });
 
-  test('follows whom a quorum has voted for, and says so to one that comes late', async () => {
+  test('follows the candidate that a quorum voted for, and reports it to a late joiner', async () => {
     proves('EL-06', 'EL-07', 'EL-11');
     const looking = await startLooking();
     const leader = await listen(looking.quorumPortOf(3));
     const three = await looking.introduce(3);
     three.send(notification({ leader: 3, zxid: 5n }));
-    // Until then it must not be asked: each notification that comes begins the wait of Apache's server anew (ED-02).
+    // Send nothing until it connects, because every notification restarts Apache's finalize wait (ED-02).
     await leader.next();
     three.send(notification({ leader: 1, electionEpoch: 9n }));
     const said = await hearUntil(three, ({ state }) => state !== 'looking');
     expect(said).toMatchObject({ leader: 3n, zxid: 5n, electionEpoch: 1n, peerEpoch: 0n, state: 'following' });
   });
 
-  test('joins a leader that a quorum has, in the round of that one', async () => {
+  test('joins a leader that a quorum already follows, and adopts its round', async () => {
     proves('EL-08', 'EL-09');
     const looking = await startLooking();
     const leader = await listen(looking.quorumPortOf(3));
     const listener = await listen(looking.addressOf(1).port);
     const three = await looking.introduce(3);
     three.send(notification({ leader: 3, zxid: 5n, electionEpoch: 7n, state: 'leading' }));
-    // The leader alone is no quorum.
+    // The leader alone is not a quorum.
     three.send(notification({ leader: 1, electionEpoch: 2n }));
     await hearUntil(three, ({ electionEpoch, state }) => electionEpoch === 2n && state === 'looking');
     listener.say(framed(notification({ leader: 3, zxid: 5n, electionEpoch: 7n, state: 'following' })));
@@ -254,12 +260,12 @@ describeServers('a server that is looking', ({ name }) => {
     expect(said).toMatchObject({ leader: 3n, electionEpoch: 7n, state: 'following' });
   });
 
-  test('does not join a leader that has not said that it leads', async () => {
+  test('does not join a leader that has not reported LEADING itself', async () => {
     proves('EL-09');
     const looking = await startLooking();
     const listener = await listen(looking.addressOf(1).port);
     const three = await looking.introduce(3);
-    // Both follow 1, which does not lead.
+    // Both claim to follow server 1, which does not report that it leads.
     three.send(notification({ leader: 1, zxid: 5n, electionEpoch: 7n, state: 'following' }));
     const following = framed(notification({ leader: 1, zxid: 5n, electionEpoch: 7n, state: 'following' }));
     listener.say(Buffer.concat([following, framed(notification({ leader: 1, electionEpoch: 4n }))]));
@@ -268,7 +274,7 @@ describeServers('a server that is looking', ({ name }) => {
     expect(said).toMatchObject({ leader: 2n, state: 'looking' });
   });
 
-  test('answers an observer, and does not count it', async () => {
+  test('replies to an observer but does not count its vote', async () => {
     proves('EL-12');
     const looking = await startLooking();
     await looking.introduce(3);
@@ -279,29 +285,29 @@ describeServers('a server that is looking', ({ name }) => {
     }
   });
 
-  test('answers an observer that is in a later round, or does not', async () => {
+  test('replies to an observer in a later round only on Apache', async () => {
     const looking = await startLooking();
     await looking.introduce(3);
     const four = await looking.connect(encodeInitialMessage(sid(4), [looking.addressOf(4)], false));
     four.send(notification({ leader: 2, electionEpoch: 6n }));
     if (name === 'apache') {
-      // An observer of Apache's would answer that in turn, as one that is behind.
+      // An Apache observer would reply in turn, because this vote is from an earlier round.
       expect(await hear(four)).toMatchObject({ electionEpoch: 1n, state: 'looking' });
     } else {
       proves('ED-03');
       four.send(notification({ leader: 2 }));
       await hear(four);
-      // The next connection ends this one: nothing else was said.
+      // A new connection closes this one, which shows that nothing else was sent.
       await looking.connect(encodeInitialMessage(sid(4), [looking.addressOf(4)], false));
       expect(await four.receiveRemaining()).toEqual(Buffer.alloc(0));
     }
   });
 
-  test('lives on when somebody names a port that can not be, or does not', async () => {
+  test('survives an out-of-range port in an initial message only on Zoowalk', async () => {
     const looking = await startLooking();
     const three = await looking.connect(introductionWith({ text: `${HOST}:70000` }));
     if (name === 'apache') {
-      await eventually('nobody listens any more', () =>
+      await eventually('the election port is closed', () =>
         connectRaw(looking.addressOf(2).port).then(
           () => false,
           () => true,
@@ -314,7 +320,7 @@ describeServers('a server that is looking', ({ name }) => {
     }
   });
 
-  test('says its last message again on a new connection', async () => {
+  test('resends its last message on a new connection', async () => {
     proves('QC-08');
     const looking = await startLooking({ ...TWO_ABSENT, 'fastleader.minNotificationInterval': '30000' });
     const first = await looking.introduce(3);
@@ -325,7 +331,7 @@ describeServers('a server that is looking', ({ name }) => {
     expect(await hear(second)).toMatchObject({ leader: 3n, zxid: 5n });
   });
 
-  test('closes the connection that it had before to the same server', async () => {
+  test('closes its previous connection to a server that reconnects', async () => {
     proves('QC-05');
     const looking = await startLooking();
     const first = await looking.introduce(3);
@@ -367,7 +373,7 @@ class Looking {
     this.ports = ports;
   }
 
-  /** The configuration as servers tell it to each other. */
+  /** The configuration text that servers send in notifications. */
   get config(): string {
     const lines = [...this.ports].map(([id, { quorum, election }]) => {
       return `server.${id}=${HOST}:${quorum}:${election}:${id === 4 ? 'observer' : 'participant'}\n`;
@@ -379,12 +385,11 @@ class Looking {
     return { host: HOST, port: this.ports.get(id)?.election as number };
   }
 
-  /** Where a follower of this server comes to. */
   quorumPortOf(id: number): number {
     return this.ports.get(id)?.quorum as number;
   }
 
-  /** Connects to its election port, which may not be there yet. */
+  /** Connects to the election port of server 2, retrying until it is open, and sends `bytes`. */
   async connect(bytes: Buffer): Promise<RawConnection> {
     const endsAt = performance.now() + HANG_TIMEOUT_MS;
     for (;;) {
@@ -400,7 +405,7 @@ class Looking {
     }
   }
 
-  /** Connects as a server with a larger id, and waits until it is heard. */
+  /** Connects as a server with a higher ID and waits for the first notification. */
   async introduce(id: number): Promise<RawConnection> {
     const connection = await this.connect(encodeInitialMessage(sid(id), [this.addressOf(id)], false));
     await hear(connection);
@@ -419,7 +424,7 @@ async function hearUntil(connection: RawConnection, isIt: (vote: Vote) => boolea
   }
 }
 
-/** Somebody who has connected to the test. */
+/** A connection that the test has accepted. */
 class Caller {
   private received: Buffer = Buffer.alloc(0);
   private taken = 0;
@@ -433,7 +438,7 @@ class Caller {
     });
   }
 
-  /** The first so many bytes. */
+  /** Returns the first `sizeBytes` bytes of the stream. */
   async read(sizeBytes: number): Promise<Buffer> {
     while (this.received.length < sizeBytes) {
       await new Promise<void>((resolve) => {
@@ -444,7 +449,7 @@ class Caller {
     return this.received.subarray(0, sizeBytes);
   }
 
-  /** The frame after what has been read. */
+  /** Returns the frame that follows the bytes read so far. */
   async readFrame(): Promise<Buffer> {
     const from = this.taken;
     const lengthBytes = (await this.read(from + 4)).readInt32BE(from);
@@ -456,8 +461,8 @@ interface CallersListener {
   readonly address: { readonly host: string; readonly port: number };
   next(): Promise<Caller>;
   /**
-   * To all that have called and will call. A server that is knocked at may have connected by itself just before, and then
-   * gives up that connection for another one: nobody can tell which of them it listens to.
+   * Writes to all current and future connections. The server may have connected on its own just before it was asked to
+   * connect back, and then replaces that connection, so the test cannot know which one it reads.
    */
   say(bytes: Buffer): void;
 }

@@ -1,4 +1,4 @@
-/** What an election has to know of the server that it elects for, and what it tells it. */
+/** The interface between an election and the server that runs it. */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -9,31 +9,33 @@ import type { Vote } from '#14-leader-election/vote.js';
 export interface ElectingPeer {
   readonly id: ServerId;
   readonly role: PeerRole;
-  /** The configuration in force. */
+  /** The committed configuration. */
   readonly verifier: QuorumVerifier;
-  /** The last one that was proposed, if it is known. */
+  /** The last proposed configuration, if any. */
   readonly lastSeenVerifier: QuorumVerifier | null;
   /**
-   * Under whom this server is, with its state and, once it is in step with the leader, the leader's new epoch. Answers are
-   * made from it. Null while it is looking.
+   * The vote for this server's leader, with this server's state and, once it has synchronized, the leader's new epoch.
+   * Replies to looking servers are built from it. Null while this server is looking.
    */
   readonly currentVote: Vote | null;
 
-  /** The last transaction in its log. */
   lastLoggedZxid(): Zxid;
-  /** The epoch that it has last taken part in. */
+  /** The last epoch in which this server synchronized with a leader, or was the leader. */
   currentEpoch(): bigint;
 
-  /** A search has ended: the peer has to take on the state of the vote at once, and the vote as its `currentVote`. */
+  /** Called when an election ends. The peer must synchronously enter the vote's state and make it the `currentVote`. */
   elected(vote: Vote): void;
-  /** While this server leads, another one is looking: a follower that gave up may be counted on no more. */
+  /**
+   * Called on the leader when another server is looking. If that server was a follower, the leader can stop counting on
+   * it.
+   */
   onPeerLooking?(id: ServerId): void;
   /**
-   * While this server looks, another one goes by a newer configuration. If it is taken over and says anything else than the
-   * one before, the election has to be shut down, and another one made.
-   * @param config as text
+   * Called during an election when another server has a newer configuration. If the peer adopts it and it differs from
+   * the current one, the peer must shut down this election and create a new one.
+   * @param config the configuration text
    */
   processNewerConfig?(config: string): void;
-  /** It has stepped down of its own accord, and has to be the next leader, too: no voter may miss its vote. */
+  /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;
 }

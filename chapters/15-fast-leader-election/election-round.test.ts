@@ -18,7 +18,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const sid = (id: number): ServerId => serverId(BigInt(id));
 
-/** (epoch, zxid, id), as in log lines. */
+/** Takes (epoch, zxid, ID), the order in which candidates are compared. */
 const candidate = (peerEpoch: number, lastZxid: number, id: number): Candidate => ({
   leader: sid(id),
   zxid: zxid(BigInt(lastZxid)),
@@ -38,7 +38,7 @@ const ensemble = (voters: number, observers = 0, version = 0n): QuorumMaj =>
     version,
   );
 
-/** Some servers count, some have no weight. */
+/** A majority verifier with the given weights, which may be zero. */
 const weighted = (weights: Record<number, number>): QuorumVerifier => {
   const majority = ensemble(Object.keys(weights).length);
   return Object.assign(Object.create(majority) as QuorumVerifier, {
@@ -50,7 +50,7 @@ function said(from: Candidate, electionEpoch: number, state: PeerState = 'lookin
   return { ...from, electionEpoch: BigInt(electionEpoch), state, version: NOTIFICATION_VERSION };
 }
 
-/** Server `id` of three or more, in round 1, with epoch 1 and zxid 10. */
+/** The round 1 of server `id`. By default, the ensemble has three voters and the server has epoch 1 and zxid 10. */
 function roundOf(id: number, verifiers: QuorumVerifier[] = [ensemble(3)], own = candidate(1, 10, id)): ElectionRound {
   return new ElectionRound({ id: sid(id), initialVote: own, verifiers }, 1n);
 }
@@ -58,7 +58,7 @@ function roundOf(id: number, verifiers: QuorumVerifier[] = [ensemble(3)], own = 
 describe('the total order', () => {
   const three = [ensemble(3)];
 
-  test('goes by epoch, then by zxid, then by id', () => {
+  test('compares epoch, then zxid, then ID', () => {
     proves('EL-01');
     expect(totalOrderPredicate(candidate(2, 1, 1), candidate(1, 99, 3), three)).toBe(true);
     expect(totalOrderPredicate(candidate(1, 99, 3), candidate(2, 1, 1), three)).toBe(false);
@@ -69,7 +69,7 @@ describe('the total order', () => {
     expect(totalOrderPredicate(candidate(1, 10, 1), candidate(1, 10, 1), three)).toBe(false);
   });
 
-  test('never prefers a server without weight', () => {
+  test('never prefers a server with zero weight', () => {
     proves('EL-01');
     const verifiers = [weighted({ 1: 1, 2: 1, 3: 0 })];
     expect(totalOrderPredicate(candidate(9, 99, 3), candidate(1, 1, 1), verifiers)).toBe(false);
@@ -77,13 +77,13 @@ describe('the total order', () => {
     expect(totalOrderPredicate(candidate(1, 2, 2), candidate(1, 1, 3), verifiers)).toBe(true);
   });
 
-  test('takes a server that only has weight in the configuration to come', () => {
+  test('accepts a server that has weight only in the proposed configuration', () => {
     const verifiers = [weighted({ 1: 1, 2: 1, 3: 1 }), ensemble(4, 0, 5n)];
     expect(totalOrderPredicate(candidate(1, 2, 4), candidate(1, 1, 1), verifiers)).toBe(true);
     proves('ED-06');
   });
 
-  test('is a strict total order: of two that differ exactly one is better, and better than better is better', () => {
+  test('is strict, total and transitive', () => {
     const any = fc.tuple(
       fc.integer({ min: 0, max: 2 }),
       fc.integer({ min: 0, max: 2 }),
@@ -100,7 +100,7 @@ describe('the total order', () => {
     );
   });
 
-  test('holds for the candidates of observers and of servers that know nothing: they lose to all', () => {
+  test('ranks the placeholder candidate of an observer below every server', () => {
     const nobody = { leader: serverId(-(2n ** 63n)), zxid: zxid(-(2n ** 63n)), peerEpoch: -(2n ** 63n) };
     expect(totalOrderPredicate(candidate(0, 0, 1), nobody, three)).toBe(true);
     expect(totalOrderPredicate(nobody, candidate(0, 0, 1), three)).toBe(false);
@@ -110,7 +110,7 @@ describe('the total order', () => {
 describe('a quorum', () => {
   const vote = said(candidate(1, 10, 3), 1);
 
-  test('is more than half of the voters, all of whom say the same', () => {
+  test('is more than half of the voters casting the same vote', () => {
     const round = roundOf(1, [ensemble(5)]);
     const votes = new Map<ServerId, Vote>();
     votes.set(sid(1), vote).set(sid(2), vote);
@@ -121,28 +121,28 @@ describe('a quorum', () => {
     expect(round.hasQuorum(votes, vote)).toBe(true);
   });
 
-  test('is needed in each of the configurations', () => {
+  test('is required in every configuration', () => {
     proves('EL-06');
     const round = roundOf(1, [ensemble(3), ensemble(5, 0, 7n)]);
     const votes = new Map([1, 2].map((id) => [sid(id), vote]));
     expect(round.hasQuorum(votes, vote)).toBe(false);
     votes.set(sid(4), vote);
     expect(round.hasQuorum(votes, vote)).toBe(true);
-    // Three of the new ones are no majority of the old ones.
+    // These three are a majority of the new configuration, but not of the old one.
     const others = new Map([3, 4, 5].map((id) => [sid(id), vote]));
     expect(round.hasQuorum(others, vote)).toBe(false);
   });
 });
 
-describe('the vote of a server that is looking', () => {
-  test('begins with oneself', () => {
+describe('a vote from a looking server', () => {
+  test('initially names the server itself', () => {
     const round = roundOf(2);
     expect(round.vote).toEqual(said(candidate(1, 10, 2), 1));
     expect([...round.votes]).toEqual([[sid(2), said(candidate(1, 10, 2), 1)]]);
     proves('ED-05');
   });
 
-  test('is taken over when it is better, and then everybody is told', () => {
+  test('is adopted and broadcast if it is better', () => {
     proves('EL-05');
     const round = roundOf(2);
     expect(round.onLookingNotification(sid(1), said(candidate(1, 10, 1), 1))).toBe(false);
@@ -151,11 +151,11 @@ describe('the vote of a server that is looking', () => {
     expect(round.vote).toEqual(said(candidate(1, 10, 3), 1));
     expect([...round.votes.keys()]).toEqual([sid(2), sid(1), sid(3)]);
     expect(round.votes.get(sid(2))).toEqual(round.vote);
-    // The same again changes nothing.
+    // A duplicate changes nothing.
     expect(round.onLookingNotification(sid(3), said(candidate(1, 10, 3), 1))).toBe(false);
   });
 
-  test('of an earlier round is worth nothing', () => {
+  test('in an earlier round is ignored', () => {
     proves('EL-05');
     const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 5n);
     expect(round.onLookingNotification(sid(3), said(candidate(9, 99, 3), 4))).toBe(false);
@@ -163,12 +163,12 @@ describe('the vote of a server that is looking', () => {
     expect([...round.votes.keys()]).toEqual([sid(1)]);
   });
 
-  test('of a later round takes this server along, and its votes are forgotten', () => {
+  test('in a later round advances this server to that round and clears its votes', () => {
     proves('EL-05');
     const round = roundOf(2);
     round.onLookingNotification(sid(3), said(candidate(2, 5, 3), 1));
     expect(round.proposal).toMatchObject(candidate(2, 5, 3));
-    // Worse than the proposal, worse than the initial vote: the new round begins with the latter.
+    // This vote is worse than both the proposal and the initial vote, so the new round starts with the initial vote.
     expect(round.onLookingNotification(sid(1), said(candidate(1, 10, 1), 4))).toBe(true);
     expect(round.electionEpoch).toBe(4n);
     expect(round.vote).toEqual(said(candidate(1, 10, 2), 4));
@@ -180,13 +180,13 @@ describe('the vote of a server that is looking', () => {
     );
   });
 
-  test('of a later round is taken over at once when it is better than the initial vote', () => {
+  test('in a later round is adopted immediately if it is better than the initial vote', () => {
     const round = roundOf(2);
     expect(round.onLookingNotification(sid(1), said(candidate(1, 11, 1), 4))).toBe(true);
     expect(round.vote).toEqual(said(candidate(1, 11, 1), 4));
   });
 
-  test('counts only from a voter, and for a voter', () => {
+  test('counts only if both sender and candidate are voters', () => {
     proves('EL-12');
     const round = roundOf(2, [ensemble(3, 1)]);
     for (const sender of [4, 9, -1]) {
@@ -202,12 +202,12 @@ describe('the vote of a server that is looking', () => {
     expect(round.electionEpoch).toBe(1n);
   });
 
-  test('counts when its sender votes only in the configuration to come', () => {
+  test('counts if its sender is a voter only in the proposed configuration', () => {
     const round = roundOf(2, [ensemble(3), ensemble(4, 0, 9n)]);
     expect(round.onLookingNotification(sid(4), said(candidate(1, 11, 4), 1))).toBe(true);
   });
 
-  test('of this server does not count when it has none', () => {
+  test('is adopted by an observer, whose own vote is not counted', () => {
     const round = roundOf(4, [ensemble(3, 1)], candidate(-1, -1, -9));
     expect(round.votes.size).toBe(0);
     expect(round.onLookingNotification(sid(1), said(candidate(0, 0, 1), 1))).toBe(true);
@@ -216,8 +216,8 @@ describe('the vote of a server that is looking', () => {
   });
 });
 
-describe('the end of waiting', () => {
-  test('comes 200 ms after a quorum was first seen', () => {
+describe('the finalize wait', () => {
+  test('ends 200 ms after a quorum was first seen', () => {
     proves('EL-06');
     const round = roundOf(3);
     expect(round.remainingWaitMs(1000)).toBeNull();
@@ -228,7 +228,7 @@ describe('the end of waiting', () => {
     expect(round.remainingWaitMs(9999)).toBe(0);
   });
 
-  test('is not put off by votes that change nothing', () => {
+  test('is not extended by votes that change nothing', () => {
     const round = roundOf(3, [ensemble(5)]);
     for (const id of [1, 2]) round.onLookingNotification(sid(id), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
@@ -238,7 +238,7 @@ describe('the end of waiting', () => {
     proves('ED-02');
   });
 
-  test('is begun anew by a better vote', () => {
+  test('restarts after a better vote', () => {
     proves('EL-06');
     const round = roundOf(1, [ensemble(5)]);
     for (const id of [2, 3]) round.onLookingNotification(sid(id), said(candidate(1, 10, 3), 1));
@@ -251,7 +251,7 @@ describe('the end of waiting', () => {
     expect(round.remainingWaitMs(390)).toBe(0);
   });
 
-  test('is begun anew by the same candidate in a later round', () => {
+  test('restarts for the same candidate in a later round', () => {
     const round = roundOf(3);
     round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
@@ -260,28 +260,28 @@ describe('the end of waiting', () => {
     expect(round.remainingWaitMs(250)).toBe(50);
   });
 
-  test('is begun anew when the quorum was lost meanwhile', () => {
+  test('restarts if the quorum was lost in between', () => {
     const round = roundOf(3);
     round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
-    // It has a leader, so it does not say any more what it said.
+    // Server 1 follows another leader, which replaces its earlier vote.
     round.onEstablishedNotification(sid(1), said(candidate(2, 0, 2), 1, 'following'));
     expect(round.remainingWaitMs(100)).toBeNull();
     round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(150)).toBe(200);
   });
 
-  test('comes for a server alone, which is its own quorum', () => {
+  test('also applies in an ensemble of one', () => {
     const round = roundOf(1, [ensemble(1)]);
     expect(round.remainingWaitMs(0)).toBe(200);
     expect(round.remainingWaitMs(200)).toBe(0);
   });
 });
 
-describe('the word of a server that has a leader', () => {
+describe('a vote from a following or leading server', () => {
   const leader = candidate(1, 10, 3);
 
-  test('is believed when a quorum says the same and the leader is there', () => {
+  test('is accepted if a quorum agrees and the leader confirms it', () => {
     proves('EL-08', 'EL-09');
     const round = roundOf(1, [ensemble(5)], candidate(1, 12, 1));
     expect(round.onEstablishedNotification(sid(2), said(leader, 7, 'following'))).toBeNull();
@@ -292,7 +292,7 @@ describe('the word of a server that has a leader', () => {
     expect(round.electionEpoch).toBe(7n);
   });
 
-  test('is not believed without the leader, however many say so', () => {
+  test('is not accepted without the leader, however many followers agree', () => {
     proves('EL-09');
     const round = roundOf(1, [ensemble(5)]);
     for (const id of [2, 4, 5, 3]) {
@@ -300,7 +300,7 @@ describe('the word of a server that has a leader', () => {
     }
   });
 
-  test('may be of an earlier round than the own one, and that is then the round', () => {
+  test('may be from an earlier round, which this server then adopts', () => {
     proves('EL-08');
     const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 9n);
     round.onEstablishedNotification(sid(2), said(leader, 4, 'following'));
@@ -308,37 +308,37 @@ describe('the word of a server that has a leader', () => {
     expect(round.electionEpoch).toBe(4n);
   });
 
-  test('may be of different rounds: followers that came later elected the same leader in another one', () => {
+  test('is counted with votes for the same leader from other rounds', () => {
     proves('EL-08', 'EL-10');
     const round = roundOf(1, [ensemble(3)]);
     round.onEstablishedNotification(sid(2), said({ ...leader, zxid: zxid(4n) }, 6, 'following'));
     expect(round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'))).not.toBeNull();
   });
 
-  test('is not counted with that of another epoch', () => {
+  test('is not counted with votes from another epoch', () => {
     proves('EL-10');
     const round = roundOf(1);
     round.onEstablishedNotification(sid(2), said({ ...leader, peerEpoch: 2n }, 6, 'following'));
     expect(round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'))).toBeNull();
   });
 
-  test('is not counted with votes of another round', () => {
+  test('is not counted with looking votes from another round', () => {
     const round = roundOf(1, [ensemble(3)]);
     round.onLookingNotification(sid(2), said(leader, 1));
     expect(round.votes.get(sid(1))).toEqual(said(leader, 1));
     expect(round.onEstablishedNotification(sid(3), said(leader, 2, 'leading'))).toBeNull();
   });
 
-  test('is counted with the votes of its own round', () => {
+  test('is counted with looking votes from the same round', () => {
     proves('EL-08');
     const round = roundOf(1, [ensemble(3)]);
-    // This server votes for 3 as well; with the word of 3 that is a quorum, and there is nothing left to wait for.
+    // This server also votes for 3. Together with the leader's vote, that is a quorum, and no finalize wait is needed.
     round.onLookingNotification(sid(2), said(leader, 1));
     expect(round.onEstablishedNotification(sid(3), said(leader, 1, 'leading'))).not.toBeNull();
     expect(round.electionEpoch).toBe(1n);
   });
 
-  test('makes this server the leader only in its own round', () => {
+  test('makes this server the leader only in its current round', () => {
     proves('EL-09');
     const own = candidate(1, 10, 1);
     const other = roundOf(1, [ensemble(3)]);
@@ -347,7 +347,7 @@ describe('the word of a server that has a leader', () => {
     expect(same.onEstablishedNotification(sid(2), said(own, 1, 'following'))).not.toBeNull();
   });
 
-  test('is replaced by the next word of the same server', () => {
+  test('is replaced by the next vote from the same server', () => {
     const round = roundOf(1, [ensemble(5)]);
     round.onEstablishedNotification(sid(2), said(leader, 7, 'following'));
     round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'));
@@ -357,25 +357,25 @@ describe('the word of a server that has a leader', () => {
   });
 });
 
-describe('an answer', () => {
+describe('a reply', () => {
   const mine = (state: PeerState, round: number) => ({ state, electionEpoch: BigInt(round) });
   const heard = (state: PeerState, round: number) => said(candidate(1, 10, 2), round, state);
 
-  test('is owed to whoever is looking, by one that is not', () => {
+  test('is sent to every looking server by a server that is not looking', () => {
     proves('EL-11');
     for (const state of ['following', 'leading', 'observing'] as const) {
       for (const round of [1, 5, 9]) expect(shouldReply(mine(state, 5), heard('looking', round), true)).toBe(true);
     }
   });
 
-  test('is owed to one that is in an earlier round', () => {
+  test('is sent to a voter in an earlier round', () => {
     proves('EL-05');
     expect(shouldReply(mine('looking', 5), heard('looking', 4), true)).toBe(true);
     expect(shouldReply(mine('looking', 5), heard('looking', 5), true)).toBe(false);
     expect(shouldReply(mine('looking', 5), heard('looking', 6), true)).toBe(false);
   });
 
-  test('is owed to one that has no vote, but not in a later round: to that one the answer would mean nothing', () => {
+  test('is sent to a non-voter, unless both are looking and its round is later', () => {
     proves('EL-12');
     expect(shouldReply(mine('looking', 5), heard('looking', 5), false)).toBe(true);
     expect(shouldReply(mine('looking', 5), heard('looking', 4), false)).toBe(true);
@@ -383,7 +383,7 @@ describe('an answer', () => {
     expect(shouldReply(mine('leading', 5), heard('looking', 6), false)).toBe(true);
   });
 
-  test('is not owed to one that is not looking: two servers would answer each other for ever', () => {
+  test('is never sent to a server that is not looking, which prevents an endless exchange', () => {
     for (const state of ['following', 'leading', 'observing'] as const) {
       expect(shouldReply(mine('looking', 5), heard(state, 4), true)).toBe(false);
       expect(shouldReply(mine('following', 5), heard(state, 4), false)).toBe(false);

@@ -1,4 +1,4 @@
-/** An election with nobody but the test at the other end of its connections. */
+/** Unit tests of `FastLeaderElection`, with fake connections through which the test plays the other servers. */
 import type { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -34,7 +34,7 @@ interface PeerOptions {
   readonly lastRound?: bigint;
 }
 
-/** The peer, its election, and the test as all others. */
+/** An election with a fake peer and fake connections. */
 class Fixture implements ElectingPeer, ElectionConnections {
   readonly simulation = new Simulation({ seed: 1 });
   readonly id: ServerId;
@@ -66,7 +66,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
     this.election = new FastLeaderElection(world, this, () => this, { lastRound: options.lastRound ?? 0n });
   }
 
-  // what the peer is asked for
+  // ElectingPeer
   lastLoggedZxid = (): Zxid => this.lastZxid;
   currentEpoch = (): bigint => 1n;
   elected(vote: Vote): void {
@@ -79,7 +79,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
     this.configs.push(config);
   }
 
-  // what the connections are asked for
+  // ElectionConnections
   listen = (): Promise<void> => Promise.resolve();
   send(to: ServerId, message: Buffer): void {
     const { vote, config } = decodeNotification(message);
@@ -94,26 +94,26 @@ class Fixture implements ElectingPeer, ElectionConnections {
     this.isHalted = true;
   }
 
-  // what the test does
+  // Test controls
   look(): Promise<Vote | null> {
     this.currentVote = null;
     return this.election.lookForLeader();
   }
 
-  /** A server says something. */
+  /** Delivers a notification from another server. */
   hear(from: number, vote: Partial<Vote> & { readonly leader: ServerId }, config = ''): void {
     const whole = { zxid: this.lastZxid, peerEpoch: 1n, electionEpoch: 1n, state: 'looking' as const, version: 2 };
     this.election.received(sid(from), encodeNotification({ vote: { ...whole, ...vote }, config }));
   }
 
-  /** `to:leader` of what was said since this was asked last. */
+  /** Returns the notifications sent since the last call, as `recipient:leader`. */
   said(): string[] {
     return this.sent.splice(0).map(({ to, vote }) => `${to}:${vote.leader}`);
   }
 }
 
-describe('a search', () => {
-  test('begins a round, and tells all other voters that this server votes for itself', () => {
+describe('lookForLeader', () => {
+  test('starts a round and sends a vote for this server to all other voters', () => {
     proves('EL-02', 'EL-03', 'QC-10');
     const peer = new Fixture({ verifier: ensemble(3, 1) });
     void peer.look();
@@ -123,7 +123,7 @@ describe('a search', () => {
     expect(peer.sent).toEqual([1, 3].map((to) => ({ to: sid(to), atMs: 0, vote, config })));
   });
 
-  test('tells the voters of a newer configuration, too', () => {
+  test('also notifies the voters of a newer proposed configuration', () => {
     proves('EL-03');
     const peer = new Fixture({ verifier: ensemble(3), lastSeenVerifier: ensemble(5, 0, 7n) });
     void peer.look();
@@ -133,7 +133,7 @@ describe('a search', () => {
     expect(older.said()).toEqual(['1:2', '3:2']);
   });
 
-  test('of a server that is only proposed is for nobody, unless it alone knows the latest', async () => {
+  test('on a joining server votes for no candidate, unless that server is the most up to date', async () => {
     const newcomer = { id: 4, verifier: ensemble(3), lastSeenVerifier: ensemble(5, 0, 7n) };
     const peer = new Fixture(newcomer);
     void peer.look();
@@ -152,14 +152,14 @@ describe('a search', () => {
     expect(other.said().at(-1)).toMatch(/:3$/);
   });
 
-  test('of an observer is for nobody', () => {
+  test('on an observer votes for no candidate', () => {
     proves('EL-02', 'EL-16');
     const peer = new Fixture({ id: 4, role: 'observer', verifier: ensemble(3, 1) });
     void peer.look();
     expect(peer.said()).toEqual([1, 2, 3].map((to) => `${to}:${-(2n ** 63n)}`));
   });
 
-  test('ends with the state, the vote, and the promise', async () => {
+  test('sets the state and vote, and resolves its promise', async () => {
     proves('EL-06', 'EL-07');
     const peer = new Fixture({ id: 3 });
     const end = peer.look();
@@ -175,7 +175,7 @@ describe('a search', () => {
   test.each<[PeerRole, number, PeerState]>([
     ['participant', 2, 'following'],
     ['observer', 4, 'observing'],
-  ])('makes a %s one that is %s', async (role, id, state) => {
+  ])('puts the %s with ID %i into the state %s', async (role, id, state) => {
     proves('EL-07');
     const peer = new Fixture({ id, role, verifier: ensemble(3, 1) });
     void peer.look();
@@ -183,7 +183,7 @@ describe('a search', () => {
     expect(peer.currentVote).toMatchObject({ leader: 3n, state });
   });
 
-  test('answers in its own form, whatever form told it of the leader', async () => {
+  test('replies in the current format even if it learned the leader from an older one', async () => {
     proves('NF-6');
     const peer = new Fixture();
     void peer.look();
@@ -195,7 +195,7 @@ describe('a search', () => {
     expect(peer.sent).toMatchObject([{ to: 1n, vote: { leader: 3n, version: 2 }, config: peer.verifier.toText() }]);
   });
 
-  test('goes on with the next round', async () => {
+  test('starts one round after the previous election', async () => {
     proves('EL-03');
     const peer = new Fixture();
     void peer.look();
@@ -207,13 +207,13 @@ describe('a search', () => {
     expect(peer.election.logicalClock).toBe(8n);
   });
 
-  test('after the last round that there is begins with the first', () => {
+  test('wraps around after the maximum round number', () => {
     const peer = new Fixture({ lastRound: 2n ** 63n - 1n });
     void peer.look();
     expect(peer.sent[0]?.vote.electionEpoch).toBe(-(2n ** 63n));
   });
 
-  test('that is shut down ends with nothing', async () => {
+  test('resolves to null when the election is shut down', async () => {
     const peer = new Fixture();
     const end = peer.look();
     peer.election.shutdown();
@@ -226,8 +226,8 @@ describe('a search', () => {
   });
 });
 
-describe('silence', () => {
-  test('makes it say everything again, after 200, 400, 800 … ms, and at most after 60 s', async () => {
+describe('the notification timeout', () => {
+  test('resends the vote after 200, 400, 800 … ms, up to 60 s', async () => {
     proves('EL-04');
     const peer = new Fixture({ verifier: ensemble(5) });
     void peer.look();
@@ -238,7 +238,7 @@ describe('silence', () => {
     expect(peer.sent).toHaveLength(4 * times.length);
   });
 
-  test('makes it only connect, when nothing that was said has got out', async () => {
+  test('only reconnects if no notification could be delivered', async () => {
     proves('EL-04');
     const peer = new Fixture();
     void peer.look();
@@ -248,7 +248,7 @@ describe('silence', () => {
     expect([peer.said(), peer.connectAlls]).toEqual([[], 2]);
   });
 
-  test('begins anew with each voter that is heard, and with nobody else', async () => {
+  test('restarts on a notification from a voter, but not from an observer', async () => {
     proves('EL-04');
     const peer = new Fixture({ verifier: ensemble(5, 1) });
     void peer.look();
@@ -265,7 +265,7 @@ describe('silence', () => {
     expect(peer.said()).toHaveLength(4);
   });
 
-  test('is short again when somebody joins who can not know what was said before', async () => {
+  test('resets to the minimum when a new voter appears', async () => {
     proves('EL-04', 'ED-01');
     const peer = new Fixture({ verifier: ensemble(5) });
     void peer.look();
@@ -276,7 +276,7 @@ describe('silence', () => {
     expect(peer.said()).toHaveLength(4);
     await peer.simulation.runFor(401);
     peer.said();
-    // The same again is no news.
+    // A duplicate does not reset it.
     peer.hear(1, { leader: sid(1) });
     await peer.simulation.runFor(700);
     expect(peer.said()).toHaveLength(0);
@@ -284,7 +284,7 @@ describe('silence', () => {
 });
 
 describe('a vote', () => {
-  test('that is better is taken over, and everybody is told', () => {
+  test('is adopted and broadcast if it is better', () => {
     proves('EL-05');
     const peer = new Fixture();
     void peer.look();
@@ -295,7 +295,7 @@ describe('a vote', () => {
     expect(peer.said()).toEqual(['1:3', '3:3']);
   });
 
-  test('counts for nothing when it, or this server, knows no transaction', () => {
+  test('is ignored if the zxid of either side is unknown', () => {
     proves('EL-05');
     const peer = new Fixture();
     void peer.look();
@@ -307,7 +307,7 @@ describe('a vote', () => {
     expect(peer.said()).toEqual([]);
   });
 
-  test('is said once more to one that had a leader when it was told, and looks now', () => {
+  test('is resent to a server that was still following when it first received it', () => {
     const peer = new Fixture();
     void peer.look();
     peer.hear(1, { leader: sid(3), electionEpoch: 0n, state: 'following' });
@@ -318,7 +318,7 @@ describe('a vote', () => {
     expect(peer.said()).toEqual([]);
   });
 
-  test('of an observer is not counted, and answered', () => {
+  test('from an observer gets a reply but is not counted', () => {
     proves('EL-12', 'ED-04');
     const peer = new Fixture({ verifier: ensemble(3, 1) });
     void peer.look();
@@ -328,7 +328,7 @@ describe('a vote', () => {
     expect(peer.election.round?.votes.has(sid(4))).toBe(false);
   });
 
-  test('of a server that observes changes nothing', () => {
+  test('in the OBSERVING state is ignored', () => {
     const peer = new Fixture();
     void peer.look();
     peer.said();
@@ -336,7 +336,7 @@ describe('a vote', () => {
     expect([peer.said(), peer.currentVote, peer.election.round?.votes.size]).toEqual([[], null, 1]);
   });
 
-  test('that is no notification is dropped', () => {
+  test('that is malformed is dropped', () => {
     proves('NF-8');
     const peer = new Fixture();
     void peer.look();
@@ -347,12 +347,12 @@ describe('a vote', () => {
     }
     expect([peer.said(), peer.election.round?.votes.size]).toEqual([[], 1]);
     const { logEntries } = peer.simulation.machine('me');
-    expect(logEntries.at(-1)?.message).toBe('a notification of server 1 is dropped');
+    expect(logEntries.at(-1)?.message).toBe('dropping a malformed notification from server 1');
   });
 });
 
-describe('an answer', () => {
-  test('names the leader to one that is looking, with the round in which it was elected', async () => {
+describe('a reply', () => {
+  test('tells a looking server the leader and the round in which it was elected', async () => {
     proves('EL-11');
     const peer = new Fixture({ id: 3 });
     void peer.look();
@@ -370,7 +370,7 @@ describe('an answer', () => {
     expect([peer.said(), peer.looking]).toEqual([[], [sid(2)]]);
   });
 
-  test('tells one in an earlier round in which this server is', () => {
+  test('tells a server in an earlier round the current round', () => {
     proves('EL-05');
     const peer = new Fixture({ lastRound: 4n });
     void peer.look();
@@ -379,7 +379,7 @@ describe('an answer', () => {
     expect(peer.sent).toMatchObject([{ to: 1n, vote: { leader: 2n, electionEpoch: 5n, state: 'looking' } }]);
   });
 
-  test('is not given by an observer: its word counts for nobody', () => {
+  test('is not sent by an observer', () => {
     const peer = new Fixture({ id: 4, role: 'observer', verifier: ensemble(3, 1), lastRound: 4n });
     void peer.look();
     peer.said();
@@ -392,8 +392,8 @@ describe('an answer', () => {
   });
 });
 
-describe('a configuration', () => {
-  test('that is newer is shown to the peer, while it is looking', async () => {
+describe('a newer configuration', () => {
+  test('is passed to the peer only while it is looking', async () => {
     proves('EL-13');
     const peer = new Fixture({ verifier: ensemble(3, 0, 0x10n) });
     void peer.look();
@@ -409,7 +409,7 @@ describe('a configuration', () => {
     expect(peer.configs).toHaveLength(1);
   });
 
-  test('may end the election at once', async () => {
+  test('can shut down the election immediately', async () => {
     proves('EL-13');
     const peer = new Fixture();
     const end = peer.look();

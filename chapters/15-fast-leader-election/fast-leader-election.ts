@@ -1,10 +1,11 @@
 /**
- * Elects a leader: tells the others what this server votes for, hears what they vote for, and waits, until it knows who
- * leads. What to think of all that it hears is in `ElectionRound`.
+ * Runs Fast Leader Election: sends this server's vote, receives the votes of others, and handles timeouts until a
+ * leader is known. `ElectionRound` contains the decision logic.
  *
- * It also answers when this server is not looking: one that comes later learns from the answers who leads.
+ * It also replies while this server is not looking, which is how a late joiner learns who the leader is.
  *
- * Invariants: one search at a time; when a search ends, the server has its new state before anybody hears of it.
+ * Invariants: only one election runs at a time; when it ends, the server enters its new state before any other server
+ * is told.
  *
  * @apache quorum.FastLeaderElection
  */
@@ -32,7 +33,7 @@ import {
 import type { QuorumCnxPeer } from '#15-fast-leader-election/quorum-cnx-manager.js';
 import { formatCandidate, NO_CANDIDATE_ID } from '#15-fast-leader-election/vote-format.js';
 
-/** What brings messages to other servers, and theirs here: a `QuorumCnxManager`. */
+/** The transport for notifications, implemented by `QuorumCnxManager`. */
 export interface ElectionConnections {
   listen(): Promise<void>;
   send(to: ServerId, message: Buffer): void;
@@ -43,45 +44,45 @@ export interface ElectionConnections {
 }
 
 export interface FastLeaderElectionOptions {
-  /** How long nothing has to be heard before something is said again, at first. Default: 200. */
+  /** The initial time without notifications after which the vote is resent. Default: 200. */
   readonly minNotificationIntervalMs?: number;
-  /** It doubles each time, up to this. Default: 60 000. */
+  /** The interval doubles after each timeout, up to this limit. Default: 60,000. */
   readonly maxNotificationIntervalMs?: number;
-  /** The number of the last round, for tests: a server that has just started begins with round 1. */
+  /** The previous round number, for tests. By default, a newly started server begins with round 1. */
   readonly lastRound?: bigint;
   /**
-   * Told of what is worth counting.
-   * @param vote the server's own; of `joins` the one that it believes
-   * @param other who is answered; otherwise this server
+   * Called for events that the simulator records.
+   * @param vote this server's vote; for `joined`, the vote that it accepted
+   * @param other the recipient of a reply; otherwise this server
    */
   readonly onEvent?: (event: ElectionEvent, vote: Vote, other: ServerId) => void;
 }
 
 export type ElectionEvent =
-  | 'begins'
-  | 'changes its vote'
-  | 'leaves a round behind'
-  | 'says it again'
-  | 'answers'
-  /** A quorum has voted, and this server with it. */
-  | 'elects'
-  /** A quorum has a leader already. */
-  | 'joins';
+  | 'started'
+  | 'vote changed'
+  | 'round advanced'
+  | 'vote resent'
+  | 'replied'
+  /** This server's proposal has won a quorum. */
+  | 'elected'
+  /** This server has joined a leader that a quorum already follows. */
+  | 'joined';
 
-/** A server whose log has not been read knows nothing, and votes for nobody. */
+/** The zxid of a server whose data is missing. Its vote does not count. */
 export const UNKNOWN_ZXID = zxid(-1n);
 
-/** Of one that has no vote: it loses to all. */
+/** The placeholder vote of a non-voter, which loses to every candidate. */
 const NO_CANDIDATE: Candidate = {
   leader: serverId(NO_CANDIDATE_ID),
   zxid: zxid(-(2n ** 63n)),
   peerEpoch: -(2n ** 63n),
 };
 
-/** A silence after which a server that is joining gives up its own candidacy. */
+/** The notification timeout at which a joining server withdraws its own candidacy. */
 const JOINER_TIMEOUT_MS = 3000;
 
-/** How often a search retries its connections, however long the interval between notifications has grown. */
+/** How often an election retries its connections, regardless of the notification backoff. */
 const RECONNECT_INTERVAL_MS = 5000;
 
 export class FastLeaderElection implements QuorumCnxPeer {
@@ -89,12 +90,12 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private readonly peer: ElectingPeer;
   private readonly connections: ElectionConnections;
   private readonly options: Required<FastLeaderElectionOptions>;
-  /** The round of the last search. */
+  /** The round of the last election. */
   private electionEpoch: bigint;
   private attempt: ElectionAttempt | null = null;
   private isShutDown = false;
 
-  /** @param connect makes the connections; what they receive is to be handed to this object */
+  /** @param connect creates the connections, which must deliver their messages to its argument */
   constructor(
     world: Pick<World, 'clock' | 'log'>,
     peer: ElectingPeer,
@@ -115,33 +116,33 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   /**
-   * Begins to listen to others, and to answer them.
-   * @throws {NetworkError} (as a rejection) an election address can't be listened on
+   * Starts accepting connections and replying to other servers.
+   * @throws {NetworkError} (as a rejection) if an election address cannot be bound
    */
   start(): Promise<void> {
     return this.connections.listen();
   }
 
-  /** The logical clock: the number of the round. */
+  /** The current round number. */
   get logicalClock(): bigint {
     return this.attempt?.round.electionEpoch ?? this.electionEpoch;
   }
 
-  /** What is being thought at present; null when nobody is looked for. */
+  /** The round in progress; null if this server is not looking. */
   get round(): ElectionRound | null {
     return this.attempt?.round ?? null;
   }
 
   /**
-   * Looks for a leader, or becomes it. The peer has to be looking; it is told of the end by `elected`, before the promise
-   * is settled.
-   * @returns the vote that won; null when the election was shut down
+   * Runs an election, which this server may win. The peer must be looking. Its `elected` method is called before the
+   * promise resolves.
+   * @returns the winning vote, or null if the election was shut down
    */
   lookForLeader(): Promise<Vote | null> {
-    invariant('one-search-for-a-leader-at-a-time', this.attempt === null);
+    invariant('one-election-at-a-time', this.attempt === null);
     if (this.isShutDown) return Promise.resolve(null);
     return new Promise((resolve) => {
-      // A peer can name any round, the last one too.
+      // Wrap around, because a peer can have pushed the round to the maximum value.
       const round = this.createRound(this.elector(), BigInt.asIntN(64, this.electionEpoch + 1n));
       const { minNotificationIntervalMs } = this.options;
       this.attempt = {
@@ -156,13 +157,13 @@ export class FastLeaderElection implements QuorumCnxPeer {
       this.world.log.info(
         `looking for a leader, round ${round.electionEpoch}: voting for ${formatCandidate(round.proposal)}`,
       );
-      this.onEvent('begins', round.vote);
+      this.onEvent('started', round.vote);
       this.sendNotifications(round);
       this.scheduleTimeout(this.attempt);
     });
   }
 
-  /** Ends everything, the connections too. A search that is under way gives null. */
+  /** Closes all connections. A `lookForLeader` in progress resolves to null. */
   shutdown(): void {
     if (this.isShutDown) return;
     this.isShutDown = true;
@@ -174,7 +175,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     attempt?.settle(null);
   }
 
-  // -------------------------------------------------------------------------- what the connections ask for
+  // --------------------------------------------------------------------------------------- QuorumCnxPeer
 
   electionAddressesOf(id: ServerId): readonly Address[] {
     const servers = this.verifiers.map((verifier) => verifier.allMembers.get(id));
@@ -193,7 +194,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   // --------------------------------------------------------------------------------------------- looking
 
-  /** For tests, which put something else in its place. */
+  /** Overridden by tests that inject defects. */
   protected createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
     return new ElectionRound(elector, electionEpoch);
   }
@@ -202,7 +203,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const { round } = attempt;
     if (this.isVoter(sender)) attempt.respondedVoters.add(sender);
     if (vote.state === 'looking' && vote.leader === NO_CANDIDATE.leader && this.isJoining(sender)) {
-      // Its word counts for nothing until it takes over a vote, and it listens to none of an earlier round.
+      // A joiner's vote counts only after it adopts a candidate, and it ignores votes from earlier rounds, so move to
+      // its round.
       attempt.timeoutMs = this.options.minNotificationIntervalMs;
       if (vote.electionEpoch > round.electionEpoch) this.startRound(attempt, vote.electionEpoch);
     } else if (vote.state === 'looking') {
@@ -211,10 +213,10 @@ export class FastLeaderElection implements QuorumCnxPeer {
       const hadVote = round.votes.get(sender)?.state === 'looking';
       const isChanged = round.onLookingNotification(sender, vote);
       const hasVote = round.votes.get(sender)?.state === 'looking';
-      // Who is new here may not know what all others have said to each other long ago.
+      // Reset the backoff for a new sender, which may have missed the earlier notifications.
       if (isChanged || (hasVote && !hadVote)) attempt.timeoutMs = this.options.minNotificationIntervalMs;
       if (isChanged) {
-        this.onEvent(round.electionEpoch > electionEpoch ? 'leaves a round behind' : 'changes its vote', round.vote);
+        this.onEvent(round.electionEpoch > electionEpoch ? 'round advanced' : 'vote changed', round.vote);
         this.sendNotifications(round);
       } else if (hasVote && !hadVote && (this.peer.seeksReelection || this.missedOurVote(round, sender))) {
         this.sendNotification(sender, round.vote);
@@ -225,18 +227,19 @@ export class FastLeaderElection implements QuorumCnxPeer {
         this.leaderFromOracle(vote) ??
         this.leaderOfCommittedConfig(round, vote);
       if (elected !== null) {
-        this.onEvent('joins', elected);
+        this.onEvent('joined', elected);
         this.finishElection(attempt, elected);
         return;
       }
     }
-    // What comes from others is no sign that voters can be heard.
+    // A notification from a non-voter does not show that any voter is reachable.
     if (this.isVoter(sender)) this.scheduleTimeout(attempt);
   }
 
   /**
-   * Whether the sender had a leader when it was told of this server's vote: it has answered, and not listened. Who has just
-   * lost this very server may go without it: perhaps it can't lead.
+   * Whether the sender was still following or leading when it received this server's vote, so that it replied without
+   * counting it. A sender that has just lost this very server as its leader is excluded, because this server may be
+   * unable to lead.
    */
   private missedOurVote(round: ElectionRound, sender: ServerId): boolean {
     const lastVote = round.outOfElection.get(sender);
@@ -251,8 +254,9 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   /**
-   * A configuration was proposed to this server, and a quorum of the one in force follows a leader that does not know of it. So
-   * it was never agreed to, and nobody has to wait for its servers. Should that leader be an old one, its epoch is refused.
+   * Handles the case in which this server has a proposed configuration, but a quorum of the committed one follows a
+   * leader that does not know the proposal. The proposal was then never committed, so its quorum is not required. If
+   * that leader is stale, its epoch is rejected later.
    */
   private leaderOfCommittedConfig(round: ElectionRound, vote: Vote): Vote | null {
     if (this.verifiers.length === 1) return null;
@@ -263,13 +267,13 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return vote;
   }
 
-  /** Waits for the end of the election, or else for the end of silence. */
+  /** Schedules the end of the finalize wait if there is a quorum, and the notification timeout otherwise. */
   private scheduleTimeout(attempt: ElectionAttempt): void {
     const { clock } = this.world;
     attempt.timer?.cancel();
     const remainingMs = attempt.round.remainingWaitMs(clock.monotonicMs());
     if (remainingMs === 0) {
-      this.onEvent('elects', attempt.round.vote);
+      this.onEvent('elected', attempt.round.vote);
       this.finishElection(attempt, attempt.round.vote);
     } else if (remainingMs !== null) {
       attempt.timer = clock.schedule(remainingMs, () => this.scheduleTimeout(attempt));
@@ -278,7 +282,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     }
   }
 
-  /** Nothing was heard for a while. What was said may be lost, or there was nobody there. */
+  /** No voter has sent anything for a while. Our notifications may have been lost, or the other servers may be down. */
   private onNotificationTimeout(attempt: ElectionAttempt): void {
     if (this.isMostUpToDateJoiner(attempt.round)) {
       const { id: leader } = this.peer;
@@ -287,13 +291,13 @@ export class FastLeaderElection implements QuorumCnxPeer {
     } else if (this.shouldWithdrawCandidacy(attempt)) this.startRound(attempt, attempt.round.electionEpoch + 1n);
     else this.resendNotifications(attempt.round);
     attempt.timeoutMs = Math.min(2 * attempt.timeoutMs, this.options.maxNotificationIntervalMs);
-    this.world.log.info(`no leader yet; asking again after ${attempt.timeoutMs} ms of silence`);
+    this.world.log.info(`no leader yet; next notification timeout is ${attempt.timeoutMs} ms`);
     this.scheduleTimeout(attempt);
   }
 
   /**
-   * A voter that has not been heard in this search gets a new connection: the old one may end at a proxy that forwards nothing,
-   * or wait for a TCP retransmission long after a partition has healed.
+   * A voter that has not responded in this election gets a new connection. The old one may end at a proxy that forwards
+   * nothing, or wait for a TCP retransmission long after a partition has healed.
    */
   private scheduleReconnect(attempt: ElectionAttempt): void {
     attempt.reconnectTimer = this.world.clock.schedule(RECONNECT_INTERVAL_MS, () => {
@@ -308,10 +312,10 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.sendNotifications(attempt.round);
   }
 
-  /** For tests, as `createRound`. */
+  /** Overridden by tests that inject defects. */
   protected resendNotifications(round: ElectionRound): void {
     if (this.connections.haveDelivered()) {
-      this.onEvent('says it again', round.vote);
+      this.onEvent('vote resent', round.vote);
       this.sendNotifications(round);
     } else {
       this.connections.connectAll();
@@ -319,9 +323,10 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   /**
-   * Whether this server has a vote only in a configuration that is proposed, and has heard from others, none of whom knows as
-   * much. So it is when a leader is lost in the middle of a change. What this server knows may be agreed to: then nobody but
-   * one like it can lead, and it stands in a round of its own.
+   * Whether this server is a voter only in the proposed configuration and has received votes, but none for a candidate
+   * as up to date as itself. That happens when the leader fails during a reconfiguration. This server's extra
+   * transactions may be committed, in which case only a server that has them may lead, so it runs for election in a new
+   * round.
    */
   private isMostUpToDateJoiner({ proposal, votes }: ElectionRound): boolean {
     const { id, role } = this.peer;
@@ -329,7 +334,10 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return isProposed && [...votes.keys()].some((sender) => sender !== id);
   }
 
-  /** A voter that has not heard of the change can't vote for who joins by it. Another may have come that knows as much. */
+  /**
+   * A voter that has not seen the proposed configuration cannot vote for a joiner. After a while the joiner withdraws,
+   * because an equally up-to-date voter may have appeared.
+   */
   private shouldWithdrawCandidacy({ round, timeoutMs }: ElectionAttempt): boolean {
     const { id } = this.peer;
     const joinerTimeoutMs = Math.min(JOINER_TIMEOUT_MS, this.options.maxNotificationIntervalMs);
@@ -342,7 +350,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     attempt.reconnectTimer?.cancel();
     this.attempt = null;
     this.electionEpoch = attempt.round.electionEpoch;
-    // What others have said of the leader may have come in an older form; this server speaks for itself.
+    // The vote may have arrived in an older format. This server reports it with its own state and version.
     const elected = { ...vote, state: this.stateForLeader(vote.leader), version: NOTIFICATION_VERSION };
     this.world.log.info(`${elected.state}: round ${vote.electionEpoch} was won by ${formatCandidate(vote)}`);
     peer.elected(elected);
@@ -354,7 +362,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return this.peer.role === 'participant' ? 'following' : 'observing';
   }
 
-  /** A participant votes for itself. An observer has no candidate: any other one is better. */
+  /** A participant initially votes for itself. An observer starts with a placeholder that loses to every candidate. */
   private elector(): Elector {
     const { peer, verifiers } = this;
     const { id } = peer;
@@ -374,8 +382,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   /**
-   * The word of a server without a vote counts for nobody. It only answers, while it has a leader, one that goes by an older
-   * configuration: all whom that one takes for voters may have lost their votes.
+   * A non-voter's vote never counts, so it normally does not reply. The exception is when it has a leader and the
+   * sender has an older configuration, because all the voters that the sender knows may have become non-voters.
    */
   private reply(sender: ServerId, received: Vote, config: string | null): void {
     const { peer } = this;
@@ -384,11 +392,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
     if (ownVote === null || !(this.isVoter(peer.id) || hasNewerConfig)) return;
     if (!this.shouldReply(ownVote, received, this.isVoter(sender))) return;
     if (ownVote.state === 'leading') peer.onPeerLooking?.(sender);
-    this.options.onEvent('answers', ownVote, sender);
+    this.options.onEvent('replied', ownVote, sender);
     this.sendNotification(sender, ownVote);
   }
 
-  /** For tests, as `createRound`. */
+  /** Overridden by tests that inject defects. */
   protected shouldReply(ownVote: Vote, received: Vote, isVoter: boolean): boolean {
     return shouldReply(ownVote, received, isVoter);
   }
@@ -402,14 +410,14 @@ export class FastLeaderElection implements QuorumCnxPeer {
       return decodeNotification(message);
     } catch (error) {
       if (!(error instanceof NotificationError)) throw error;
-      this.world.log.warn(`a notification of server ${sender} is dropped`, error);
+      this.world.log.warn(`dropping a malformed notification from server ${sender}`, error);
       return null;
     }
   }
 
   // -------------------------------------------------------------------------------------- configurations
 
-  /** Those that have a say: the one in force, and a newer one that was proposed. */
+  /** The committed configuration, followed by a newer proposed one if there is any. */
   private get verifiers(): Elector['verifiers'] {
     const { verifier, lastSeenVerifier } = this.peer;
     return lastSeenVerifier !== null && lastSeenVerifier.version > verifier.version
@@ -427,24 +435,24 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return this.verifiers.some((verifier) => verifier.votingMembers.has(id));
   }
 
-  /** Whether a server has a vote only in the configuration that is proposed. */
+  /** Whether a server is a voter only in the proposed configuration. */
   private isJoining(id: ServerId): boolean {
     return this.isVoter(id) && !this.peer.verifier.votingMembers.has(id);
   }
 
-  /** A server that was away while the ensemble was changed can't elect with the others before it knows of the change. */
+  /** A server that missed a reconfiguration must learn about it before it can vote with the others. */
   private checkConfigVersion(config: string): void {
     if (this.attempt === null) return;
     if (configVersionOf(config) > this.peer.verifier.version) this.peer.processNewerConfig?.(config);
   }
 }
 
-/** From `lookForLeader` to its end. */
+/** The state of one call to `lookForLeader`. */
 interface ElectionAttempt {
   round: ElectionRound;
   readonly settle: (vote: Vote | null) => void;
   timer: Timer | null;
-  /** How long nothing has to be heard before something is said again. */
+  /** The current time without notifications after which the vote is resent. */
   timeoutMs: number;
   /** The voters from which a notification has arrived. */
   readonly respondedVoters: Set<ServerId>;

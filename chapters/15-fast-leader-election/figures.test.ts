@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, and the answers to its predictions, from the runs that it tells of. */
+/** Checks this chapter's figures and prediction answers against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import type { Vote } from '#14-leader-election/vote.js';
 import { encodeNotification } from '#15-fast-leader-election/notification.js';
@@ -34,7 +34,7 @@ const isNotification = (entry: ElectionEntry): entry is ElectionMessageEntry =>
 const by = (machine: string) => (entry: ElectionEntry) =>
   (entry.kind === 'message' ? entry.from : entry.machine) === machine;
 
-test('the panel with five servers, and its leader that votes anew', async () => {
+test('the five-server panel, and a leader that starts a new election', async () => {
   const { entries, frames } = await scenario('five-peers');
   const agreed = frames.find(({ servers }) => servers.every(({ status }) => status === 'votes 5'));
   const lastMs = entries.filter(isNotification).at(-1)?.atMs ?? Number.NaN;
@@ -49,7 +49,7 @@ test('the panel with five servers, and its leader that votes anew', async () => 
   expect(TEXT.prose).toContain(`Server ${leader?.id} leads, in round ${leader?.vote?.electionEpoch}.`);
 });
 
-test('the notification that is shown byte by byte', async () => {
+test('the byte-by-byte notification', async () => {
   const { entries, zoo } = await scenario('five-peers');
   const vote = entries.filter(isNotification).find(by('zk5'))?.vote as Vote;
   const config = zoo.verifier.toText();
@@ -69,7 +69,7 @@ test('a later epoch wins', async () => {
   expect(TEXT.answerTo('Server 1 has (epoch 2')).toContain(`Server ${zoo.leader?.id} leads; `);
 });
 
-test('how late server 5 may come', async () => {
+test('how late server 5 can start and still win', async () => {
   const seeds = 30;
   expect(TEXT.prose).toContain(`Tried with ${seeds} seeds each`);
   const table = TEXT.table('| server 5 starts at | calm network | ordinary | rough |');
@@ -93,7 +93,7 @@ test('how late server 5 may come', async () => {
   expect(TEXT.answerTo('Five servers with the same log')).toBe(`Up to ${inTimeMs} ms`);
 });
 
-test('how much is said', async () => {
+test('the number of notifications', async () => {
   const rows: string[][] = [];
   for (const count of [3, 5, 7]) {
     const zoo = calm(voters(count));
@@ -104,7 +104,7 @@ test('how much is said', async () => {
   expect(TEXT.table('| servers | notifications | until all have decided |')).toEqual(rows);
 });
 
-test('two servers knock and call back', async () => {
+test('the connect-back handshake between two servers', async () => {
   const zoo = calm(voters(2, (id) => (id === 1 ? { startMs: 100 } : {})));
   await zoo.simulation.runFor(200);
   const lines = zoo.transcript.entries.flatMap((entry) =>
@@ -114,7 +114,7 @@ test('two servers knock and call back', async () => {
   expect(diagram.filter((line) => line.includes('->>'))).toEqual(lines);
 });
 
-test('a server that comes late, from a later round and with a longer log, follows the leader that is there', async () => {
+test('a late server follows the established leader despite a later round and a longer log', async () => {
   const late = { startMs: 5000, transactions: 99, pastRounds: 7 };
   const zoo = calm(voters(5, (id) => (id === 5 ? late : {})));
   await zoo.simulation.runFor(5100);
@@ -124,7 +124,7 @@ test('a server that comes late, from a later round and with a longer log, follow
     .slice(0, decided + 1)
     .filter((entry) => entry.atMs > 5000 && (entry.kind === 'server' || isNotification(entry)))
     .filter((entry) => !/zk[23]/.test(zoo.transcript.text([entry])));
-  // The answers name the epoch that the leader has begun since, and the zxid and round with which it was elected.
+  // The replies carry the leader's new epoch, but the zxid and round with which it was elected.
   expect(TEXT.source).toContain(`\`\`\`text\n${zoo.transcript.text(shown)}\`\`\``);
   proves('EL-14');
   const { leader, electionEpoch } = zoo.server(5).vote ?? {};
@@ -133,7 +133,7 @@ test('a server that comes late, from a later round and with a longer log, follow
   );
 });
 
-test('the leader that is cut off', async () => {
+test('the partitioned leader', async () => {
   const { entries } = await scenario('leader-cut-off');
   const at = (machine: string, text: string): number =>
     entries.find((entry) => by(machine)(entry) && entry.text === text)?.atMs ?? Number.NaN;

@@ -1,4 +1,4 @@
-/** Somebody who talks nonsense to the election ports of an ensemble, and what comes of it: nothing. */
+/** Fuzz tests that send random and corrupted messages to the election ports of a simulated ensemble. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -11,7 +11,7 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const EXTREMES = [0n, 1n, -1n, 2n ** 63n - 1n, -(2n ** 63n), 1n << 32n];
 
-/** A number that may be anything, and often is one that somebody did not think of. */
+/** A random 64-bit integer, biased toward small and boundary values. */
 function anyLong(random: SeededRandom): bigint {
   if (random.withProbability(1 / 2)) return BigInt(random.integer(8));
   if (random.withProbability(1 / 2)) return EXTREMES[random.integer(EXTREMES.length)] as bigint;
@@ -33,7 +33,7 @@ function anyNotification(random: SeededRandom): Buffer {
   });
 }
 
-/** Changes some bytes, or cuts the end off. */
+/** Overwrites some bytes and sometimes truncates the message. */
 function damaged(bytes: Buffer, random: SeededRandom): Buffer {
   const copy = Buffer.from(bytes);
   for (let i = random.integer(4); i > 0; i--) copy[random.integer(copy.length)] = random.integer(256);
@@ -46,7 +46,7 @@ function framed(message: Buffer): Buffer {
   return Buffer.concat([length, message]);
 }
 
-/** Everything that one caller says. */
+/** Everything that one connection sends: an initial message and some notifications, possibly corrupted. */
 function anySpeech(random: SeededRandom, id: bigint): Buffer {
   const addresses = [{ host: random.withProbability(1 / 2) ? 'zk1' : 'nowhere', port: random.integer(65_536) }];
   const parts = [encodeInitialMessage(serverId(id), addresses, random.withProbability(1 / 2))];
@@ -54,7 +54,7 @@ function anySpeech(random: SeededRandom, id: bigint): Buffer {
   return random.withProbability(1 / 2) ? Buffer.concat(parts) : damaged(Buffer.concat(parts), random);
 }
 
-/** Calls the servers again and again for a while. */
+/** Opens `calls` connections to random servers and sends random data on each. */
 async function beHostile(zoo: SimulatedElection, calls: number, idOf: (random: SeededRandom) => bigint): Promise<void> {
   const random = zoo.simulation.random.fork('hostile');
   const { network } = zoo.simulation.machine('hostile').world;
@@ -67,8 +67,8 @@ async function beHostile(zoo: SimulatedElection, calls: number, idOf: (random: S
   }
 }
 
-describe('a caller who talks nonsense', () => {
-  test('under ids that nobody has, while a leader is elected and after, changes nothing', async () => {
+describe('random messages', () => {
+  test('from unknown IDs have no effect, during or after an election', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = new SimulatedElection({ ...createElectionPlan(seed, { faults: 0 }), network: 'ordinary' });
       await beHostile(zoo, 60, (random) => {
@@ -82,7 +82,7 @@ describe('a caller who talks nonsense', () => {
     }
   });
 
-  test('under the ids of servers can keep them from agreeing, and no longer than it goes on', async () => {
+  test('from spoofed member IDs disrupt the election only while they last', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = new SimulatedElection(
         { ...createElectionPlan(seed, { faults: 0 }), network: 'ordinary' },

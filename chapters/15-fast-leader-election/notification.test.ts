@@ -24,7 +24,7 @@ const vote: Vote = {
 const config = 'server.1=a:2888:3888:participant\nversion=10000000a';
 
 describe('a notification', () => {
-  test('has its fields where Apache has them', () => {
+  test("has Apache's field layout", () => {
     proves('NF-1', 'NF-2', 'NF-3', 'NF-4', 'NF-5', 'NF-6', 'NF-7');
     const bytes = encodeNotification({ vote, config });
     expect(bytes.length).toBe(44 + config.length);
@@ -39,14 +39,14 @@ describe('a notification', () => {
     expect(decodeNotification(bytes)).toEqual({ vote, config });
   });
 
-  test.each(['looking', 'following', 'leading', 'observing'] as const)('tells that its sender is %s', (state) => {
+  test.each(['looking', 'following', 'leading', 'observing'] as const)('encodes the state %s', (state) => {
     proves('NF-1');
     const bytes = encodeNotification({ vote: { ...vote, state }, config: '' });
     expect(bytes.readInt32BE(0)).toBe(['looking', 'following', 'leading', 'observing'].indexOf(state));
     expect(decodeNotification(bytes).vote.state).toBe(state);
   });
 
-  test('of 28 bytes has no epoch: it is that of the zxid', () => {
+  test('of 28 bytes takes its epoch from the zxid', () => {
     proves('NF-8');
     const bytes = encodeNotification({ vote: { ...vote, peerEpoch: 9n }, config }).subarray(0, 28);
     expect(decodeNotification(bytes)).toEqual({ vote: { ...vote, peerEpoch: 2n, version: 0 }, config: null });
@@ -64,7 +64,7 @@ describe('a notification', () => {
     expect(decodeNotification(bytes)).toEqual({ vote: { ...vote, version: 1 }, config: null });
   });
 
-  test('that ends in the middle of a field is refused', () => {
+  test('that ends in the middle of a field is rejected', () => {
     proves('NF-8');
     const bytes = encodeNotification({ vote, config });
     for (let sizeBytes = 0; sizeBytes < bytes.length; sizeBytes++) {
@@ -74,20 +74,23 @@ describe('a notification', () => {
     }
   });
 
-  test.each([-1, config.length + 1, 0x7fff_ffff])('with a configuration of %d bytes is refused', (lengthBytes) => {
-    proves('NF-8');
-    const bytes = encodeNotification({ vote, config });
-    bytes.writeInt32BE(lengthBytes, 40);
-    expect(() => decodeNotification(bytes)).toThrow(NotificationError);
-  });
+  test.each([-1, config.length + 1, 0x7fff_ffff])(
+    'with a configuration length of %d bytes is rejected',
+    (lengthBytes) => {
+      proves('NF-8');
+      const bytes = encodeNotification({ vote, config });
+      bytes.writeInt32BE(lengthBytes, 40);
+      expect(() => decodeNotification(bytes)).toThrow(NotificationError);
+    },
+  );
 
-  test.each([-1, 4, 0x1000_0000])('from a server in state %d is refused', (state) => {
+  test.each([-1, 4, 0x1000_0000])('with the state %d is rejected', (state) => {
     const bytes = encodeNotification({ vote, config });
     bytes.writeInt32BE(state, 0);
-    expect(() => decodeNotification(bytes)).toThrow(`${state} is no state`);
+    expect(() => decodeNotification(bytes)).toThrow(`${state} is not a valid server state`);
   });
 
-  test('is read or refused, whatever its bytes are', () => {
+  test('of arbitrary bytes either decodes or throws NotificationError', () => {
     const damaged = fc.tuple(fc.uint8Array({ maxLength: 60 }), fc.nat(120), fc.nat(120)).map(([bytes, at, cut]) => {
       const damage = Buffer.concat([encodeNotification({ vote, config }), Buffer.alloc(40)]);
       damage.set(bytes.subarray(0, damage.length - Math.min(at, damage.length)), Math.min(at, damage.length));

@@ -1,17 +1,18 @@
 /**
- * The one message of an election: whom a server wants to lead, or knows to lead.
+ * Encodes and decodes the notification, the election's only message. It names the sender's candidate or established
+ * leader.
  *
  *     offset  field
- *      0      int   what the sender is doing: 0 looking, 1 following, 2 leading, 3 observing
- *      4      long  the leader that it is for
- *     12      long  that one's last zxid
- *     20      long  the round (electionEpoch)
- *     28      long  the epoch of that one's log (peerEpoch)   not in the oldest form, of 28 bytes
- *     36      int   version of this message                   read only if something follows it
- *     40      int   length of the configuration               from version 2 on
- *     44      …     the sender's configuration, as text
+ *      0      int   sender's state: 0 looking, 1 following, 2 leading, 3 observing
+ *      4      long  proposed leader
+ *     12      long  its last zxid
+ *     20      long  round (electionEpoch)
+ *     28      long  its epoch (peerEpoch)       absent from the oldest, 28-byte format
+ *     36      int   message version             read only if more data follows
+ *     40      int   configuration length        since version 2
+ *     44      …     sender's configuration text
  *
- * The forms are told apart by their length: the first message of an election goes to servers of which nothing is known.
+ * The formats are distinguished by length, because the first message goes to servers whose release is unknown.
  *
  * @apache quorum.FastLeaderElection.Notification
  */
@@ -21,23 +22,23 @@ import { serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 
 export interface Notification {
-  /** With the state of the sender. */
+  /** Includes the sender's state. */
   readonly vote: Vote;
-  /** The configuration that the sender goes by, as text; null in forms that don't have it. */
+  /** The text of the sender's configuration; null in formats without one. */
   readonly config: string | null;
 }
 
-/** What arrived is no notification. It is dropped, and the connection stays. */
+/** A malformed notification. It is dropped, but the connection stays open. */
 export class NotificationError extends Error {
   override readonly name = 'NotificationError';
 }
 
-/** As their numbers are on the wire. */
+/** Indexed by their wire values. */
 const STATES: readonly PeerState[] = ['looking', 'following', 'leading', 'observing'];
 
-/** The form without an epoch, before 3.4. */
+/** The size of the format before 3.4, which has no epoch. */
 const WITHOUT_EPOCH_BYTES = 28;
-/** The one that ends with its version, which nobody has read since 3.5: then it counts as 0. */
+/** The size of the format that ends with its version. Since 3.5, that version is not read and counts as 0. */
 const ENDS_WITH_VERSION_BYTES = 40;
 const CONFIG_OFFSET = 44;
 const FIRST_VERSION_WITH_CONFIG = 2;
@@ -57,13 +58,13 @@ export function encodeNotification({ vote, config }: { readonly vote: Vote; read
   return bytes;
 }
 
-/** @throws {NotificationError} it is too short, its parts don't fit together, or its sender is in no known state */
+/** @throws {NotificationError} if the message is too short, has inconsistent lengths, or has an unknown state */
 export function decodeNotification(bytes: Buffer): Notification {
   if (bytes.length < WITHOUT_EPOCH_BYTES) {
-    throw new NotificationError(`${bytes.length} bytes are too few, there must be ${WITHOUT_EPOCH_BYTES}`);
+    throw new NotificationError(`the message has ${bytes.length} bytes, but the minimum is ${WITHOUT_EPOCH_BYTES}`);
   }
   const state = STATES[bytes.readInt32BE(0)];
-  if (state === undefined) throw new NotificationError(`${bytes.readInt32BE(0)} is no state of a server`);
+  if (state === undefined) throw new NotificationError(`${bytes.readInt32BE(0)} is not a valid server state`);
   const lastZxid = zxid(bytes.readBigInt64BE(12));
   const version = versionOf(bytes);
   const vote: Vote = {
@@ -80,7 +81,7 @@ export function decodeNotification(bytes: Buffer): Notification {
 function versionOf(bytes: Buffer): number {
   if (bytes.length === WITHOUT_EPOCH_BYTES || bytes.length === ENDS_WITH_VERSION_BYTES) return 0;
   if (bytes.length < ENDS_WITH_VERSION_BYTES) {
-    throw new NotificationError(`there is no form of ${bytes.length} bytes: it ends in the middle of a field`);
+    throw new NotificationError(`the message has ${bytes.length} bytes and ends in the middle of a field`);
   }
   return bytes.readInt32BE(36);
 }
@@ -89,7 +90,7 @@ function configOf(bytes: Buffer): string {
   const availableBytes = bytes.length - CONFIG_OFFSET;
   const configBytes = availableBytes < 0 ? -1 : bytes.readInt32BE(40);
   if (configBytes < 0 || configBytes > availableBytes) {
-    throw new NotificationError(`its configuration does not fit into the message of ${bytes.length} bytes`);
+    throw new NotificationError(`the configuration length is invalid for a message of ${bytes.length} bytes`);
   }
   return bytes.toString('utf8', CONFIG_OFFSET, CONFIG_OFFSET + configBytes);
 }
@@ -97,7 +98,7 @@ function configOf(bytes: Buffer): string {
 /** The epoch in which a transaction was proposed. */
 const epochOf = (lastZxid: Zxid): bigint => lastZxid >> 32n;
 
-/** The version of a configuration that came as text; 0 when it does not say, as one that was read from a file. */
+/** Extracts the version from a configuration text. It is 0 if absent, as in a static configuration file. */
 export function configVersionOf(config: string): bigint {
   const version = /^version=([0-9a-f]{1,16})\s*$/im.exec(config)?.[1];
   return version === undefined ? 0n : BigInt(`0x${version}`);

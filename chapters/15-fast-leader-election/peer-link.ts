@@ -1,9 +1,9 @@
 /**
- * What this server has to say to another one, and the connection to it, while there is one.
+ * The outgoing message slot for one peer, and the connection to that peer while there is one.
  *
- * Only the newest message matters: a vote replaces every vote before it. So at most one message waits, and a newer one
- * takes its place. And a message that was given to a connection may be lost with it, without anybody knowing; so the
- * last one is said again on the next connection. To hear a vote twice does no harm.
+ * Each vote supersedes the previous ones, so at most one message is queued and a newer one replaces it. A message that
+ * was written can be lost silently with its connection, so the last one is resent on the next connection. Duplicate
+ * votes are harmless.
  *
  * @apache quorum.QuorumCnxManager.SendWorker
  */
@@ -14,12 +14,12 @@ const LENGTH_BYTES = 4;
 
 export class PeerLink {
   private connection: ElectionConnection | null = null;
-  /** With their lengths before them. */
+  /** Both are stored with their length prefix. */
   private pending: Buffer | null = null;
   private lastSent: Buffer | null = null;
   private readonly onWrite: (message: Buffer) => void;
 
-  /** @param onWrite told of each message that goes to a connection */
+  /** @param onWrite called for each message that is written to a connection */
   constructor(onWrite: (message: Buffer) => void = () => {}) {
     this.onWrite = onWrite;
   }
@@ -28,7 +28,7 @@ export class PeerLink {
     return this.connection !== null;
   }
 
-  /** Whether everything that there was to say has been given to a connection. */
+  /** Whether the latest message has been written to a connection. */
   get hasDelivered(): boolean {
     return this.pending === null;
   }
@@ -42,8 +42,8 @@ export class PeerLink {
   }
 
   /**
-   * From now on this connection is used; the one before it is closed.
-   * @returns whether the last message was said again
+   * Switches to this connection and closes the previous one.
+   * @returns whether the last message was resent
    */
   attach(connection: ElectionConnection): boolean {
     this.close();
@@ -54,7 +54,7 @@ export class PeerLink {
     return isResend;
   }
 
-  /** There may be room for the message that waits. */
+  /** Writes the pending message if the connection is writable. */
   flush(): void {
     if (this.pending === null || !this.connection?.isWritable) return;
     this.lastSent = this.pending;
@@ -63,7 +63,6 @@ export class PeerLink {
     this.onWrite(this.lastSent.subarray(LENGTH_BYTES));
   }
 
-  /** The connection is gone. */
   onConnectionLost(): void {
     this.connection = null;
   }

@@ -1,4 +1,7 @@
-/** Connections between election ports, in a simulation. Machines are called s1, s2 …; `raw` is nobody's server. */
+/**
+ * Simulated tests of `QuorumCnxManager`. The servers run on the machines s1, s2 …, and the test sends raw bytes from
+ * `raw`.
+ */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import type { Address, Connection } from '#00-introduction/world.js';
@@ -21,11 +24,11 @@ const sid = (id: number): ServerId => serverId(BigInt(id));
 class Fixture {
   readonly simulation = new Simulation({ seed: 1 });
   readonly transcript: ElectionTranscript;
-  /** `from->to: text` of what arrived at managers. */
+  /** The messages that managers received, as `from->to: text`. */
   readonly received: string[] = [];
-  /** The managers' notices. */
+  /** The managers' events. */
   readonly notices: string[] = [];
-  /** Where servers are, by the configuration. */
+  /** The configured election addresses. */
   readonly config = new Map<ServerId, Address[]>();
 
   constructor(servers: number) {
@@ -36,7 +39,7 @@ class Fixture {
     this.simulation.machine('raw');
   }
 
-  /** The manager of a server; it listens. */
+  /** Creates a server's manager and waits until it is listening. */
   async manager(id: number, options: Partial<QuorumCnxOptions> = {}): Promise<QuorumCnxManager> {
     const { world } = this.simulation.machine(`s${id}`);
     const manager = new QuorumCnxManager(
@@ -65,7 +68,10 @@ class Fixture {
     return peer;
   }
 
-  /** Lets the machine `raw` listen. @returns those who connect, as they come */
+  /**
+   * Listens on the machine `raw`.
+   * @returns a list to which accepted connections are appended
+   */
   async rawListener(port = PORT): Promise<RawPeer[]> {
     const callers: RawPeer[] = [];
     const { network } = this.simulation.machine('raw').world;
@@ -84,7 +90,7 @@ class Fixture {
     return this.simulation.runFor(ms);
   }
 
-  /** How often one machine has asked another one for a connection, is told by the transcript's introductions. */
+  /** The initial messages in the transcript, one per connection, as `from -> to`. */
   introductions(): string[] {
     return this.transcript.entries.flatMap((entry) =>
       entry.kind === 'message' && entry.text.startsWith('this is') ? `${entry.from} -> ${entry.to}` : [],
@@ -126,8 +132,8 @@ function frame(text: string | Buffer): Buffer {
   return bytes;
 }
 
-describe('the larger id', () => {
-  test('keeps the connection that it has opened', async () => {
+describe('the server with the higher ID', () => {
+  test('keeps the connection that it opened', async () => {
     proves('QC-01', 'QC-05');
     const zoo = new Fixture(2);
     await zoo.manager(1);
@@ -139,7 +145,7 @@ describe('the larger id', () => {
     expect(zoo.notices).toEqual([]);
   });
 
-  test('connects back to the smaller one, which has only knocked', async () => {
+  test('connects back when the server with the lower ID connects to it', async () => {
     proves('QC-01', 'QC-05');
     const zoo = new Fixture(2);
     const one = await zoo.manager(1);
@@ -148,14 +154,14 @@ describe('the larger id', () => {
     await zoo.run(10);
     expect(zoo.received).toEqual(['1->2: hello']);
     expect(zoo.introductions()).toEqual(['s1 -> s2', 's2 -> s1']);
-    expect(zoo.notices).toEqual(['1 knocked: 2', '2 connects back: 1']);
+    expect(zoo.notices).toEqual(['1 connect-back requested: 2', '2 connecting back: 1']);
     two.send(sid(1), Buffer.from('hello yourself'));
     await zoo.run(10);
     expect(zoo.received).toEqual(['1->2: hello', '2->1: hello yourself']);
     expect(zoo.introductions()).toHaveLength(2);
   });
 
-  test('has the only connection also when both have called at once', async () => {
+  test('owns the only surviving connection if both connect at the same time', async () => {
     proves('QC-05');
     const zoo = new Fixture(2);
     const one = await zoo.manager(1);
@@ -173,7 +179,7 @@ describe('the larger id', () => {
     expect(zoo.introductions()).toHaveLength(before);
   });
 
-  test('replaces its old connection by a new one', async () => {
+  test('replaces its old connection with a new one', async () => {
     proves('QC-05');
     const zoo = new Fixture(1);
     zoo.config.set(sid(7), [{ host: 'raw', port: PORT }]);
@@ -188,7 +194,7 @@ describe('the larger id', () => {
     expect([first.heard.length, second.heard]).toEqual([0, frame('hello')]);
   });
 
-  test('gives up its connection when the smaller one knocks: that one has lost it', async () => {
+  test('drops its stale connection when the server with the lower ID connects again', async () => {
     proves('QC-05', 'QC-08');
     const zoo = new Fixture(2);
     const two = await zoo.manager(2);
@@ -200,15 +206,15 @@ describe('the larger id', () => {
     await zoo.run(10);
     expect(silent.map(({ isClosed }) => isClosed)).toEqual([true, false]);
     expect(knock.isClosed).toBe(true);
-    // The last message is said again.
+    // The last message is resent.
     const [first, second] = silent.map(({ heard }) => heard);
     expect(second).toEqual(first);
-    expect(zoo.notices).toEqual(['2 connects back: 1', '2 repeats the last message: 1']);
+    expect(zoo.notices).toEqual(['2 connecting back: 1', '2 last message resent: 1']);
   });
 });
 
 describe('messages', () => {
-  test('that are newer replace those that have not been sent', async () => {
+  test('replace older ones that have not been sent', async () => {
     proves('QC-07');
     const zoo = new Fixture(2);
     await zoo.manager(1);
@@ -220,7 +226,7 @@ describe('messages', () => {
     expect(two.haveDelivered()).toBe(true);
   });
 
-  test('wait for room, and only the newest does', async () => {
+  test('wait under back-pressure, and only the newest is kept', async () => {
     proves('QC-07');
     const zoo = new Fixture(2);
     zoo.simulation.network.conditions.windowBytes = 64;
@@ -235,7 +241,7 @@ describe('messages', () => {
     expect(zoo.received).toEqual(['2->1: begin', `2->1: ${'x'.repeat(200)}`, '2->1: third']);
   });
 
-  test('are kept for a server that can not be reached', async () => {
+  test('are kept for an unreachable server', async () => {
     const zoo = new Fixture(2);
     const two = await zoo.manager(2);
     two.send(sid(1), Buffer.from('hello'));
@@ -246,7 +252,7 @@ describe('messages', () => {
     expect(zoo.received).toEqual(['2->1: hello']);
   });
 
-  test('are said again on the next connection', async () => {
+  test('are resent on the next connection', async () => {
     proves('QC-08');
     const zoo = new Fixture(2);
     await zoo.manager(1);
@@ -259,10 +265,10 @@ describe('messages', () => {
     two.connectAll();
     await zoo.run(10);
     expect(zoo.received).toEqual(['2->1: hello', '2->1: hello']);
-    expect(zoo.notices).toEqual(['2 repeats the last message: 1']);
+    expect(zoo.notices).toEqual(['2 last message resent: 1']);
   });
 
-  test('are not said again when there is a newer one', async () => {
+  test('are not resent if there is a newer one', async () => {
     proves('QC-08');
     const zoo = new Fixture(2);
     await zoo.manager(1);
@@ -276,7 +282,7 @@ describe('messages', () => {
     expect(zoo.received).toEqual(['2->1: hello', '2->1: news']);
   });
 
-  test('are delivered if anybody has got all: only if nobody has, nothing gets out', async () => {
+  test('count as delivered if at least one peer has been sent its latest', async () => {
     proves('EL-04');
     const zoo = new Fixture(3);
     const three = await zoo.manager(3);
@@ -291,7 +297,7 @@ describe('messages', () => {
     expect(three.haveDelivered()).toBe(true);
   });
 
-  test('have 1 to 524288 bytes; any other length ends the connection', async () => {
+  test('must have 1 to 524288 bytes; any other length closes the connection', async () => {
     proves('QC-06');
     const zoo = new Fixture(1);
     await zoo.manager(1);
@@ -309,7 +315,7 @@ describe('messages', () => {
     }
   });
 
-  test('are found in whatever pieces they arrive', async () => {
+  test('are reassembled from arbitrary chunks', async () => {
     const zoo = new Fixture(1);
     await zoo.manager(1);
     const bytes = Buffer.concat([intro(7), frame('one'), frame('two')]);
@@ -319,7 +325,7 @@ describe('messages', () => {
     expect(zoo.received.sort()).toEqual(['7->1: one', '7->1: two', '8->1: four', '8->1: three']);
   });
 
-  test('to a server that is nowhere are dropped', async () => {
+  test('to an unknown server are dropped', async () => {
     proves('QC-11');
     const zoo = new Fixture(1);
     const one = await zoo.manager(1);
@@ -333,8 +339,8 @@ describe('messages', () => {
   });
 });
 
-describe('who connects', () => {
-  test('is refused if the transport rejects the id that it claims', async () => {
+describe('a connecting peer', () => {
+  test('is rejected if the transport rejects the ID that it claims', async () => {
     const zoo = new Fixture(3);
     const { network } = zoo.simulation.machine('s2').world;
     const listen = network.listen.bind(network);
@@ -347,7 +353,7 @@ describe('who connects', () => {
     expect([zoo.received, zoo.notices]).toEqual([['3->2: hello'], []]);
   });
 
-  test('may only say its id', async () => {
+  test('may send only its ID', async () => {
     proves('QC-02');
     const zoo = new Fixture(1);
     const one = await zoo.manager(1);
@@ -359,7 +365,7 @@ describe('who connects', () => {
     expect(peer.heard).toEqual(frame('you too'));
   });
 
-  test('and is smaller is connected back to where it says that it is, or else where the configuration says', async () => {
+  test('with a lower ID is connected back to at its advertised address, or else at the configured one', async () => {
     proves('QC-04', 'QC-05');
     const zoo = new Fixture(3);
     await zoo.manager(3);
@@ -379,7 +385,7 @@ describe('who connects', () => {
     expect(said).toEqual({ sender: 3n, addresses: [{ host: 's3', port: PORT }] });
   });
 
-  test('without an id of its own gets one, which is smaller than all others', async () => {
+  test('without an ID is assigned a negative one', async () => {
     proves('QC-03');
     const zoo = new Fixture(1);
     await zoo.manager(1);
@@ -388,22 +394,22 @@ describe('who connects', () => {
       zoo.raw(1, intro(MAX_ID));
       await zoo.run(20);
     }
-    expect(zoo.notices).toEqual(['1 connects back: -1', '1 connects back: -2']);
+    expect(zoo.notices).toEqual(['1 connecting back: -1', '1 connecting back: -2']);
     for (const caller of callers) caller.connection?.write(frame('hello'));
     await zoo.run(20);
     expect(zoo.received).toEqual(['-1->1: hello', '-2->1: hello']);
   });
 
-  test('under the id of this server is turned away', async () => {
+  test('that claims the ID of this server is rejected', async () => {
     const zoo = new Fixture(1);
     const one = await zoo.manager(1);
     const peer = zoo.raw(1, intro(1), frame('hello'));
     await zoo.run(20);
     expect([peer.isClosed, one.isConnectedTo(sid(1)), zoo.received]).toEqual([true, false, []]);
-    expect(zoo.warnings(1)[0]).toMatch(/as server 1, but that is this server/);
+    expect(zoo.warnings(1)[0]).toMatch(/as server 1, which is this server's ID/);
   });
 
-  test('and does not say who it is has to go, after a time', async () => {
+  test('that sends no complete initial message is closed after the handshake timeout', async () => {
     proves('QC-09');
     const zoo = new Fixture(1);
     await zoo.manager(1, { handshakeTimeoutMs: 4000 });
@@ -414,19 +420,19 @@ describe('who connects', () => {
     expect(peers.map(({ isClosed }) => isClosed)).toEqual([true, true, false]);
   });
 
-  test('and talks nonsense has to go at once', async () => {
+  test('that sends a malformed initial message is closed immediately', async () => {
     proves('QC-02');
     const zoo = new Fixture(1);
     await zoo.manager(1);
     const nonsense = [bare(-1), bare(-65534), intro(7, [{ host: 'a b', port: 1 }]), Buffer.from('GET / HTTP/1.1\r\n')];
-    // The last is an id, and then a length.
+    // The last one parses as a bare ID followed by an invalid length.
     const peers = nonsense.map((bytes) => zoo.raw(1, bytes, frame('hello')));
     await zoo.run(20);
     expect(peers.map(({ isClosed }) => isClosed)).toEqual([true, true, true, true]);
     expect(zoo.received).toEqual([]);
   });
 
-  test('may be one of 64 who have not said who they are: the next one takes the place of the first', async () => {
+  test('evicts the oldest of 64 pending handshakes', async () => {
     proves('ED-09');
     const zoo = new Fixture(1);
     await zoo.manager(1);
@@ -435,7 +441,7 @@ describe('who connects', () => {
     expect(peers.filter(({ isClosed }) => isClosed)).toEqual(peers.slice(0, 6));
   });
 
-  test('may be one of 100 who are in no configuration: the next one takes the place of the first', async () => {
+  test('outside the configuration evicts the oldest of 100 such peers', async () => {
     proves('ED-09');
     const zoo = new Fixture(2);
     const one = await zoo.manager(1);
@@ -447,13 +453,13 @@ describe('who connects', () => {
     }
     expect(peers.filter(({ isClosed }) => isClosed)).toEqual(peers.slice(0, 5));
     expect(member.isClosed).toBe(false);
-    // What is known of a stranger goes with its connection.
+    // The state of a non-member is discarded with its connection.
     for (const { connection } of peers) connection?.destroy();
     await zoo.run(20);
     expect([one.isConnectedTo(sid(1050)), one.isConnectedTo(sid(2))]).toEqual([false, true]);
   });
 
-  test('and is in no configuration is forgotten with its connection', async () => {
+  test('outside the configuration leaves no state behind when it disconnects', async () => {
     proves('ED-09');
     const zoo = new Fixture(2);
     const one = await zoo.manager(1);
@@ -471,7 +477,7 @@ describe('who connects', () => {
     expect(again.map(({ heard }) => heard.length)).toEqual([frame('hello').length, 0]);
   });
 
-  test('and is in no configuration is one of 20 that are connected back to', async () => {
+  test('outside the configuration is connected back to only while fewer than 20 such attempts are pending', async () => {
     proves('ED-09');
     const zoo = new Fixture(1);
     zoo.config.clear();
@@ -486,14 +492,14 @@ describe('who connects', () => {
     for (let id = 1; id <= 30; id++) zoo.raw(5000, intro(id, addresses));
     await zoo.run(20);
     expect(asked).toHaveLength(20);
-    // Of the thirty addresses that each of them has named, eight are tried.
+    // Only eight of the thirty addresses that each peer advertised are tried.
     await zoo.run(20_000);
     expect(asked).toHaveLength(160);
   });
 });
 
-describe('a server that is called', () => {
-  test('and does not answer is given up after 5 s, and may be called again', async () => {
+describe('an outgoing connection', () => {
+  test('times out after 5 s and can be retried', async () => {
     proves('QC-09', 'QC-12');
     const zoo = new Fixture(2);
     await zoo.manager(1);
@@ -509,13 +515,13 @@ describe('a server that is called', () => {
     }
     expect(asked).toHaveLength(2);
     expect((asked[1] as number) - (asked[0] as number)).toBeGreaterThanOrEqual(5000);
-    expect(zoo.warnings(2)).toEqual([expect.stringMatching(/no connection for elections to server 1: .*ETIMEDOUT/)]);
+    expect(zoo.warnings(2)).toEqual([expect.stringMatching(/cannot open an election connection to server 1: .*ETIMEDOUT/)]);
     zoo.simulation.network.heal();
     await zoo.run(100);
     expect(zoo.received).toEqual(['2->1: at 5900']);
   });
 
-  test('may have several addresses: the first that answers is used', async () => {
+  test('uses the first reachable address of a server', async () => {
     proves('QC-14', 'ED-08');
     const zoo = new Fixture(2);
     zoo.simulation.machine('s1-b');
@@ -530,13 +536,13 @@ describe('a server that is called', () => {
     const two = await zoo.manager(2);
     two.send(sid(1), Buffer.from('hello'));
     await zoo.run(1100);
-    // One second for the first, and the second is refused at once.
+    // The first address gets one second, and the second one fails immediately.
     expect(zoo.received).toEqual(['2->1: hello']);
     await zoo.run(20_000);
     expect([zoo.warnings(2), two.isConnectedTo(sid(1))]).toEqual([[], true]);
   });
 
-  test('hears of all addresses, if it understands that', async () => {
+  test('advertises all addresses only if multiAddress is enabled', async () => {
     proves('QC-01');
     const zoo = new Fixture(1);
     const callers = await zoo.rawListener();
@@ -595,7 +601,7 @@ describe('an address that accepts connections and drops them', () => {
     expect(zoo.received).toContain(`2->${to}: hello`);
   });
 
-  test('delays a message until the pause is over, but does not lose it', async () => {
+  test('delays a message until the backoff has elapsed, but does not lose it', async () => {
     const { zoo } = await behindProxy();
     zoo.config.set(sid(1), [{ host: 'raw', port: PORT }]);
     await zoo.manager(1);
@@ -619,7 +625,7 @@ describe('an address that accepts connections and drops them', () => {
 });
 
 describe('listening', () => {
-  test('is tried again when the port is taken', async () => {
+  test('is retried while the port is in use', async () => {
     proves('QC-13');
     const zoo = new Fixture(1);
     const taken = await zoo.simulation.settle(
@@ -632,7 +638,7 @@ describe('listening', () => {
     expect(one.listenAddresses).toEqual([{ host: 's1', port: PORT }]);
   });
 
-  test('fails after three times', async () => {
+  test('fails after three attempts', async () => {
     proves('QC-13');
     const zoo = new Fixture(1);
     await zoo.simulation.settle(zoo.simulation.machine('s1').world.network.listen({ host: '', port: PORT }, () => {}));
@@ -640,7 +646,7 @@ describe('listening', () => {
     expect(zoo.simulation.nowMs).toBeLessThan(2100);
   });
 
-  test('never fails when it may be tried for ever', async () => {
+  test('is retried indefinitely if bindRetries is 0', async () => {
     proves('QC-13');
     const zoo = new Fixture(1);
     const taken = await zoo.simulation.settle(
@@ -651,7 +657,7 @@ describe('listening', () => {
     expect(zoo.warnings(1).length).toBeGreaterThan(50);
   });
 
-  test('goes on with one address when the network of the other one is down', async () => {
+  test('succeeds on one address when the other is unavailable', async () => {
     proves('QC-13');
     const zoo = new Fixture(1);
     const electionAddresses = ['elsewhere', 's1'].map((host) => ({ host, port: PORT }));
@@ -662,7 +668,7 @@ describe('listening', () => {
     await expect(zoo.manager(1, { electionAddresses: electionAddresses.slice(0, 1) })).rejects.toThrow('EADDRNOTAVAIL');
   });
 
-  test('on all addresses is by port', async () => {
+  test('on all addresses binds each port once', async () => {
     proves('QC-13');
     const zoo = new Fixture(1);
     const one = await zoo.manager(1, {
@@ -677,7 +683,7 @@ describe('listening', () => {
   });
 });
 
-test('what is halted is closed, and does nothing more', async () => {
+test('a halted manager closes all connections and sends nothing more', async () => {
   const zoo = new Fixture(3);
   await zoo.manager(1);
   const two = await zoo.manager(2);

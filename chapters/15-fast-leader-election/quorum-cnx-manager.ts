@@ -1,13 +1,12 @@
 /**
- * Connections for elections: one between each two servers that have something to tell each other.
+ * Manages the election connections, keeping at most one between each pair of servers.
  *
- * Either of two servers may want to speak first, and both may at once. Then there would be two connections, and each
- * side could close the one that the other one keeps. So there is a rule: the connection that the server with the larger
- * id has opened is the one that stays. The one with the smaller id may only knock: it opens a connection, says who it
- * is, and closes it; the other one then connects back.
+ * Two servers may connect to each other at the same time, and each could then close the connection that the other
+ * keeps. The tiebreak is that only a connection opened by the server with the higher ID survives. The server with the
+ * lower ID connects, sends its initial message and closes the connection, which asks the other server to connect back.
  *
- * Without quorum TLS, the id that a peer claims is not verified. So everything that a stranger can make grow has a
- * limit. What arrives is a vote, and where clients may change the ensemble, a newer list of its servers.
+ * Without quorum TLS, the ID that a peer claims is not verified, so every resource that an unknown peer can consume is
+ * bounded. The messages are votes and, if reconfiguration is enabled, newer configurations.
  *
  * @apache quorum.QuorumCnxManager
  */
@@ -33,50 +32,50 @@ const MAX_PENDING_HANDSHAKES = 64;
 
 export interface QuorumCnxOptions {
   readonly id: ServerId;
-  /** This server's own election addresses, as the others know them. At least one. */
+  /** This server's advertised election addresses. At least one. */
   readonly electionAddresses: readonly Address[];
-  /** Listens on all addresses of the machine instead of the named ones. */
+  /** Whether to listen on all local addresses instead of the configured ones. */
   readonly quorumListenOnAllIPs?: boolean;
-  /** Tells others all of one's addresses. Only servers from 3.6 on understand it. */
+  /** Whether to advertise all addresses. Only ZooKeeper 3.6 and later understand that. */
   readonly multiAddressEnabled?: boolean;
-  /** How long a connection may take to open. `cnxTimeout`; default: 5000. */
+  /** `cnxTimeout`. Default: 5000. */
   readonly connectTimeoutMs?: number;
-  /** How long somebody who has connected may take to say who it is. Default: 10 000. */
+  /** How long an accepted connection may take to send its initial message. Default: 10,000. */
   readonly handshakeTimeoutMs?: number;
-  /** How long one of several addresses has to answer before the next one is tried besides. Default: 1000. */
+  /** How long to wait for one address before trying the next in parallel. Default: 1000. */
   readonly reachabilityTimeoutMs?: number;
-  /** How often to try to listen. 0: for ever. `electionPortBindRetry`; default: 3. */
+  /** The number of bind attempts (`electionPortBindRetry`); 0 means no limit. Default: 3. */
   readonly bindRetries?: number;
-  /** Told of what is worth counting. */
+  /** Called for events that the simulator records. */
   readonly onEvent?: (event: QuorumCnxEvent, peer: ServerId) => void;
-  /** Told of each message that passes, for pictures of elections on a real network. */
+  /** Called for each message sent or received, to draw elections on a real network. */
   readonly onMessage?: (direction: 'to' | 'from', peer: ServerId, message: Buffer) => void;
 }
 
 export type QuorumCnxEvent =
-  /** This server has knocked at one with a larger id, and closed the connection. */
-  | 'knocked'
-  /** One with a smaller id has knocked, and is being connected back to. */
-  | 'connects back'
-  /** A new connection has begun with the last message of the one before. */
-  | 'repeats the last message';
+  /** This server has asked a server with a higher ID to connect back, and closed the connection. */
+  | 'connect-back requested'
+  /** This server is connecting back to a server with a lower ID. */
+  | 'connecting back'
+  /** The last message of the previous connection was resent on a new one. */
+  | 'last message resent';
 
-/** What the manager needs to know of the ensemble, and who listens to it. */
+/** The manager's owner, which supplies addresses and receives messages. */
 export interface QuorumCnxPeer {
-  /** Where a server can be reached: its addresses in the configuration in force, and others in one that is proposed. */
+  /** A server's election addresses in both the committed and the proposed configuration. */
   electionAddressesOf(id: ServerId): readonly Address[];
-  /** A notification, not decoded. */
+  /** Delivers an undecoded notification. */
   received(sender: ServerId, message: Buffer): void;
 }
 
-/** What a server without an id of its own says instead. It gets one here, for as long as the connection lasts. */
+/** The ID sent by an observer that has none. It is assigned a temporary ID for the life of the connection. */
 const OBSERVER_ID = 2n ** 63n - 1n;
 
-/** How many servers may be connected that are in no configuration: new ones, which are to be added later. */
+/** The maximum number of connected servers that are in no configuration, such as servers that are about to be added. */
 const MAX_NON_MEMBERS = 100;
-/** How many of them may be connected back to at once. */
+/** The maximum number of concurrent connection attempts to such servers. */
 const MAX_CONNECTS_TO_NON_MEMBERS = 20;
-/** Of the addresses that a server says it has, only the first ones are tried. */
+/** The maximum number of a peer's advertised addresses that are tried. */
 const MAX_ADVERTISED_ADDRESSES = 8;
 
 const DEFAULTS = {
@@ -116,22 +115,20 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   }
 
   /**
-   * Listens on the election addresses, and waits until that works.
-   * @throws {NetworkError} (as a rejection) it did not, after all retries
+   * Binds the election addresses, retrying if necessary.
+   * @throws {NetworkError} (as a rejection) if all attempts fail
    */
   listen(): Promise<void> {
     return this.listener.listen();
   }
 
-  /** Where it listens. */
   get listenAddresses(): readonly Address[] {
     return this.listener.addresses;
   }
 
   /**
-   * Says something to another server, as soon as there is a connection; what was to be said before and has not been is
-   * forgotten. Asks for a connection, if there is none.
-   * @param message not to be changed any more
+   * Queues a message for a server, replacing any unsent one, and connects if there is no connection.
+   * @param message must not be modified afterward
    */
   send(to: ServerId, message: Buffer): void {
     if (this.isHalted) return;
@@ -145,7 +142,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.connectAfterBackoff(to);
   }
 
-  /** Asks for a connection to everybody to whom there is something to say. */
+  /** Connects to every server that has a link but no connection. */
   connectAll(): void {
     for (const id of this.links.keys()) this.connectAfterBackoff(id);
   }
@@ -155,7 +152,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.links.get(id)?.close();
   }
 
-  /** Whether there is anybody to whom everything was said. If not, nothing gets out, and there is no use in saying more. */
+  /** Whether at least one link has written its latest message. If none has, resending is pointless. */
   haveDelivered(): boolean {
     return [...this.links.values()].some((link) => link.hasDelivered);
   }
@@ -164,7 +161,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     return this.links.get(id)?.isConnected ?? false;
   }
 
-  /** Closes everything. */
+  /** Closes the listener and all connections. */
   halt(): void {
     this.isHalted = true;
     this.listener.close();
@@ -176,7 +173,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.links.clear();
   }
 
-  // ------------------------------------------------------------------------- connections that others open
+  // --------------------------------------------------------------------------------- incoming connections
 
   private accept(connection: Connection): void {
     const accepted = ElectionConnection.accepted(this, connection);
@@ -192,26 +189,28 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       connection.destroy();
     } else if (sender === id) {
       const description = formatAddress(connection.remote);
-      this.world.log.warn(`${description} has connected to the election port as server ${id}, but that is this server`);
+      this.world.log.warn(
+        `${description} connected to the election port as server ${id}, which is this server's ID; check its myid`,
+      );
       connection.destroy();
     } else if (sender > id) {
       this.attachConnection(sender, connection);
     } else {
-      // It would not knock if it believed that there is a connection.
+      // The peer asks for a new connection, so any existing one is stale.
       this.links.get(sender)?.close();
       connection.destroy();
       this.connectOne(sender, message.addresses);
-      this.options.onEvent('connects back', sender);
+      this.options.onEvent('connecting back', sender);
     }
   }
 
-  // -------------------------------------------------------------------- connections that this server opens
+  // --------------------------------------------------------------------------------- outgoing connections
 
   private connectAfterBackoff(to: ServerId): void {
     if (!this.isConnectedTo(to)) this.backoff.schedule(to, () => this.connectOne(to));
   }
 
-  /** @param advertised where the server itself has said that it is; the configuration knows more */
+  /** @param advertised the addresses from the peer's initial message, which are tried along with the configured ones */
   private connectOne(to: ServerId, advertised: readonly Address[] = []): void {
     if (this.isConnectedTo(to) || this.connectors.has(to)) return;
     const addresses = uniqueAddresses([
@@ -248,16 +247,16 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       this.attachConnection(to, connection);
     } else {
       connection.end();
-      this.options.onEvent('knocked', to);
+      this.options.onEvent('connect-back requested', to);
     }
   }
 
   private onConnectFailed(to: ServerId, error: Error): void {
     this.connectors.delete(to);
-    this.world.log.warn(`no connection for elections to server ${to}`, error);
+    this.world.log.warn(`cannot open an election connection to server ${to}`, error);
   }
 
-  // ----------------------------------------------------------------------------- connections that are used
+  // ------------------------------------------------------------------------------ established connections
 
   private attachConnection(id: ServerId, connection: ElectionConnection): void {
     let link = this.links.get(id);
@@ -267,13 +266,13 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       this.links.set(id, link);
     }
     if (link.isConnected) {
-      const description = `server ${id} has connected once more, from ${formatAddress(connection.remote)}`;
+      const description = `server ${id} reconnected from ${formatAddress(connection.remote)}`;
       this.world.log.warn(
-        `${description}: its last connection is closed. Two servers with one id do that again and again`,
+        `${description}; closing its previous connection. If this repeats, two servers may have the same myid`,
       );
     }
     connection.peer = id;
-    if (link.attach(connection)) this.options.onEvent('repeats the last message', id);
+    if (link.attach(connection)) this.options.onEvent('last message resent', id);
   }
 
   private createLink(id: ServerId): PeerLink {
@@ -295,15 +294,15 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     const id = connection.peer;
     if (id === null) {
       this.pendingHandshakes.remove(connection);
-      if (error) this.world.log.warn(`${formatAddress(connection.remote)} did not say which server it is`, error);
+      if (error) this.world.log.warn(`${formatAddress(connection.remote)} did not send a valid initial message`, error);
       return;
     }
     this.links.get(id)?.onConnectionLost();
     if (!this.isMember(id)) this.links.delete(id);
-    this.world.log.info(`the connection for elections to server ${id} is gone${error ? `: ${error.message}` : ''}`);
+    this.world.log.info(`election connection to server ${id} closed${error ? `: ${error.message}` : ''}`);
   }
 
-  // ------------------------------------------------------------------------------------------- strangers
+  // ----------------------------------------------------------------------------------------- non-members
 
   private isMember(id: ServerId): boolean {
     return this.peer.electionAddressesOf(id).length > 0;
@@ -313,7 +312,6 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     return [...map.keys()].filter((id) => !this.isMember(id)).length;
   }
 
-  /** The one that has been connected the longest has to go. */
   private evictOldestNonMember(): void {
     if (this.countNonMembers(this.links) < MAX_NON_MEMBERS) return;
     const oldest = [...this.links.keys()].find((id) => !this.isMember(id));

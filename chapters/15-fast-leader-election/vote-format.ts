@@ -1,10 +1,10 @@
-/** Votes as log lines and transcripts have them. */
+/** Formats votes for log lines and transcripts. */
 import { hex } from '#06-network-protocol/ids.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 
 type Candidate = Pick<Vote, 'leader' | 'zxid' | 'peerEpoch'>;
 
-/** Whom an observer votes for that has heard of nobody. */
+/** The leader ID in the placeholder vote of a server that has no candidate yet. */
 export const NO_CANDIDATE_ID = -(2n ** 63n);
 
 const VERBS: Readonly<Record<PeerState, string>> = {

@@ -1,4 +1,4 @@
-/** An ensemble of Apache's servers and ours that log in to each other by SASL. */
+/** Tests SASL authentication between Apache and Zoowalk servers in one ensemble. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 
 describeWithPeers([peers.apacheServer], "SASL between Apache's servers and ours", () => {
-  test('lets either lead, and keeps what is written on all of them', async () => {
+  test('either implementation can lead, and writes replicate to all servers', async () => {
     const properties = { 'java.security.auth.login.config': join(folder, 'jaas.conf') };
     writeFileSync(
       join(folder, 'jaas.conf'),
@@ -41,14 +41,14 @@ QuorumLearner { ${MODULE} required username="zoo" password="secret"; };\n`,
       return children.sort();
     };
     await Promise.all([zoo.startApache(2, { properties }), zoo.startZoowalk(3)]);
-    expect(await zoo.waitUntilServing(), 'ours leads, with the higher number').toBe(3);
+    expect(await zoo.waitUntilServing(), 'Zoowalk leads because it has the higher ID').toBe(3);
     await zoo.startZoowalk(1);
     await zoo.waitUntilServing();
     await write('/payout');
-    // Both know all: so the higher number leads.
+    // Once both have all transactions, the higher ID wins the next election.
     for (const id of [1, 2]) expect(await childrenAt(id)).toEqual(['payout', 'zookeeper']);
     await zoo.kill(3);
-    expect(await zoo.waitUntilServing(), "Apache's leads").toBe(2);
+    expect(await zoo.waitUntilServing(), 'Apache leads').toBe(2);
     await write('/payout-2');
     for (const id of [1, 2]) expect(await childrenAt(id)).toEqual(['payout', 'payout-2', 'zookeeper']);
     proves('QS-1', 'QS-3', 'CF-35');

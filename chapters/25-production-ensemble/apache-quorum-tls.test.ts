@@ -1,4 +1,4 @@
-/** An ensemble of Apache's servers and ours that goes over to TLS between them, one server after the other. */
+/** Tests quorum TLS between Apache and Zoowalk servers in one ensemble. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-tls-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours", () => {
-  test('elects a leader, and keeps what is written on all of them', async () => {
+  test('the ensemble elects a leader, and writes replicate to all servers', async () => {
     const authority = new CertificateAuthority();
     const { key, cert } = authority.issue('CN=a server');
     writeFileSync(join(folder, 'own.pem'), key + cert);
@@ -33,7 +33,7 @@ describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours",
       await client.close();
     };
     await write('/payout');
-    // Without one of ours, the others need each other.
+    // With one Zoowalk server down, the quorum needs both Apache and Zoowalk.
     await zoo.kill(3);
     await zoo.waitUntilServing();
     await write('/payout-2');

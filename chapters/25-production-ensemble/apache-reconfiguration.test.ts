@@ -1,6 +1,6 @@
 /**
- * Ensembles of our servers and Apache's that change while clients write, whoever leads. In the end each member starts again as
- * a server of the other maker, with the files that the first one has left.
+ * Reconfigures mixed Zoowalk and Apache ensembles under write load, with either implementation as the leader. At the
+ * end, each member restarts as the other implementation, using the files that the first one wrote.
  */
 import { expect, test } from 'vitest';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -26,14 +26,14 @@ const SETTINGS = {
 const IDS = [1, 2, 3, 4];
 const other = (maker: Implementation): Implementation => (maker === 'ours' ? 'apache' : 'ours');
 
-describeWithPeers([peers.apacheServer, peers.zkCli], 'an ensemble of two makers', () => {
+describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
   test.each<{ leads: Implementation }>([{ leads: 'ours' }, { leads: 'apache' }])(
-    'changes while clients write: $leads leads first',
+    'reconfigures under write load, initially led by $leads',
     async ({ leads }) => {
       const makers = new Map<number, Implementation>(IDS.map((id) => [id, id === 3 ? leads : other(leads)]));
       await using zoo = await EnsembleUnderTest.plan(IDS, [], SETTINGS, [4]);
       const start = (id: number) => zoo.start(id, makers.get(id) as Implementation);
-      // Of two that know nothing, the higher number leads.
+      // Of two empty servers, the one with the higher ID wins.
       await Promise.all([1, 3].map(start));
       expect(await zoo.waitUntilServing()).toBe(3);
       for (const id of [2, 4]) await start(id);
@@ -42,18 +42,22 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'an ensemble of two makers'
       await load.waitForWrites(50);
       await using admin = await connect(zoo.connectString, { sessionTimeoutMs: 30_000 });
 
-      /** Waits until all show the same list. @returns it */
+      /** Waits until all servers report the same configuration, and returns it. */
       const agreed = async (): Promise<string> => {
         let texts: string[] = [];
         const isSame = async (): Promise<boolean> => {
           texts = await Promise.all(IDS.map((id) => configOf(zoo, id)));
           return new Set(texts).size === 1;
         };
-        await eventually('all go by the same servers', isSame, () => `${texts.join('\n\n')}\n${zoo.logText()}`);
+        await eventually(
+          'all servers have the same configuration',
+          isSame,
+          () => `${texts.join('\n\n')}\n${zoo.logText()}`,
+        );
         return texts[0] ?? '';
       };
       const change = async (wanted: Reconfiguration): Promise<string> => {
-        // Who loses its server by the change can't know whether it was made. The same change again makes no difference.
+        // If the change disconnects the client, its outcome is unknown. The change is idempotent, so retry it.
         for (let isKnown = false; !isKnown; ) {
           await admin.until('connected');
           isKnown = await admin.reconfigure(wanted).then(() => true, isUnknown);
@@ -63,12 +67,12 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'an ensemble of two makers'
         return agreed();
       };
 
-      // By Apache's shell, to whichever server.
+      // Use Apache's shell, connected to server 1.
       const joined = await runZkCliCommand({ port: zoo.member(1).clientPort }, 'reconfig', '-add', zoo.serverSpecOf(4));
       expect(joined.stdout).toContain('Committed new configuration:');
       expect(await agreed()).toContain(zoo.serverSpecOf(4));
 
-      // The leader goes, and stays as one that follows.
+      // The leader is removed and continues as a non-voting follower.
       expect(await change({ leaving: [3] })).not.toContain('server.3=');
       expect(await zoo.modeOf(3, HANG_TIMEOUT_MS)).toBe('follower');
       expect(await change({ joining: [zoo.serverSpecOf(3), zoo.serverSpecOf(1, 'observer')] })).toContain(
@@ -90,7 +94,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'an ensemble of two makers'
   );
 });
 
-/** @throws {Error} it is known that it has failed */
+/** Returns false after a connection loss, which leaves the outcome unknown, and rethrows any other error. */
 function isUnknown(error: unknown): false {
   if (error instanceof KeeperException && error.code === ErrorCode.ConnectionLoss) return false;
   throw error;

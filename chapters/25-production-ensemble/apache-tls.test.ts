@@ -1,4 +1,4 @@
-/** TLS beside Apache's server and shell, with keys in the formats that their users have. */
+/** Tests client TLS against Apache's server and shell, with PKCS #12 and JKS stores. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ const PASSWORD = 'a-password';
 afterAll(() => rmSync(folder, { recursive: true }));
 const at = (name: string): string => join(folder, name);
 
-/** As for `ssl.…` of a server, and with `zookeeper.` before it of a client. */
+/** The `ssl.…` settings of a server. A client uses the same keys with the prefix `zookeeper.`. */
 const stores = (name: string): Record<string, string> => ({
   'ssl.keyStore.location': at(`${name}.p12`),
   'ssl.keyStore.password': PASSWORD,
@@ -33,7 +33,7 @@ const stores = (name: string): Record<string, string> => ({
 const asProperties = (config: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(Object.entries(config).map(([key, value]) => [`zookeeper.${key}`, value]));
 
-describeWithPeers([peers.apacheServer, peers.zkCli], "TLS, beside Apache's server and shell", () => {
+describeWithPeers([peers.apacheServer, peers.zkCli], "TLS with Apache's server and shell", () => {
   beforeAll(async () => {
     for (const [name, subject] of [
       ['zoo1', 'CN=zoo1'],
@@ -58,7 +58,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], "TLS, beside Apache's serve
     await keytool(...trust, '-keystore', at('trust.jks'), '-storepass', PASSWORD);
   });
 
-  test('a client has the same name at both servers, and our shell gets in with the configuration of theirs', async () => {
+  test("a client has the same identity on both servers, and our shell accepts Apache's client configuration", async () => {
     const securePort = await freePort();
     await using apache = await startApacheServer({
       config: { ...stores('zoo1'), secureClientPort: String(securePort) },
@@ -95,7 +95,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], "TLS, beside Apache's serve
     });
   });
 
-  test("Apache's shell comes through our secure port, and through the one for both", async () => {
+  test("Apache's shell connects to our secure port and to a unified port", async () => {
     await using server = await startServer({
       quiet: true,
       config: { ...stores('zoo1'), secureClientPort: 0, 'client.portUnification': true },

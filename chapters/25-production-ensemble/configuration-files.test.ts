@@ -1,4 +1,7 @@
-/** What lies beside a zoo.cfg after changes of the ensemble, and what a server begins with that finds it. */
+/**
+ * Tests of the files that a reconfiguration writes next to zoo.cfg, and of the configuration that a restart reads from
+ * them.
+ */
 
 import { Buffer } from 'node:buffer';
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -29,7 +32,7 @@ const line = (id: number, client = ';0.0.0.0:2181'): string => `server.${id}=zoo
 const configuration = (version: string, ...ids: number[]): QuorumVerifier =>
   parseQuorum([...ids.map((id) => line(id)), `version=${version}`].join('\n'), 'a configuration');
 
-/** Server 1, whose disk the test may spoil. */
+/** Server 1 on a simulated disk, into which the test can inject faults. */
 class Server {
   readonly simulation = new Simulation({ seed: 1 });
   readonly machine = this.simulation.machine('zoo1');
@@ -62,7 +65,7 @@ class Server {
     return this.disk.list('/conf');
   }
 
-  /** What a start finds. */
+  /** Reads the configuration as a starting server does. */
   read(): PeerConfiguration {
     const file = { name: 'zoo.cfg', text: this.text('zoo.cfg') };
     const read = readConfiguration(
@@ -96,8 +99,8 @@ class Server {
   }
 }
 
-describe('when a configuration is in force', () => {
-  test('zoo.cfg points to it, and keeps all else', async () => {
+describe('when a configuration is committed', () => {
+  test('zoo.cfg points to it and keeps its other settings', async () => {
     const server = new Server();
     const next = configuration('100000005', 1, 2, 4);
     await server.keepInForce(next);
@@ -112,7 +115,7 @@ describe('when a configuration is in force', () => {
     proves('FI-2', 'RC-05', 'RC-14');
   });
 
-  test('the port for clients stays in zoo.cfg where the server line does not have it', async () => {
+  test('clientPort stays in zoo.cfg if the server line has no client port', async () => {
     const server = new Server();
     await server.keepInForce(configuration('5', 1, 2, 3));
     await server.keepInForce(parseQuorum(`${THREE}\nversion=6`, 'a list without ports for clients'));
@@ -120,14 +123,14 @@ describe('when a configuration is in force', () => {
     expect(server.read().server.clientPort).toBe(2181);
   });
 
-  test('text that Java would not read is written out, and other letters stay', async () => {
+  test('characters outside Latin-1 are escaped, and others are preserved', async () => {
     const server = new Server();
     server.write('/conf/zoo.cfg', `\xef\xbb\xbf# f\xc3\xbcr \xe2\x82\xac\n${OWN_LIST}`);
     await server.keepInForce(configuration('5', 1, 2, 3));
     expect(server.text('zoo.cfg').split('\n')[0]).toBe('# f\xfcr \\u20ac');
   });
 
-  test('what was proposed before is forgotten, and what is newer stays', async () => {
+  test('a proposed configuration is removed unless it is newer', async () => {
     const server = new Server();
     const store = server.store();
     store.saveProposed(configuration('7', 1, 2));
@@ -138,7 +141,7 @@ describe('when a configuration is in force', () => {
   });
 });
 
-test('whenever the power fails, the newest list that was kept is found', async () => {
+test('the newest saved configuration survives a power loss at any step', async () => {
   let steps = 0;
   for (let isDone = false; !isDone; steps++) {
     const server = new Server();
@@ -164,7 +167,7 @@ test('whenever the power fails, the newest list that was kept is found', async (
     server.machine.restart();
     const { quorum, lastSeenQuorum } = server.read();
     const newest = [quorum.version, lastSeenQuorum?.version ?? 0n].reduce((one, other) => (one > other ? one : other));
-    // What was not kept to the end may be there, or not.
+    // A save that had not completed may or may not have survived.
     expect([kept, next.version], `after ${steps} steps`).toContain(newest);
     if (isDone) expect(quorum.toText()).toBe(next.toText());
   }
@@ -172,8 +175,8 @@ test('whenever the power fails, the newest list that was kept is found', async (
   proves('RC-05');
 });
 
-describe('a server that is in no list yet', () => {
-  test('keeps its own, until it is in one', async () => {
+describe('a server that is not in the configuration', () => {
+  test('keeps its initial configuration until it is added', async () => {
     const server = new Server();
     const store = server.store();
     store.saveProposed(configuration('5', 2, 3));
@@ -184,7 +187,7 @@ describe('a server that is in no list yet', () => {
     proves('RC-15');
   });
 
-  test('can’t start again once it was in one, and is told why', async () => {
+  test('cannot restart after it was removed, and reports why', async () => {
     const server = new Server();
     const store = server.store();
     await server.keepInForce(configuration('5', 1, 2, 3), store);
@@ -195,12 +198,12 @@ describe('a server that is in no list yet', () => {
   });
 });
 
-test('a list that can’t be written counts for nothing, unless it only has another version', async () => {
+test('a failed write is fatal unless only the version has changed', async () => {
   const server = new Server();
   const store = server.store();
   server.machine.disk.faults.limitBytes = server.machine.disk.usedBytes;
   await server.keepInForce(parseQuorum(`${THREE}\nversion=5`, 'the same list'), store);
-  expect(server.machine.logEntries.at(-1)?.message).toMatch(/can’t be written; it says the same/);
+  expect(server.machine.logEntries.at(-1)?.message).toMatch(/cannot write .* the membership is unchanged/);
   expect(await server.simulation.settle(store.probe())).toBeInstanceOf(DiskError);
   expect([store.pending, server.failures]).toEqual([null, []]);
   store.saveProposed(configuration('6', 1, 2));
@@ -213,7 +216,7 @@ test('a list that can’t be written counts for nothing, unless it only has anot
 });
 
 test.skipIf(isWindows)(
-  'a zoo.cfg that others may not read stays so, and so does its copy: there may be passwords in it',
+  'zoo.cfg and its backup keep restrictive permissions, because they may contain passwords',
   async () => {
     const folder = mkdtempSync(`${tmpdir()}/zoowalk-conf-`);
     onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -1,17 +1,18 @@
 /**
- * The files in which a server keeps who is in its ensemble, beside its zoo.cfg:
+ * Persists the membership in files next to zoo.cfg:
  *
- *     zoo.cfg                       names the file that counts: dynamicConfigFile=/etc/zoo.cfg.dynamic.100000005
- *     zoo.cfg.dynamic.100000005     the servers, by the version at the end of the name
- *     zoo.cfg.dynamic.next          what was proposed last, with its version in it
- *     zoo.cfg.bak                   zoo.cfg as it was when the servers still stood in it
+ *     zoo.cfg                       names the current file: dynamicConfigFile=/etc/zoo.cfg.dynamic.100000005
+ *     zoo.cfg.dynamic.100000005     the committed configuration, with its version as the suffix
+ *     zoo.cfg.dynamic.next          the last proposed configuration, including its version
+ *     zoo.cfg.bak                   the original zoo.cfg, which still had the server lines
  *
- * Each file is replaced as a whole, and zoo.cfg last. So whenever the power fails, zoo.cfg names a file that is there, and
- * what may have been agreed to since is in `.next`.
+ * Each file is replaced atomically, and zoo.cfg last. After a power loss at any point, zoo.cfg therefore names a file
+ * that exists, and `.next` holds any later configuration that may have been committed.
  *
  * A member must not block on the disk, so the files are written in the background, in order. That still satisfies
- * `ConfigurationStore`, because the queue is a write barrier for the log and the snapshots: until it is empty, this server
- * persists no transaction and so acknowledges none. A power cut can only undo a configuration that it has not vouched for.
+ * `ConfigurationStore`, because the queue is a write barrier for the log and the snapshots: until it is empty, this
+ * server persists no transaction and so acknowledges none. A power loss can only undo a configuration that it has not
+ * acknowledged.
  *
  * @apache server.quorum.QuorumPeerConfig#writeDynamicConfig, server.quorum.QuorumPeerConfig#editStaticConfig
  */
@@ -31,18 +32,18 @@ import { probeReplacement, replaceFileAsync } from '#runtime/atomic-file.js';
 import { ignoreMissingFile } from '#runtime/missing-file.js';
 import { isWildcard } from '#runtime/network-error.js';
 
-/** Where a configuration is that was proposed, and not known to be agreed to when the server went down. */
+/** The file that holds a configuration that was proposed but is not known to be committed. */
 export const nextConfigPath = (zooCfg: string): string => `${zooCfg}.dynamic.next`;
 
 export interface ConfigurationOwner {
   readonly id: ServerId;
   /** An absolute path. */
   readonly zooCfg: string;
-  /** What the files say now. */
+  /** The committed configuration that is currently on disk. */
   readonly committed: QuorumVerifier;
-  /** Where its clients connect, unless its server line says it; null: with TLS only. */
+  /** The client address, used if the server line has none; null if the server accepts only TLS clients. */
   readonly clientAddress: Address | null;
-  /** Called when a configuration can't be written. Nothing is written after that. */
+  /** Called when a configuration cannot be written. Nothing is written after that. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -57,9 +58,9 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
   private readonly disk: Disk;
   private readonly log: Log;
   private readonly owner: ConfigurationOwner;
-  /** The last one that is on the disk. */
+  /** The last configuration that was written to disk. */
   private lastSaved: QuorumVerifier;
-  /** Whether this server has gone by a configuration that an ensemble had agreed to. */
+  /** Whether this server has ever been a member of a committed configuration. */
   private isMember: boolean;
 
   constructor({ disk, log }: { readonly disk: Disk; readonly log: Log }, owner: ConfigurationOwner) {
@@ -101,7 +102,8 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
 
   private enqueueSave(configuration: QuorumVerifier, write: () => Promise<void>): void {
     void this.enqueue(async () => {
-      // A new server hears of the ensemble before it is in it. With that list it could not start again.
+      // A new server receives the configuration before it is added. It could not restart from a configuration that
+      // omits it.
       if (!this.isMember && !configuration.allMembers.has(this.owner.id)) return;
       try {
         await write();
@@ -109,7 +111,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
       } catch (error) {
         if (!(error instanceof DiskError) || !configuration.equals(this.lastSaved)) throw error;
         this.log.warn(
-          'the list of servers can’t be written; it says the same as before, so this server goes on',
+          'cannot write the dynamic configuration file; continuing because the membership is unchanged',
           error,
         );
       }
@@ -142,7 +144,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
       const isMembershipKey = isQuorumKey(key) || key === 'peerType' || key === 'dynamicConfigFile';
       const isClientKey = key === 'clientPort' || key === 'clientPortAddress';
       if (!isMembershipKey && !(isClientKey && isInServerLine)) continue;
-      // Of several lines with this key, the last one goes first. Comments stay where they are.
+      // Each call deletes the last line with this key. Comments are preserved.
       while (editor.delete(key, { deleteLeadingNodes: false }));
     }
     const lines = [`dynamicConfigFile=${escapeProperty(dynamic)}`, ''];
@@ -153,7 +155,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     await replaceFileAsync(this.disk, zooCfg, encodeLatin1([editor.format().trimEnd(), ...lines].join('\n')), zooCfg);
   }
 
-  /** It is in force now, or was overtaken. */
+  /** Removes the `.next` file if its configuration has been committed or superseded. */
   private async removeNextConfig({ version }: QuorumVerifier): Promise<void> {
     const path = nextConfigPath(this.owner.zooCfg);
     try {
@@ -168,7 +170,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
 
 const linesOf = (configuration: QuorumVerifier): string[] => configuration.toText().trimEnd().split('\n');
 
-/** As Java reads it: other characters are written out. */
+/** Encodes text as a Java properties file does, with Unicode escapes for characters outside Latin-1. */
 const encodeLatin1 = (text: string): Buffer =>
   Buffer.from(
     text.replace(/[^\0-\xff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),

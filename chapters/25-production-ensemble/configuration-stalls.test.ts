@@ -1,4 +1,7 @@
-/** A reconfiguration never blocks a member on its disk, and no member vouches for a configuration that it could still lose. */
+/**
+ * Tests that a reconfiguration never blocks a member on its disk, and that no member acknowledges a configuration that
+ * it could still lose.
+ */
 import { describe, expect, test, vi } from 'vitest';
 import { DiskError } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -19,7 +22,10 @@ async function start() {
   return { zoo, leader, follower, other, admin };
 }
 
-/** Holds back the member's configuration files, but not its log. @returns releases them */
+/**
+ * Stalls writes to the member's configuration files, but not to its log.
+ * @returns a function that releases them
+ */
 function holdConfigurationFiles({ machine }: SimulatedMember): () => void {
   const { disk } = machine.world;
   const rename = disk.renameAsync.bind(disk);

@@ -1,4 +1,7 @@
-/** The figures of this chapter's text, from the runs that it tells of; those of its section about other servers are beside it. */
+/**
+ * Checks this chapter's figures against simulated runs. Those about reconfiguration are in
+ * reconfiguration-figures.test.ts.
+ */
 import { expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import {
@@ -14,7 +17,7 @@ const TEXT = chapterText(import.meta.dirname);
 const allServe = ({ simulation, members }: SimulatedEnsemble): Promise<void> =>
   simulation.runUntil(() => members.every(({ peer }) => peer?.report.isServing === true));
 
-/** An ensemble with a client that writes thirty times a second, whatever happens. */
+/** An ensemble with a client that writes about thirty times a second and ignores failures. */
 class WrittenEnsemble {
   readonly zoo: SimulatedEnsemble;
   private longestPauseMs = 0;
@@ -35,7 +38,7 @@ class WrittenEnsemble {
     return written;
   }
 
-  /** @returns the longest time between two answers */
+  /** @returns the longest gap between two successful writes */
   async stop(): Promise<string> {
     this.isOver = true;
     await this.zoo.settle(this.writes);
@@ -61,7 +64,7 @@ class WrittenEnsemble {
   }
 }
 
-test('where the servers are', async () => {
+test('write latency by server placement', async () => {
   const rows: string[][] = [];
   for (const [name, apartMs, sites] of [
     ['one room', 0, 'aaa'],
@@ -88,7 +91,7 @@ test('where the servers are', async () => {
   expect(TEXT.table('| the servers are in | a write at the leader | at a follower |')).toEqual(rows);
 });
 
-test('how long nobody can write', async () => {
+test('write downtime after a leader failure', async () => {
   const rows: string[][] = [];
   for (const [tickTimeMs, syncLimitTicks] of [
     [2000, 5],
@@ -111,7 +114,7 @@ test('how long nobody can write', async () => {
   expect(TEXT.table(header)).toEqual(rows);
 });
 
-test('the order of restarts', async () => {
+test('the number of failovers by restart order', async () => {
   const newLeaders: number[] = [];
   for (const order of [
     [1, 2, 3],
@@ -133,7 +136,7 @@ test('the order of restarts', async () => {
   expect(TEXT.prose).toContain(`In the order \`zoo3\`, \`zoo2\`, \`zoo1\` there are ${second}, since`);
 });
 
-/** `zoo1` has been away since batch 7, and batch 8 was written. Then the disk of `zoo3` breaks. */
+/** `zoo1` stops after batch 7, batch 8 is committed without it, and then `zoo3` loses its disk. */
 async function afterABadDay(): Promise<{
   zoo: SimulatedEnsemble;
   batchAt: (id: number) => Promise<string | undefined>;
@@ -160,7 +163,7 @@ const startTogether = async (zoo: SimulatedEnsemble, ...ids: number[]): Promise<
   await zoo.simulation.runUntil(() => members.every(({ peer }) => peer?.report.isServing === true));
 };
 
-test('an empty disk votes', async () => {
+test('a server with an empty disk forms a quorum with a stale one and loses a write', async () => {
   const { zoo, batchAt } = await afterABadDay();
   zoo.member(2).crash();
   await startTogether(zoo, 1, 3);
@@ -170,7 +173,7 @@ test('an empty disk votes', async () => {
   expect(TEXT.answerTo('What does /payout say on Monday?')).toBe('batch=7 on all three');
 });
 
-test('the server that knows most comes first', async () => {
+test('no write is lost if the most up-to-date server is in the first quorum', async () => {
   const { zoo, batchAt } = await afterABadDay();
   await zoo.simulation.runUntil(() => zoo.member(2).state === 'looking');
   await startTogether(zoo, 3);

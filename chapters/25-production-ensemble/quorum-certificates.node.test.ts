@@ -1,4 +1,4 @@
-/** Real server processes with quorum TLS: only members get in, and the rule follows `reconfig`. */
+/** Tests quorum TLS on real server processes: only members are admitted, and `reconfig` changes who is a member. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /**
- * From what a client asks for to the configuration that it means: all servers anew, or who leaves and who joins.
+ * Turns a reconfig request into the new configuration. The request either lists all members, or the joining and leaving
+ * servers.
  *
  * @apache server.PrepRequestProcessor#pRequest2Txn
  */
@@ -15,17 +16,17 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import { applyMembershipChange } from '#25-production-ensemble/membership.js';
 
 export interface ConfigurationRules extends QuorumOptions {
-  /** Whether a single participant would run alone, and so be no ensemble. */
+  /** Whether a single participant would run standalone, so that an ensemble needs at least two. */
   readonly standaloneEnabled: boolean;
 }
 
-/** What errors call the request. */
+/** The name of the source in error messages. */
 const SOURCE_NAME = 'the request';
 
 /**
- * @param committed what `joiningServers` and `leavingServers` change
- * @param version of the new one: the transaction that will make it
- * @throws {KeeperException} BadArguments, with what is wrong
+ * @param committed the configuration to which `joiningServers` and `leavingServers` apply
+ * @param version the version of the new configuration, which is the zxid of the reconfig transaction
+ * @throws {KeeperException} BadArguments, with the reason
  */
 export function resolveReconfigRequest(
   { joiningServers, leavingServers, newMembers }: Omit<ReconfigRequest, 'curConfigId'>,
@@ -38,12 +39,12 @@ export function resolveReconfigRequest(
       newMembers === null
         ? incrementalServerLines(committed, splitList(joiningServers), splitList(leavingServers), rules)
         : newMembers.replaceAll(',', '\n').split('\n');
-    // Of two lines with one key the last one counts.
+    // If a key appears twice, the last line wins.
     const next = parseQuorum([...lines, `version=${hex(version)}`].join('\n'), SOURCE_NAME, rules);
     const minVoters = rules.standaloneEnabled ? 2 : 1;
     if (next.votingMembers.size >= minVoters) return next;
     throw new ConfigError(
-      `${SOURCE_NAME} leaves ${next.votingMembers.size} servers that vote, but it takes ${minVoters}`,
+      `${SOURCE_NAME} leaves ${next.votingMembers.size} voting servers, but the minimum is ${minVoters}`,
     );
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
@@ -61,14 +62,14 @@ function incrementalServerLines(
 ): string[] {
   if (committed instanceof QuorumHierarchical) {
     throw new ConfigError(
-      `${SOURCE_NAME} changes servers that have groups or weights: it has to name all of them anew`,
+      `${SOURCE_NAME} is incremental, but the configuration has groups or weights; specify the full membership instead`,
     );
   }
   const joiners = parseQuorum(joining.join('\n'), SOURCE_NAME, rules).allMembers;
   const withoutPort = [...joiners.values()].find(({ clientAddress }) => clientAddress === null);
   if (withoutPort) {
     throw new ConfigError(
-      `${SOURCE_NAME} has no port for clients of server.${withoutPort.id}; it stands behind a semicolon`,
+      `${SOURCE_NAME} has no client port for server.${withoutPort.id}; add it after a semicolon, as in ;2181`,
     );
   }
   const servers = applyMembershipChange(committed.allMembers.values(), leaving.map(parseLeavingId), [
@@ -81,6 +82,6 @@ function incrementalServerLines(
 function parseLeavingId(text: string): ServerId {
   const id = parseServerId(text.trim());
   if (id === null)
-    throw new ConfigError(`${SOURCE_NAME} has ${quoteValue(text)} among those who leave, which is no server's number`);
+    throw new ConfigError(`${SOURCE_NAME} lists ${quoteValue(text)} as leaving, but that is not a valid server ID`);
   return id;
 }

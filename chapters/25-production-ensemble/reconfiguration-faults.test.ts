@@ -1,4 +1,4 @@
-/** Ensembles that somebody changes all the time, while everything else goes wrong as well. */
+/** Simulates ensembles that are reconfigured continually while faults are injected. */
 import { expect, test } from 'vitest';
 import { formatEnsembleDiagram } from '#simulator/cluster/ensemble/ensemble-diagram.js';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
@@ -6,7 +6,7 @@ import { createEnsemblePlan, formatPlan } from '#simulator/cluster/ensemble/ense
 
 const SEEDS = 20;
 
-test('no promise is broken by a change, whatever goes wrong besides', async () => {
+test('reconfiguration violates no invariant under random faults', async () => {
   let changes = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const run = await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either', reconfig: true }));
@@ -21,11 +21,11 @@ test('no promise is broken by a change, whatever goes wrong besides', async () =
 });
 
 test.each([
-  [800160, 'the server that joins is in a later round than the voters'],
-  [800335, 'the server that joins stands for election, and a voter has not heard of it'],
-  [1003551, 'a server looks with a proposal that is overtaken'],
-  [2000826, 'all whom a server takes for voters have lost their votes'],
-])('seed %i: the ensemble comes to itself, though %s', async (seed) => {
+  [800160, 'the joining server is in a later round than the voters'],
+  [800335, 'the joining server is a candidate, but a voter does not know it'],
+  [1003551, 'a looking server has a superseded proposal'],
+  [2000826, 'all the voters that a server knows have become non-voters'],
+])('seed %i: the ensemble recovers although %s', async (seed) => {
   const { violation } = await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either', reconfig: true }));
   expect(violation).toBeNull();
 });

@@ -1,4 +1,4 @@
-/** What a change of the ensemble looks like from outside: who may decide, what is said, and how long clients wait. */
+/** Checks the chapter's reconfiguration figures: the quorums, the messages, and how long clients wait. */
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { OperationError } from '#10-client-cnxn/client-errors.js';
@@ -18,7 +18,7 @@ const line = (id: number): string => `server.${id}=zoo${id}:2888:3888:participan
 const listOf = (version: number, ...ids: number[]): QuorumVerifier =>
   parseQuorum([...ids.map(line), `version=${version}`].join('\n'), 'a list');
 
-test('who may decide, before a change, while it is under way, and after it', () => {
+test('the quorums before, during and after a reconfiguration', () => {
   const [before, after] = [listOf(1, 1, 2, 3), listOf(2, 3, 4, 5)];
   const store = { saveProposed: () => {}, saveCommitted: () => {} };
   const moments = [
@@ -43,7 +43,7 @@ test('who may decide, before a change, while it is under way, and after it', () 
   proves('ZB-10');
 });
 
-test('what is said when a server joins', async () => {
+test('the messages when a server joins', async () => {
   const serving = await RecordedEnsemble.start(CHANGING);
   const { zoo } = serving;
   const zoo4 = new SimulatedMember(zoo.simulation, {
@@ -59,7 +59,7 @@ test('what is said when a server joins', async () => {
   expect(TEXT.fenceAfter('the first change is said like this')).toEqual(inGroups(serving.rowsSince(startMs)));
 });
 
-test('observers can’t all become voters at once', async () => {
+test('observers cannot all be promoted at once', async () => {
   const { zoo } = await RecordedEnsemble.start({ ...CHANGING, participants: 2, observers: 3 });
   const admin = await zoo.settle(zoo.connect('admin'));
   const code = (...ids: number[]): Promise<unknown> =>
@@ -80,7 +80,7 @@ test('observers can’t all become voters at once', async () => {
   }
 });
 
-/** What was said, one line for the same thing from or to several. */
+/** Summarizes the messages with one line per type, merging their senders and recipients. */
 function inGroups(rows: readonly (readonly string[])[]): string[] {
   const said = rows.flatMap(([, from = '', to = '', what = '']) => {
     const [type = ''] = what.split(' ');
@@ -93,7 +93,7 @@ function inGroups(rows: readonly (readonly string[])[]): string[] {
   });
 }
 
-/** The longest time between two answers to a client that writes every 25 milliseconds. */
+/** The longest gap between two successful writes of a client that writes every 25 ms. */
 async function longestPauseMs(seed: number, disturb: (serving: RecordedEnsemble) => void): Promise<number> {
   const serving = await RecordedEnsemble.start({ ...CHANGING, participants: 4, seed });
   const { simulation } = serving.zoo;
@@ -114,7 +114,7 @@ async function longestPauseMs(seed: number, disturb: (serving: RecordedEnsemble)
   return Math.max(...answeredMs.slice(1).map((atMs, index) => atMs - (answeredMs[index] ?? atMs)));
 }
 
-test('how long clients wait when the leader goes, and when it dies', async () => {
+test('how long clients wait when the leader is removed, and when it crashes', async () => {
   const pauses = { goes: [] as number[], dies: [] as number[] };
   for (let seed = 1; seed <= 5; seed++) {
     const goes = await longestPauseMs(seed, ({ zoo }) => {

@@ -1,4 +1,4 @@
-/** Ensembles that change while they run: who is in them, what each may do, and where it is. */
+/** Simulated tests of dynamic reconfiguration: changes to the members, their roles and their addresses. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -21,14 +21,14 @@ import { proves } from '#testing/harness/proves.js';
 const line = (id: number, role = 'participant', port = 2181): string =>
   `server.${id}=zoo${id}:2888:3888:${role};0.0.0.0:${port}`;
 
-/** Whether a server serves, under a leader and in the role that its configuration has for it. */
+/** Whether a server is serving, under a voting leader and in its configured role. */
 function isInItsPlace({ id, state, leader, peer }: SimulatedMember): boolean {
   if (!peer?.report.isServing || peer.server === null || leader === null || !peer.verifier.votingMembers.has(leader))
     return false;
   return (state === 'observing') === peer.verifier.observingMembers.has(id);
 }
 
-/** An ensemble, and somebody who may change it. */
+/** An ensemble with an admin client that may reconfigure it. */
 class ChangingEnsemble {
   readonly zoo: SimulatedEnsemble;
   readonly members: SimulatedMember[];
@@ -59,7 +59,7 @@ class ChangingEnsemble {
     return this.members.find((member) => member.id === BigInt(id)) ?? expect.unreachable();
   }
 
-  /** Another server, which knows the first ones and itself. */
+  /** Starts a new server whose configuration lists servers 1 to 3 and itself. */
   async startNew(id: number): Promise<SimulatedMember> {
     const { configuration, simulation } = this.zoo;
     const quorum = parseQuorum(`${[1, 2, 3, id].map((each) => line(each)).join('\n')}`, 'the list of a new server');
@@ -75,7 +75,7 @@ class ChangingEnsemble {
     return String(data);
   }
 
-  /** The codes with which changes fail that are all asked for at once. */
+  /** Submits the changes concurrently and returns the result code of each. */
   refused(...changes: Reconfiguration[]): Promise<(number | undefined)[]> {
     const codes = changes.map((change) =>
       this.admin.reconfigure(change).then(
@@ -86,7 +86,7 @@ class ChangingEnsemble {
     return this.zoo.settle(Promise.all(codes));
   }
 
-  /** What each server that runs goes by, when all go by the same and serve. */
+  /** Waits until all running servers are serving with the same configuration, and returns it. */
   async agreed(): Promise<string> {
     const running = (): SimulatedMember[] => this.members.filter(({ peer }) => peer !== null);
     const texts = (): Set<string> => new Set(running().map(({ peer }) => peer?.verifier.toText() ?? ''));
@@ -107,7 +107,7 @@ class ChangingEnsemble {
 }
 
 describe('a configuration', () => {
-  test('of a zoo.cfg gets a version from its first leader', async () => {
+  test('from zoo.cfg gets a version from its first leader', async () => {
     const ensemble = await ChangingEnsemble.start();
     expect(await ensemble.agreed()).toBe([line(1), line(2), line(3), 'version=100000000'].join('\n'));
     const { data, stat } = await ensemble.zoo.settle(ensemble.admin.getConfig());
@@ -115,7 +115,7 @@ describe('a configuration', () => {
     proves('RC-06');
   });
 
-  test('reaches the disk of each server', async () => {
+  test('is persisted on every server', async () => {
     const ensemble = await ChangingEnsemble.start();
     const text = await ensemble.change({ members: [line(1), line(2), line(3, 'observer')] });
     await ensemble.agreed();
@@ -132,7 +132,7 @@ describe('a configuration', () => {
 });
 
 describe('a running ensemble', () => {
-  test('takes in a server that follows already, and counts on it', async () => {
+  test('adds non-voting followers, which then count toward the quorum', async () => {
     const ensemble = await ChangingEnsemble.start();
     for (const id of [4, 5]) await ensemble.startNew(id);
     expect(ensemble.states()).toEqual(['following', 'following', 'leading', 'following', 'following']);
@@ -149,7 +149,7 @@ describe('a running ensemble', () => {
     proves('RC-07', 'RC-10');
   });
 
-  test('can be changed when its data are older than its configuration, as those of a backup are', async () => {
+  test('can be reconfigured when its data is older than its configuration, as after restoring a backup', async () => {
     const ensemble = await ChangingEnsemble.start({ participants: 5 });
     const { zoo } = ensemble;
     for (let i = 0; i < 9; i++) await zoo.settle(ensemble.admin.create(`/${i}`));
@@ -168,7 +168,7 @@ describe('a running ensemble', () => {
     expect(await ensemble.agreed()).toBe(text);
   });
 
-  test('finds its only voter at another port', async () => {
+  test('moves its only voter to another port', async () => {
     const ensemble = await ChangingEnsemble.start({ participants: 2, peer: { standaloneEnabled: false } });
     const { zoo } = ensemble;
     ensemble.admin = await zoo.settle(zoo.connect('bob', { to: 2 }));
@@ -178,7 +178,7 @@ describe('a running ensemble', () => {
     expect(await ensemble.agreed()).toBe(text);
   });
 
-  test('lets a server go, which follows on without a vote', async () => {
+  test('removes a server, which continues as a non-voting follower', async () => {
     const ensemble = await ChangingEnsemble.start({ participants: 4 });
     await ensemble.change({ leaving: [1] });
     await ensemble.agreed();
@@ -192,7 +192,7 @@ describe('a running ensemble', () => {
     proves('RC-12');
   });
 
-  test('has another leader without an election when the leader goes', async () => {
+  test('hands over leadership without an election when the leader is removed', async () => {
     const ensemble = await ChangingEnsemble.start({ participants: 4 });
     expect(ensemble.member(4).state).toBe('leading');
     const { electionsWon } = ensemble;
@@ -203,7 +203,7 @@ describe('a running ensemble', () => {
     proves('ZB-21', 'ZB-22');
   });
 
-  test('makes an observer of a voter, and a voter of an observer', async () => {
+  test('turns a voter into an observer, and an observer into a voter', async () => {
     const ensemble = await ChangingEnsemble.start({ observers: 1 });
     await ensemble.change({ joining: [line(1, 'observer'), line(4)] });
     await ensemble.agreed();
@@ -214,7 +214,7 @@ describe('a running ensemble', () => {
     proves('RC-13');
   });
 
-  test('goes on at other ports', async () => {
+  test('moves servers to other ports', async () => {
     const ensemble = await ChangingEnsemble.start();
     const { zoo } = ensemble;
     const stays = await zoo.settle(zoo.connect('alice', { to: 1 }));
@@ -224,11 +224,11 @@ describe('a running ensemble', () => {
     await zoo.settle(stays.create('/payout'));
     expect(stays.status).toBe('connected');
     await expect(zoo.settle(zoo.connect('bob', { to: 1, connectTimeoutMs: 3000 }))).rejects.toThrow();
-    // Whoever comes back finds its vote at the new port, and its leader at the old ones.
+    // A restarted server reaches server 1 at its new election port, and the leader at its old ports.
     ensemble.member(2).crash();
     await zoo.settle(ensemble.member(2).start());
     await ensemble.agreed();
-    // The leader itself can't stay where its followers don't look for it.
+    // A leader whose quorum port changes must step down.
     await ensemble.change({ joining: ['server.3=zoo3:2889:3889:participant;2181'] });
     // The followers keep their old vote until their role has ended, which `agreed` alone would accept.
     await zoo.simulation.runUntil(() => [1, 2].some((id) => ensemble.member(id).state === 'leading'));
@@ -236,7 +236,7 @@ describe('a running ensemble', () => {
     expect(ensemble.member(3).state).toBe('following');
   });
 
-  test('goes on at the old port for clients when the new one is taken', async () => {
+  test('keeps the old client port if the new one is in use', async () => {
     const ensemble = await ChangingEnsemble.start();
     const { zoo } = ensemble;
     const { network } = ensemble.member(1).machine.world;
@@ -249,7 +249,7 @@ describe('a running ensemble', () => {
     expect(messages).toContain("clients can't be served at *:2182; it stays *:2181");
   });
 
-  test('has groups and weights from now on', async () => {
+  test('switches to groups and weights', async () => {
     const ensemble = await ChangingEnsemble.start({ participants: 5 });
     const groups = [
       'group.1=1:2:3',
@@ -272,11 +272,11 @@ describe('a running ensemble', () => {
   });
 });
 
-describe('an ensemble that is cut in two in the middle of a change', () => {
+describe('an ensemble that is partitioned during a reconfiguration', () => {
   test.each([
-    ['those who are to go', [1, 2]],
-    ['those who are to come', [4, 5]],
-  ])('decides nothing without %s', async (_, missing) => {
+    ['the leaving servers', [1, 2]],
+    ['the joining servers', [4, 5]],
+  ])('commits nothing without %s', async (_, missing) => {
     const ensemble = await ChangingEnsemble.start();
     const { zoo } = ensemble;
     for (const id of [4, 5]) await ensemble.startNew(id);
@@ -286,12 +286,12 @@ describe('an ensemble that is cut in two in the middle of a change', () => {
     for (const one of missing) for (const other of others) network.partition(`zoo${one}`, `zoo${other}`);
     const change = admin.reconfigure({ members: [3, 4, 5].map((id) => line(id)) }).then(
       () => 'done',
-      () => 'not known to be done',
+      () => 'outcome unknown',
     );
-    expect(await zoo.settle(change)).toBe('not known to be done');
+    expect(await zoo.settle(change)).toBe('outcome unknown');
     await zoo.simulation.runFor(60_000);
     const leaders = ensemble.members.filter(({ state }) => state === 'leading');
-    // Who has heard of the change can't go on without either side. Who has not goes on as before.
+    // Servers that saw the proposal need a joint quorum. Those that did not continue with the old configuration.
     expect(leaders.map(({ id }) => missing.includes(Number(id)))).toEqual(missing.includes(1) ? [true] : []);
     network.heal();
     await ensemble.agreed();
@@ -300,7 +300,7 @@ describe('an ensemble that is cut in two in the middle of a change', () => {
     proves('ZB-10');
   });
 
-  test('a server that comes meanwhile does not take the change for agreed', async () => {
+  test('a server that syncs in the meantime does not treat the change as committed', async () => {
     const ensemble = await ChangingEnsemble.start();
     const { zoo } = ensemble;
     for (const id of [4, 5]) await ensemble.startNew(id);
@@ -319,8 +319,8 @@ describe('an ensemble that is cut in two in the middle of a change', () => {
   });
 });
 
-describe('a client that follows the list of servers', () => {
-  test('keeps its session when all that it knew are gone', async () => {
+describe('a client that tracks the server list', () => {
+  test('keeps its session after the servers that it first used are removed', async () => {
     const ensemble = await ChangingEnsemble.start();
     const { zoo } = ensemble;
     for (const id of [4, 5]) await ensemble.startNew(id);
@@ -347,8 +347,8 @@ describe('a client that follows the list of servers', () => {
   });
 });
 
-describe('a change is refused', () => {
-  test('when it counts on a server that follows only because it has not heard yet that it observes', async () => {
+describe('a reconfiguration is rejected', () => {
+  test('if its quorum depends on a follower that has not yet learned that it is an observer', async () => {
     const ensemble = await ChangingEnsemble.start({ observers: 1 });
     const { member } = ensemble.member(3).peer ?? expect.unreachable();
     const change = new ReconfigCoordinator(member, () => new Set([1n, 2n, 4n].map(serverId)));
@@ -357,19 +357,23 @@ describe('a change is refused', () => {
   });
 
   test.each<[string, Reconfiguration, number]>([
-    ['with another version', { leaving: [1], version: 5n }, ErrorCode.BadVersion],
-    ['that is no list', { joining: ['some thing'] }, ErrorCode.BadArguments],
-    ['with a server without a port for clients', { joining: ['server.4=zoo4:2888:3888'] }, ErrorCode.BadArguments],
-    ['with a server in the place of another', { joining: ['server.4=zoo3:2888:3889;2182'] }, ErrorCode.BadArguments],
-    ['that leaves one server', { leaving: [1, 2] }, ErrorCode.BadArguments],
-    ['for servers that are not there', { joining: [4, 5, 6, 7].map((id) => line(id)) }, ErrorCode.NewConfigNoQuorum],
+    ['with a version mismatch', { leaving: [1], version: 5n }, ErrorCode.BadVersion],
+    ['with a malformed server line', { joining: ['some thing'] }, ErrorCode.BadArguments],
+    ['with a server that has no client port', { joining: ['server.4=zoo4:2888:3888'] }, ErrorCode.BadArguments],
+    ['with the address of another server', { joining: ['server.4=zoo3:2888:3889;2182'] }, ErrorCode.BadArguments],
+    ['if it leaves only one server', { leaving: [1, 2] }, ErrorCode.BadArguments],
+    [
+      'if too many of the new servers are not connected',
+      { joining: [4, 5, 6, 7].map((id) => line(id)) },
+      ErrorCode.NewConfigNoQuorum,
+    ],
   ])('%s', async (_, change, code) => {
     const ensemble = await ChangingEnsemble.start();
     expect(await ensemble.refused(change)).toEqual([code]);
     proves('RC-07', 'RC-08', 'RC-09');
   });
 
-  test('to those who may not, and while another one is under way', async () => {
+  test('without permission, or while another one is in progress', async () => {
     const ensemble = await ChangingEnsemble.start({ server: { skipAcl: false } });
     expect(await ensemble.refused({ leaving: [1] })).toEqual([ErrorCode.NoAuth]);
     proves('RC-11');

@@ -1,4 +1,4 @@
-/** The steps by which this chapter's text exchanges the program of each member, with the check that it has after each. */
+/** Runs the chapter's rolling upgrade procedure, including its health check after each restart. */
 import { expect, test } from 'vitest';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
@@ -9,14 +9,14 @@ import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const SETTINGS = { tickTime: '500', initLimit: '30', syncLimit: '15', maxSessionTimeout: '20000' };
 
-/** What stands after `echo mntr | nc` of the leader. */
+/** The leader's `zk_synced_followers`, as `echo mntr | nc` shows it. */
 async function followersInStep(zoo: EnsembleUnderTest, leader: number): Promise<string | undefined> {
   const report = await sendFourLetterWord(zoo.member(leader).clientPort, 'mntr').catch(() => '');
   return /^zk_synced_followers\t(\d+)/m.exec(report)?.[1];
 }
 
-describeWithPeers([peers.apacheServer], 'an ensemble of Apache', () => {
-  test('becomes one of ours, one member after the other and the leader last, and Apache’s again', async () => {
+describeWithPeers([peers.apacheServer], 'an Apache ensemble', () => {
+  test('migrates to Zoowalk and back by rolling restarts, leader last, without losing a write', async () => {
     const ids = [1, 2, 3];
     await using zoo = await EnsembleUnderTest.plan(ids, [], SETTINGS);
     await Promise.all(ids.map((id) => zoo.startApache(id)));
@@ -28,7 +28,7 @@ describeWithPeers([peers.apacheServer], 'an ensemble of Apache', () => {
         await zoo.stop(id);
         await load.pauseWhile(zoo.start(id, maker));
         const leader = await zoo.waitUntilServing();
-        await eventually('two follow', async () => (await followersInStep(zoo, leader)) === '2');
+        await eventually('both followers are synced', async () => (await followersInStep(zoo, leader)) === '2');
       }
     }
     const acknowledged = await load.stop();

@@ -1,4 +1,4 @@
-/** Ensembles whose quorum needs a server that is connected as an observer. */
+/** Tests ensembles whose quorum needs a server that is connected as an observer. */
 import { expect, test } from 'vitest';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { SimulatedEnsemble, SimulatedMember, type ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';

@@ -1,4 +1,7 @@
-/** Lives of a peer: searches and roles that end in all ways, one after the other, and a stop at any time. */
+/**
+ * The differential check of lab 08: random sequences of elections and roles that end in every possible way, with a stop
+ * at any time.
+ */
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import type { Attempt } from '../runner/checks/attempt.js';
@@ -9,8 +12,8 @@ type MachineModule = typeof import('#08-cluster-startup/peer-state-machine.js');
 
 const GAPS = { elected: '08.1', look: '08.2', act: '08.3', backoffMs: '08.4', live: '08.5', stop: '08.6' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
-const SEARCH_ENDS = ['returns', 'tells, then returns', 'is shut down', 'fails'] as const;
-const ROLE_ENDS = ['ends', 'fails', 'can not begin', 'has a disk that fails'] as const;
+const SEARCH_ENDS = ['returns', 'calls elected, then returns', 'is shut down', 'fails'] as const;
+const ROLE_ENDS = ['ends', 'fails', 'cannot start', 'disk error'] as const;
 const STATES: readonly PeerState[] = ['following', 'leading', 'observing'];
 const TIMES_MS = [0, 1, TICK_MS - 1, TICK_MS, 5 * TICK_MS];
 
@@ -21,16 +24,16 @@ interface Step {
   readonly searchEnd: (typeof SEARCH_ENDS)[number];
   readonly roleEnd: (typeof ROLE_ENDS)[number];
   readonly state: PeerState;
-  /** How long roles have lasted, one after the other. */
+  /** The durations of consecutive roles. */
   readonly lastedMs: readonly number[];
-  /** So much time passes before something happens in a life. */
+  /** The time that passes before the next event in the main loop. */
   readonly ms: number;
 }
 
 interface Table {
-  /** Its searches and roles are called one by one; null before there is one. */
+  /** A machine whose methods are called one at a time; null until it is needed. */
   script: Script | null;
-  /** Another one, that lives by itself; null before it does. */
+  /** A second machine that runs its own main loop; null until it starts. */
   life: { readonly script: Script; readonly work: Work } | null;
   readonly make: () => Script;
 }
@@ -68,7 +71,7 @@ export const LIFE_GAME: ComparisonSpec<MachineModule, Table, Step> = {
   sequences: 200,
 };
 
-/** Each after a role of the same kind. */
+/** The backoff after each of several roles in the same state. */
 function pausesMs(table: Table, { state, lastedMs }: Step): number[] {
   table.script ??= table.make();
   const { machine } = table.script;
@@ -77,7 +80,7 @@ function pausesMs(table: Table, { state, lastedMs }: Step): number[] {
 
 async function callOne(table: Table, step: Step): Promise<unknown> {
   const { call, leader } = step;
-  // Only a server that looks can be elected, and only one that was can act.
+  // Only a looking server can be elected, and only an elected one can run a role.
   if (call !== 'act' && !table.script?.told.startsWith('looking')) table.script = table.make();
   const { script } = table;
   if (script === null) return undefined;
@@ -95,12 +98,12 @@ async function callOne(table: Table, step: Step): Promise<unknown> {
   else endRole(script, step);
   const happened = [...before, ...(await script.after())];
   if (endOf(work) === DONE) return [...happened, script.told];
-  // A server that has failed is gone.
+  // A failed server is not reused.
   table.script = table.make();
   return [...happened, endOf(work)];
 }
 
-/** Something happens in a life, when some time has passed. */
+/** Advances time, then ends the election or role that the main loop is waiting for. */
 async function live(table: Table, step: Step): Promise<unknown> {
   if (table.life === null) {
     const script = table.make();
@@ -119,52 +122,52 @@ async function live(table: Table, step: Step): Promise<unknown> {
 async function stop(table: Table, step: Step): Promise<unknown> {
   const { script, work } = table.life ?? { script: table.make(), work: null };
   table.life = null;
-  // At the last moment.
-  if (script.isLooking && step.searchEnd === 'tells, then returns') endSearch(script, step);
+  // Race the end of the election against `stop`.
+  if (script.isLooking && step.searchEnd === 'calls elected, then returns') endSearch(script, step);
   const stopped = watched(script.machine.stop());
   const atOnce = [...(await script.after()), endOf(stopped)];
   const later = [...(await script.after(10 * TICK_MS)), endOf(stopped)];
-  return { atOnce, later, life: work && endOf(work), openElections: script.openElections };
+  return { immediately: atOnce, later, mainLoop: work && endOf(work), openElections: script.openElections };
 }
 
 function prepare(script: Script, { isObserver, roleEnd }: Step): void {
   script.configure(isObserver ? 'observer' : 'participant');
-  script.canBegin = roleEnd !== 'can not begin';
+  script.canBegin = roleEnd !== 'cannot start';
 }
 
 function endSearch(script: Script, { searchEnd, leader }: Step): void {
-  if (searchEnd === 'tells, then returns') script.machine.elected(voteFor(leader));
+  if (searchEnd === 'calls elected, then returns') script.machine.elected(voteFor(leader));
   if (searchEnd === 'is shut down') script.shutDown();
-  else if (searchEnd === 'fails') script.failSearch(new NetworkError('EADDRINUSE', 'the port for votes is taken'));
+  else if (searchEnd === 'fails') script.failSearch(new NetworkError('EADDRINUSE', 'the election port is in use'));
   else script.elect(leader);
 }
 
 function endRole(script: Script, { roleEnd }: Step): void {
-  if (roleEnd === 'fails') script.failRole(new NetworkError('ECONNRESET', 'the leader is gone'));
-  else if (roleEnd === 'has a disk that fails') script.failRole(new DiskError('EIO', '/data/version-2/log.1'));
+  if (roleEnd === 'fails') script.failRole(new NetworkError('ECONNRESET', 'the connection to the leader was reset'));
+  else if (roleEnd === 'disk error') script.failRole(new DiskError('EIO', '/data/version-2/log.1'));
   else script.endRole();
 }
 
 interface Work {
   end: string | { readonly thrown: unknown };
 }
-const DONE = 'it has come to its end';
+const DONE = 'resolved';
 
 function watched(promise: Promise<void>): Work {
-  const work: Work = { end: 'it goes on' };
+  const work: Work = { end: 'pending' };
   promise.then(
     () => {
       work.end = DONE;
     },
     (thrown: unknown) => {
       const isOurs = thrown instanceof NetworkError || thrown instanceof DiskError;
-      work.end = isOurs ? `it has thrown a ${thrown.name}` : { thrown };
+      work.end = isOurs ? `rejected with ${thrown.name}` : { thrown };
     },
   );
   return work;
 }
 
-/** @throws what the learner's own code has thrown */
+/** @throws any error that the learner's own code threw */
 function endOf({ end }: Work): string {
   if (typeof end === 'string') return end;
   throw end.thrown;

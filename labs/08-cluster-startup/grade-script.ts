@@ -1,4 +1,4 @@
-/** A state machine whose elections and roles end when the check says so. */
+/** A test harness for the state machine, whose elections and roles end when the check says so. */
 
 import { NetworkError, type Random } from '#00-introduction/world.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
@@ -23,28 +23,28 @@ export const voteFor = (leader: bigint, state: PeerState = 'looking'): Vote =>
   });
 
 export interface ScriptOptions {
-  /** What this server is. Default: server 1, a participant. */
+  /** The role of this server, which is always server 1. Default: participant. */
   readonly role?: PeerRole;
   readonly observerElectionDelayMs?: number;
-  /** Default: the last number that is possible. */
+  /** Default: always returns the largest possible value. */
   readonly random?: Random;
-  /** Whose machine it is. Default: the learner's. */
+  /** The implementation under test. Default: the learner's. */
   readonly Machine?: typeof PeerStateMachine;
 }
 
 export class Script {
   readonly machine: PeerStateMachine;
-  /** What began and ended, in order. */
+  /** The elections and roles that started and ended, in order. */
   readonly happened: string[] = [];
   readonly simulation = new Simulation({ seed: 1 });
-  /** The next role fails before it runs. */
+  /** If false, creating the next role throws. */
   canBegin = true;
   private search: { resolve(vote: Vote | null): void; reject(error: unknown): void } | null = null;
   private acting: { resolve(): void; reject(error: unknown): void } | null = null;
   private readonly elections: { isShut: boolean }[] = [];
   private failure: { readonly error: unknown } | null = null;
   private readonly attempt: Attempt;
-  /** By the configuration in force. */
+  /** The role in the committed configuration. */
   private role: PeerRole;
 
   constructor(attempt: Attempt, options: ScriptOptions = {}) {
@@ -66,14 +66,14 @@ export class Script {
     this.machine = attempt.construct('machine', Machine, shownAs(`server 1, a tick is ${TICK_MS} ms${delay}`, parts));
   }
 
-  /** Changes what this server is. */
+  /** Changes this server's configured role. */
   configure(role: PeerRole): void {
     if (role === this.role) return;
     this.role = role;
     this.attempt.record(`server 1 is configured as ${role === 'observer' ? 'an' : 'a'} ${role}`);
   }
 
-  /** What goes on by itself from now on; should it fail, the check does. */
+  /** Tracks a background promise. If it rejects, the check fails. */
   begin(work: Promise<void>): Promise<void> {
     work.catch((error: unknown) => {
       this.failure = { error };
@@ -81,7 +81,10 @@ export class Script {
     return work;
   }
 
-  /** Lets everything happen that can happen within a time. @returns what did */
+  /**
+   * Advances the simulation.
+   * @returns the events since the last call
+   */
   async after(forMs = 0): Promise<string[]> {
     await this.simulation.runFor(forMs);
     if (forMs > 0) this.attempt.record(`${forMs} ms have passed`);
@@ -89,15 +92,15 @@ export class Script {
     return this.happened.splice(0);
   }
 
-  /** Ends the search. */
+  /** Ends the election with a winner. */
   elect(leader: bigint): void {
-    this.attempt.record(`the election is won by server ${leader}`);
+    this.attempt.record(`server ${leader} wins the election`);
     this.search?.resolve(voteFor(leader));
     this.search = null;
   }
 
   shutDown(): void {
-    this.attempt.record('the election says that it was shut down');
+    this.attempt.record('the election reports that it was shut down');
     for (const election of this.elections) election.isShut = true;
     this.search?.resolve(null);
     this.search = null;
@@ -127,19 +130,19 @@ export class Script {
     return this.acting !== null;
   }
 
-  /** That of the machine, which is looked at and not noted. */
+  /** The machine's vote, read without recording the access. */
   get vote(): Vote | null {
     return this.attempt.withoutRecording(() => this.machine.vote);
   }
 
-  /** The state, and under which vote. */
+  /** Describes the machine's state and vote. */
   get told(): string {
     const { vote } = this;
     const state = this.attempt.withoutRecording(() => this.machine.state);
     return `${state}, ${vote ? `its vote is for server ${vote.leader}, ${vote.state}` : 'no vote'}`;
   }
 
-  /** How many elections still hold their port. */
+  /** The number of elections that still hold their port. */
   get openElections(): number {
     return this.elections.filter(({ isShut }) => !isShut).length;
   }
@@ -155,7 +158,7 @@ export class Script {
     return {
       lookForLeader: () =>
         new Promise((resolve, reject) => {
-          this.happens(`election ${number} looks`);
+          this.happens(`election ${number} starts`);
           this.search = { resolve, reject };
           if (election.isShut) resolve(null);
         }),
@@ -168,24 +171,24 @@ export class Script {
 
   private makeRole(vote: Vote): Role {
     const { state, leader } = vote;
-    if (!this.canBegin) throw new NetworkError('EADDRINUSE', 'the port for followers is taken');
+    if (!this.canBegin) throw new NetworkError('EADDRINUSE', 'the quorum port is in use');
     return {
       run: () => {
-        this.happens(`${state} under ${leader} begins`);
+        this.happens(`${state} under ${leader} starts`);
         return new Promise<void>((resolve, reject) => {
           this.acting = { resolve, reject };
         }).finally(() => {
           this.acting = null;
-          this.happens(`${state} under ${leader} is over`);
+          this.happens(`${state} under ${leader} ends`);
         });
       },
-      // To end takes a while: connections have to be closed.
+      // Stopping takes time, because connections must be closed.
       stop: () => void this.simulation.schedule(TICK_MS / 10, () => this.acting?.resolve()),
     };
   }
 }
 
-/** What a report shows of a value that would fill it. */
+/** Gives a large value a short display name for reports. */
 function shownAs<T extends object>(text: string, value: T): T {
   return Object.defineProperty(value, Symbol.for('nodejs.util.inspect.custom'), { value: () => text });
 }

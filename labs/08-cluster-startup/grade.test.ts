@@ -1,4 +1,4 @@
-/** The checks of lab 08, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 08, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { DiskError } from '#00-introduction/world.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -8,51 +8,51 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { LIFE_GAME } from './grade-calls.js';
 import { Script, TICK_MS, voteFor } from './grade-script.js';
 
-const AT_ONCE = 'The state changes at once when the election is over, and everybody can be told of it.';
-const ONE_ROLE = 'A role has ended before the next one begins, and before another leader is looked for.';
-const GOES_ON = 'Whatever ends a role, the server looks again; only what no server can go on from ends its life.';
-const NO_STORM = 'A server whose roles end too soon does not disturb the others again and again.';
-const AS_PROMISED = 'Each method does what the comment above it says.';
-const CLEAN_END = 'When a server is stopped, nothing of it is left.';
+const AT_ONCE = 'When an election ends, the state and the vote change synchronously.';
+const ONE_ROLE = 'A role ends before the next role or election starts.';
+const GOES_ON = 'The server looks for a leader again whenever a role ends; only a fatal error stops it.';
+const NO_STORM = 'A server with short-lived roles backs off instead of causing constant elections.';
+const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
+const CLEAN_END = 'A stopped server leaves no election, role or open port behind.';
 
-// ------------------------------------------------------------------------------------ 08.1 a leader is elected
+// ------------------------------------------------------------------------------------------------ 08.1 elected
 
-unit({ gap: '08.1', name: 'the winner leads, the others follow', invariant: AT_ONCE }, (attempt) => {
+unit({ gap: '08.1', name: 'the winner leads and the others follow', invariant: AT_ONCE }, (attempt) => {
   const { machine } = new Script(attempt);
   machine.elected(voteFor(1n));
-  attempt.equal(machine.state, 'leading', 'the state of server 1 under server 1');
+  attempt.equal(machine.state, 'leading', 'the state of server 1 after server 1 is elected');
   const other = new Script(attempt);
   other.machine.elected(voteFor(3n));
-  attempt.equal(other.machine.state, 'following', 'the state of server 1 under server 3');
+  attempt.equal(other.machine.state, 'following', 'the state of server 1 after server 3 is elected');
 });
 
-unit({ gap: '08.1', name: 'the state stands in the vote', invariant: AT_ONCE }, (attempt) => {
+unit({ gap: '08.1', name: 'the current vote contains the new state', invariant: AT_ONCE }, (attempt) => {
   const { machine } = new Script(attempt);
   machine.elected(voteFor(3n));
   attempt.equal(machine.vote, voteFor(3n, 'following'), 'the vote');
 });
 
-/** @param error what a promise was rejected with, or its result */
+/** @param error the rejection reason of a promise, or its result */
 function expectError(attempt: Attempt, error: unknown, type: new (...args: never[]) => Error): void {
   attempt.throws(() => {
     if (error instanceof Error) throw error;
   }, type);
 }
 
-// ------------------------------------------------------------------------------------------- 08.2 one search
+// ------------------------------------------------------------------------------------------ 08.2 lookForLeader
 
-unit({ gap: '08.2', name: 'whom the election returns is elected', invariant: AT_ONCE }, async (attempt) => {
+unit({ gap: '08.2', name: 'the vote that the election returns takes effect', invariant: AT_ONCE }, async (attempt) => {
   const script = new Script(attempt);
   const looking = script.begin(script.machine.lookForLeader());
-  attempt.equal(await script.after(), ['election 1 looks'], 'what happened');
+  attempt.equal(await script.after(), ['election 1 starts'], 'the events');
   script.elect(3n);
   await looking;
   attempt.equal(script.machine.state, 'following', 'the state');
   void script.begin(script.machine.lookForLeader());
-  attempt.equal(await script.after(), ['election 1 looks'], 'what happened when it looked once more');
+  attempt.equal(await script.after(), ['election 1 starts'], 'the events of the second call');
 });
 
-unit({ gap: '08.2', name: 'who was elected already is not elected again', invariant: AT_ONCE }, async (attempt) => {
+unit({ gap: '08.2', name: 'elected is not called twice for one election', invariant: AT_ONCE }, async (attempt) => {
   const script = new Script(attempt);
   const looking = script.begin(script.machine.lookForLeader());
   await script.after();
@@ -66,29 +66,32 @@ unit({ gap: '08.2', name: 'an election that was shut down is replaced', invarian
   const script = new Script(attempt);
   for (const number of [1, 2]) {
     const looking = script.begin(script.machine.lookForLeader());
-    attempt.equal(await script.after(), [`election ${number} looks`], 'what happened');
+    attempt.equal(await script.after(), [`election ${number} starts`], 'the events');
     script.shutDown();
     await looking;
     attempt.equal(script.machine.state, 'looking', 'the state');
   }
 });
 
-// --------------------------------------------------------------------------------------------- 08.3 one role
+// ------------------------------------------------------------------------------------------------ 08.3 runRole
 
-unit({ gap: '08.3', name: 'the role of the state runs to its end', invariant: ONE_ROLE }, async (attempt) => {
-  const script = new Script(attempt);
-  script.machine.elected(voteFor(3n));
-  const acting = script.begin(script.machine.runRole(voteFor(3n, 'following')));
-  attempt.equal(await script.after(100 * TICK_MS), ['following under 3 begins'], 'what happened');
-  attempt.equal(script.machine.state, 'following', 'the state');
-  script.endRole();
-  await acting;
-  attempt.equal(await script.after(), ['following under 3 is over'], 'what happened');
-  attempt.equal(script.machine.state, 'looking', 'the state');
-  attempt.equal(script.machine.vote, null, 'the vote');
-});
+unit(
+  { gap: '08.3', name: 'the state changes back to looking only after the role ends', invariant: ONE_ROLE },
+  async (attempt) => {
+    const script = new Script(attempt);
+    script.machine.elected(voteFor(3n));
+    const acting = script.begin(script.machine.runRole(voteFor(3n, 'following')));
+    attempt.equal(await script.after(100 * TICK_MS), ['following under 3 starts'], 'the events');
+    attempt.equal(script.machine.state, 'following', 'the state');
+    script.endRole();
+    await acting;
+    attempt.equal(await script.after(), ['following under 3 ends'], 'the events');
+    attempt.equal(script.machine.state, 'looking', 'the state');
+    attempt.equal(script.machine.vote, null, 'the vote');
+  },
+);
 
-unit({ gap: '08.3', name: 'a disk that fails is the end', invariant: GOES_ON }, async (attempt) => {
+unit({ gap: '08.3', name: 'a disk error is fatal', invariant: GOES_ON }, async (attempt) => {
   const script = new Script(attempt);
   script.machine.elected(voteFor(1n));
   const acting = script.machine.runRole(voteFor(1n, 'leading')).catch((error: unknown) => error);
@@ -97,39 +100,42 @@ unit({ gap: '08.3', name: 'a disk that fails is the end', invariant: GOES_ON }, 
   expectError(attempt, await acting, DiskError);
 });
 
-// -------------------------------------------------------------------------------------------- 08.4 the pause
+// ---------------------------------------------------------------------------------------------- 08.4 backoffMs
 
-unit({ gap: '08.4', name: 'no pause after a role that has lasted', invariant: NO_STORM }, (attempt) => {
+unit({ gap: '08.4', name: 'there is no backoff after a role of at least one tick', invariant: NO_STORM }, (attempt) => {
   const { machine } = new Script(attempt);
   attempt.equal(machine.backoffMs('following', TICK_MS), 0);
   attempt.equal(machine.backoffMs('leading', 1000 * TICK_MS), 0);
 });
 
-unit({ gap: '08.4', name: 'a random time below 100 ms after a short one', invariant: NO_STORM }, (attempt) => {
+unit({ gap: '08.4', name: 'the first backoff is a random time below 100 ms', invariant: NO_STORM }, (attempt) => {
   const drawn: number[] = [];
   const random = { integer: (below: number): number => drawn.push(below) };
   const { machine } = new Script(attempt, { random });
   attempt.equal(machine.backoffMs('leading', TICK_MS - 1), 1);
-  attempt.equal(drawn, [100], 'below what a random number was drawn');
+  attempt.equal(drawn, [100], 'the upper bounds of the random numbers drawn');
 });
 
-// --------------------------------------------------------------------------------------------- 08.5 the life
+// ------------------------------------------------------------------------------------------------ 08.5 runLoop
 
-unit({ gap: '08.5', name: 'looks, acts, and looks again', invariant: ONE_ROLE }, async (attempt) => {
-  const script = new Script(attempt);
-  void script.begin(script.machine.run());
-  attempt.equal(await script.after(), ['election 1 looks'], 'what happened');
-  script.elect(3n);
-  attempt.equal(await script.after(5 * TICK_MS), ['following under 3 begins'], 'what happened');
-  script.endRole();
-  attempt.equal(await script.after(), ['following under 3 is over', 'election 1 looks'], 'what happened');
-  script.elect(1n);
-  attempt.equal(await script.after(), ['leading under 1 begins'], 'what happened');
-});
+unit(
+  { gap: '08.5', name: 'the main loop alternates between elections and roles', invariant: ONE_ROLE },
+  async (attempt) => {
+    const script = new Script(attempt);
+    void script.begin(script.machine.run());
+    attempt.equal(await script.after(), ['election 1 starts'], 'the events');
+    script.elect(3n);
+    attempt.equal(await script.after(5 * TICK_MS), ['following under 3 starts'], 'the events');
+    script.endRole();
+    attempt.equal(await script.after(), ['following under 3 ends', 'election 1 starts'], 'the events');
+    script.elect(1n);
+    attempt.equal(await script.after(), ['leading under 1 starts'], 'the events');
+  },
+);
 
-// ---------------------------------------------------------------------------------------------- 08.6 the end
+// --------------------------------------------------------------------------------------------------- 08.6 stop
 
-unit({ gap: '08.6', name: 'a search is given up', invariant: CLEAN_END }, async (attempt) => {
+unit({ gap: '08.6', name: 'stop aborts an election', invariant: CLEAN_END }, async (attempt) => {
   const script = new Script(attempt);
   const life = script.begin(script.machine.run());
   await script.after();
@@ -138,34 +144,33 @@ unit({ gap: '08.6', name: 'a search is given up', invariant: CLEAN_END }, async 
   attempt.equal(script.machine.state, 'looking', 'the state');
 });
 
-unit({ gap: '08.6', name: 'a role is stopped, and none begins after it', invariant: CLEAN_END }, async (attempt) => {
+unit({ gap: '08.6', name: 'stop ends the role, and no other role starts', invariant: CLEAN_END }, async (attempt) => {
   const script = new Script(attempt);
   void script.begin(script.machine.run());
   await script.after();
   script.elect(1n);
   await script.after();
   await script.simulation.settle(script.machine.stop());
-  attempt.equal(script.happened, ['leading under 1 is over'], 'what has happened by the end of stop');
+  attempt.equal(script.happened, ['leading under 1 ends'], 'the events before stop resolved');
   await script.after(10 * TICK_MS);
   attempt.equal(script.machine.state, 'looking', 'the state');
 });
 
 unit(
-  { gap: '08.6', name: 'no role begins when it is stopped as a leader is found', invariant: CLEAN_END },
+  { gap: '08.6', name: 'no role starts if stop races with the end of an election', invariant: CLEAN_END },
   async (attempt) => {
     const script = new Script(attempt);
     void script.begin(script.machine.run());
     await script.after();
     script.elect(3n);
     const stopping = script.begin(script.machine.stop());
-    attempt.equal(await script.after(), [], 'what happened after stop was called');
+    attempt.equal(await script.after(), [], 'the events after stop was called');
     await script.simulation.settle(stopping);
   },
 );
 
-// ------------------------------------------------------------------------------------ an ensemble, simulated
+// ------------------------------------------------------------------------------------------ simulated ensembles
 
-/** A tick of the simulated ensembles. */
 const ENSEMBLE_TICK_MS = 2000;
 
 async function ensemble(
@@ -177,14 +182,14 @@ async function ensemble(
   return zoo;
 }
 
-/** All that run have one leader, in time. */
+/** Asserts that all running servers agree on one leader within the time limit. */
 async function expectAgreement(attempt: SimulatedAttempt, zoo: SimulatedEnsemble): Promise<void> {
   await zoo.untilAgreed(undefined, { withinMs: 60 * ENSEMBLE_TICK_MS }).catch(() => {});
   const states = Object.entries(zoo.states()).map(([name, state]) => `${name} ${state}`);
-  attempt.assert(zoo.isAgreed(), 'that all servers that run have one leader', states.join(', '));
+  attempt.assert(zoo.isAgreed(), 'that all running servers agree on one leader', states.join(', '));
 }
 
-/** How often a machine has logged something, and when. */
+/** The times at which a machine logged a matching line. */
 function loggedMs(zoo: SimulatedEnsemble, machine: string, pattern: RegExp): number[] {
   return zoo.transcript.entries.flatMap((entry) =>
     entry.kind === 'log' && entry.machine === machine && pattern.test(entry.text) ? [entry.atMs] : [],
@@ -192,7 +197,7 @@ function loggedMs(zoo: SimulatedEnsemble, machine: string, pattern: RegExp): num
 }
 
 simulated(
-  { gap: '08.2', name: 'servers that come and go, one after the other', invariant: GOES_ON, points: 2, seeds: 5 },
+  { gap: '08.2', name: 'servers crash and restart one at a time', invariant: GOES_ON, points: 2, seeds: 5 },
   async (attempt) => {
     const zoo = await ensemble(attempt, { participants: 3 });
     for (let round = 0; round < 4; round++) {
@@ -210,7 +215,7 @@ simulated(
 simulated(
   {
     gap: '08.3',
-    name: 'a leader whose port is taken does not give up for ever',
+    name: 'a leader whose quorum port is in use keeps running',
     invariant: GOES_ON,
     points: 2,
     seeds: 3,
@@ -218,7 +223,7 @@ simulated(
   async (attempt) => {
     const zoo = attempt.observe(new SimulatedEnsemble({ seed: attempt.seed }));
     const { world } = zoo.member(3).machine;
-    attempt.record('another program listens on the port for followers of zoo3');
+    attempt.record('another program listens on the quorum port of zoo3');
     const other = await zoo.settle(
       world.network.listen({ host: '', port: QUORUM_PORT }, (connection) => {
         connection.setHandler({ data: () => {}, closed: () => {} });
@@ -228,38 +233,50 @@ simulated(
     await zoo.settle(zoo.startAll());
     await zoo.simulation.runFor(20 * ENSEMBLE_TICK_MS);
     const failure = zoo.member(3).failure?.message;
-    attempt.assert(failure === undefined, 'that zoo3 goes on', `it has stopped itself: ${failure}`);
-    attempt.record('the other program is gone');
+    attempt.assert(failure === undefined, 'that zoo3 keeps running', `it shut down: ${failure}`);
+    attempt.record('the other program exits');
     await zoo.settle(other.close());
     await expectAgreement(attempt, zoo);
   },
 );
 
 simulated(
-  { gap: '08.3', name: 'a server that was cut off takes part again', invariant: ONE_ROLE, points: 2, seeds: 5 },
+  {
+    gap: '08.3',
+    name: 'a partitioned server rejoins after the partition heals',
+    invariant: ONE_ROLE,
+    points: 2,
+    seeds: 5,
+  },
   async (attempt) => {
     const zoo = await ensemble(attempt, { participants: 3 });
     for (let round = 0; round < 3; round++) {
       await expectAgreement(attempt, zoo);
       const member = zoo.members[attempt.random.integer(3)];
-      attempt.record(`${member?.machine.name} is cut off for a while`);
+      attempt.record(`${member?.machine.name} is partitioned for a while`);
       zoo.simulation.network.isolate(member?.machine.name ?? '');
       await zoo.simulation.runFor(30 * ENSEMBLE_TICK_MS);
       const alone = member?.state;
-      attempt.assert(alone === 'looking', `that ${member?.machine.name}, which hears nobody, looks`, `it is ${alone}`);
+      attempt.assert(alone === 'looking', `that the partitioned ${member?.machine.name} is looking`, `it is ${alone}`);
       zoo.simulation.network.heal();
       await zoo.simulation.runFor(5 * ENSEMBLE_TICK_MS);
     }
     await expectAgreement(attempt, zoo);
     for (const { machine } of zoo.members) {
       const failed = loggedMs(zoo, machine.name, /has failed/).length;
-      attempt.assert(failed === 0, `that no role of ${machine.name} fails`, `${failed} have, as the log says`);
+      attempt.assert(failed === 0, `that no role of ${machine.name} fails`, `${failed} failures in its log`);
     }
   },
 );
 
 simulated(
-  { gap: '08.4', name: 'followers look at once, observers one by one', invariant: NO_STORM, points: 2, seeds: 3 },
+  {
+    gap: '08.4',
+    name: 'followers look immediately, observers after a random delay',
+    invariant: NO_STORM,
+    points: 2,
+    seeds: 3,
+  },
   async (attempt) => {
     const zoo = await ensemble(attempt, { participants: 3, observers: 4 });
     await expectAgreement(attempt, zoo);
@@ -288,13 +305,13 @@ simulated(
 );
 
 simulated(
-  { gap: '08.6', name: 'stopped at any time, and started again', invariant: CLEAN_END, points: 2, seeds: 6 },
+  { gap: '08.6', name: 'a server can be stopped and restarted at any time', invariant: CLEAN_END, points: 2, seeds: 6 },
   async (attempt) => {
     const zoo = await ensemble(attempt, { participants: 3, observers: 1 });
     for (let round = 0; round < 5; round++) {
       await zoo.simulation.runFor(attempt.random.integer(round === 0 ? 300 : 20_000));
       const member = zoo.members[attempt.random.integer(4)];
-      attempt.record(`${member?.machine.name} is stopped, and started again at once`);
+      attempt.record(`${member?.machine.name} is stopped and immediately restarted`);
       await zoo.settle(member?.stop() ?? Promise.reject());
       await zoo.settle(member?.start() ?? Promise.reject());
     }
@@ -304,13 +321,13 @@ simulated(
       attempt.assert(
         troubles === 0,
         `that the ports of ${machine.name} are free when it starts`,
-        `${troubles} were not`,
+        `${troubles} bind failures`,
       );
     }
   },
 );
 
 compared(
-  { gap: '08.6', name: 'whatever happens to a server, in whatever order', invariant: AS_PROMISED, points: 2 },
+  { gap: '08.6', name: 'random sequences of events match the reference', invariant: AS_PROMISED, points: 2 },
   LIFE_GAME,
 );

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'The life of a peer',
-  goal: 'Lead a server through looking, leading, following and observing, so that it never does two of them at once.',
+  title: 'The peer state machine',
+  goal: 'Move a server through the LOOKING, LEADING, FOLLOWING and OBSERVING states so that it is never in two roles at once.',
   file: 'peer-state-machine.ts',
   effortMinutes: [45, 90],
   after: [],
@@ -10,56 +10,56 @@ export default defineLab({
   gaps: [
     {
       id: '08.1',
-      title: 'A leader is elected',
+      title: 'Handling the election result',
       hints: [
-        'Whoever hears the name of the leader can be in three situations: it is the name of this server, or of another one that this server may vote on, or may not.',
-        'Others are told of this server by its vote: the new state has to stand in it as well.',
-        'Nothing may come in between: no await, no promise.',
+        'There are three cases: this server won, another server won and this one is a participant, or another server won and this one is an observer.',
+        'Other servers learn the state of this one from its vote, so the vote must contain the new state too.',
+        'The change must be synchronous: no await and no promise.',
       ],
     },
     {
       id: '08.2',
-      title: 'One search',
+      title: 'Running one election',
       hints: [
-        '`election` is null at the beginning, and after the one that was there has said that it was shut down.',
-        'Three ends: a vote, null, an error. Only one of them makes the election useless and yet is no reason to give up.',
-        'The election may have called `elected` already. Then the state is no longer looking, and calling it once more would be a mistake.',
+        '`election` is null initially, and again after an election reports that it was shut down.',
+        'There are three outcomes: a vote, null, or an error. Only one of them makes the election unusable without being fatal.',
+        'The election may already have called `elected`. In that case the state has left looking, and a second call would be a bug.',
       ],
     },
     {
       id: '08.3',
-      title: 'One role',
+      title: 'Running one role',
       hints: [
-        '`roles` has a function for each state: it makes the role, and `run` of that is the whole of it.',
-        'While the role runs it has to stand in `role`, since stopping the server means stopping it. When it is over, nothing of it may be left: no role, no vote, no state.',
-        'Making a role may fail as well as running it. `isFatal` says which errors no server can go on from; the others are a line in the log.',
+        '`roles` has a function for each state. It creates the role, and the `run` method of the role does all the work.',
+        'Keep the running role in `role`, so that `stop` can stop it. When it ends, reset the role, the vote and the state.',
+        'Creating a role can fail, just like running it. `isFatal` identifies the errors to rethrow; log the others.',
       ],
     },
     {
       id: '08.4',
-      title: 'The pause',
+      title: 'Backoff with jitter',
       hints: [
-        'How many short roles came one after the other? The one that has just ended counts, and one that lasted starts anew.',
-        'After the first one the limit is 100, after the second 200, and so on, and never more than a tick. The pause is a random number below it.',
-        'An observer has a delay of its own, which does not depend on how long it has observed. Add another random number.',
+        'Count the consecutive short roles, including the one that just ended. A role of at least one tick resets the count.',
+        'The limit is 100 ms after the first short role, 200 ms after the second, and so on, up to one tick. The backoff is a random number below the limit.',
+        'An observer has an additional delay that does not depend on how long it observed. Add a second random number.',
       ],
     },
     {
       id: '08.5',
-      title: 'The life',
+      title: 'The main loop',
       hints: [
-        'One loop. What is there while the server looks, and what while it acts? `vote` tells the two apart.',
-        'How long a role lasted is a difference of two times of the monotonic clock.',
-        'The server may have been stopped while anything was awaited. Ask before you begin something new.',
+        'Use one loop. `vote` tells you whether the server should look for a leader or run a role.',
+        'Measure the duration of a role with two readings of the monotonic clock.',
+        'The server can be stopped during any await. Check for that before you start anything new.',
       ],
     },
     {
       id: '08.6',
-      title: 'The end',
+      title: 'Shutting down',
       hints: [
-        'At any moment the server searches, acts or rests. You need not find out which: ask all three to end.',
-        'Whoever stops a server wants its ports. They are free when the life is over, and no sooner.',
-        'The life may end with an error, of which somebody else is told. Stopping is no failure then.',
+        'At any moment, the server is in an election, in a role or asleep. You do not need to know which: interrupt all three.',
+        'The caller may want to reuse the ports, and they are free only after the main loop has ended.',
+        'The main loop may end with an error, which is reported elsewhere. `stop` should still succeed.',
       ],
     },
   ],

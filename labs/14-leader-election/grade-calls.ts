@@ -1,4 +1,4 @@
-/** Everything that can be asked about a configuration. */
+/** The differential check of lab 14: random calls with random configurations. */
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
@@ -18,19 +18,19 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 interface Server {
   readonly id: number;
-  /** A stranger is in no list of servers, and may stand in groups all the same. */
-  readonly role: 'voter' | 'observer' | 'stranger';
+  /** An unknown server has no server line, but may still appear in a group. */
+  readonly role: 'voter' | 'observer' | 'unknown';
   readonly groups: readonly number[];
-  /** Null when none was given. */
+  /** Null if no weight is configured. */
   readonly weight: number | null;
   readonly hasAgreed: boolean;
 }
 
 interface Step {
   readonly call: keyof typeof GAPS;
-  /** The first has a vote that counts, unless mistakes are looked for. */
+  /** The first server is a voter with nonzero weight, unless the step tests an invalid configuration. */
   readonly servers: readonly Server[];
-  /** The server, or the group, that is asked about. */
+  /** The ID of the server or group that the call is about. */
   readonly about: number;
 }
 
@@ -61,8 +61,8 @@ export const QUORUM_GAME: ComparisonSpec<QuorumsModule, { module: QuorumsModule;
       case 'effectiveWeight':
         return attempt.function(call, module.effectiveWeight)(config, sid(about));
       case 'findGroupConfigError':
-        // Of several any may be found.
-        return attempt.function(call, module.findGroupConfigError)(config) === null ? 'no mistake' : 'a mistake';
+        // If there are several errors, any of them may be reported.
+        return attempt.function(call, module.findGroupConfigError)(config) === null ? 'no error' : 'an error';
       case 'hasGroupQuorum':
         return attempt.function(call, module.hasGroupQuorum)(agreed, config.groups.get(BigInt(about)) ?? [], config);
       case 'hasGroupMajority':
@@ -88,7 +88,7 @@ function drawServer(random: SeededRandom, id: number, groups: number): Server {
     : { id, role, groups: oneOf(random, [[], [group]]), weight: oneOf(random, [null, 0]), hasAgreed };
 }
 
-/** Something about one of the servers is changed, so that it may be wrong. */
+/** Mutates one server in a way that may make the configuration invalid. */
 function withMistake(random: SeededRandom, servers: readonly Server[], id: number): readonly Server[] {
   const server = servers[id - 1] as Server;
   const group = 1 + random.integer(MOST_GROUPS);
@@ -96,8 +96,8 @@ function withMistake(random: SeededRandom, servers: readonly Server[], id: numbe
     {},
     { weight: oneOf(random, [-1, 0, 2]) },
     { groups: oneOf(random, [[], [group], [...server.groups, group]]) },
-    // The first one stays: somebody has a vote.
-    id === 1 ? { weight: 0 } : { role: 'stranger', groups: oneOf(random, [[], [group]]) },
+    // The first server stays a participant, so that there is always one.
+    id === 1 ? { weight: 0 } : { role: 'unknown', groups: oneOf(random, [[], [group]]) },
   ];
   return servers.with(id - 1, { ...server, ...oneOf(random, changes) });
 }

@@ -1,14 +1,14 @@
-/** Ensembles for the checks: started, cut in two, and looked at. */
+/** Helpers that start, partition and inspect simulated ensembles for the checks of lab 14. */
 import { SimulatedEnsemble, type SimulatedEnsembleOptions } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const TICK_MS = 2000;
-/** Until an election is over, and until a leader without a quorum has noticed. */
+/** Long enough for an election to finish and for a leader without a quorum to step down. */
 const SETTLE_TICKS = 30;
-/** A leader whom too few follow gives up after `initLimit`, or `syncLimit`. */
+/** A leader without a quorum steps down after `initLimit` or `syncLimit`. */
 const NOTICE_TICKS = 12;
 
-/** Starts an ensemble in which two leaders at once are looked out for. */
+/** Starts an ensemble that the attempt observes. */
 export async function startEnsemble(
   attempt: SimulatedAttempt,
   options: Omit<SimulatedEnsembleOptions, 'seed'>,
@@ -22,14 +22,14 @@ export async function settle(zoo: SimulatedEnsemble): Promise<void> {
   await zoo.simulation.runFor(SETTLE_TICKS * TICK_MS);
 }
 
-/** Cuts off these servers from all others. */
+/** Partitions the servers in `side` from all others. */
 export function cut(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, side: readonly number[]): void {
   const names = new Set(side.map((id) => `zoo${id}`));
   const machines = zoo.members.map(({ machine }) => machine.name);
   for (const one of machines.filter((name) => names.has(name))) {
     for (const other of machines.filter((name) => !names.has(name))) zoo.simulation.network.partition(one, other);
   }
-  attempt.record(`${[...names].join(', ')} and the others no longer hear each other`);
+  attempt.record(`${[...names].join(', ')} partitioned from the other servers`);
 }
 
 export function crash(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, ids: readonly number[]): void {
@@ -37,13 +37,12 @@ export function crash(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, ids: re
   for (const id of ids) zoo.member(id).crash();
 }
 
-/** @param ids the servers of which one should lead; none: nobody should */
+/** @param ids the servers of which exactly one must be the leader; empty if there must be no leader */
 export function expectLeaderAmong(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, ids: readonly number[]): void {
   const leaders = zoo.leaders.map(({ machine }) => machine.name);
-  const expected =
-    ids.length === 0 ? 'that nobody leads' : `one leader, among ${ids.map((id) => `zoo${id}`).join(', ')}`;
+  const expected = ids.length === 0 ? 'no leader' : `one leader, among ${ids.map((id) => `zoo${id}`).join(', ')}`;
   const got =
-    leaders.length === 0 ? 'nobody leads' : `${leaders.join(' and ')} ${leaders.length === 1 ? 'leads' : 'lead'}`;
+    leaders.length === 0 ? 'no leader' : `${leaders.join(' and ')} ${leaders.length === 1 ? 'leads' : 'lead'}`;
   const isSo =
     ids.length === 0
       ? leaders.length === 0
@@ -51,10 +50,7 @@ export function expectLeaderAmong(attempt: SimulatedAttempt, zoo: SimulatedEnsem
   attempt.assert(isSo, expected, got);
 }
 
-/**
- * Cuts and heals the ensemble again and again.
- * @returns how often somebody was elected
- */
+/** Repeatedly partitions and heals the ensemble, and asserts that there is never more than one leader. */
 export async function cutAgainAndAgain(
   attempt: SimulatedAttempt,
   zoo: SimulatedEnsemble,
@@ -67,7 +63,7 @@ export async function cutAgainAndAgain(
     await simulation.runFor(SETTLE_TICKS * TICK_MS);
     const leaders = zoo.leaders.map(({ machine }) => machine.name);
     attempt.assert(leaders.length <= 1, 'at most one leader', `${leaders.join(' and ')} lead`);
-    attempt.record('all hear each other again');
+    attempt.record('the partition heals');
     simulation.network.heal();
     await simulation.runFor(NOTICE_TICKS * TICK_MS);
   }

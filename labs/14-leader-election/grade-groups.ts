@@ -1,4 +1,4 @@
-/** Ensembles in groups, as the checks describe them. */
+/** Builds the group configurations for the checks of lab 14. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { withDisplayName } from '../runner/report/format-value.js';
@@ -14,7 +14,7 @@ export const ids = (...numbers: number[]): Set<ServerId> => new Set(numbers.map(
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 
-/** In a report it stands as it would in zoo.cfg: `voters 1, 2, 3; group.1=1:2:3; weight.3=2`. */
+/** Reports display the result in zoo.cfg syntax: `voters 1, 2, 3; group.1=1:2:3; weight.3=2`. */
 export function configOf({ voters, observers = [], groups = [], weights = {} }: Described): GroupConfig {
   const config = {
     roles: new Map([
@@ -32,7 +32,7 @@ export function configOf({ voters, observers = [], groups = [], weights = {} }: 
   return withDisplayName(config, `<${words.join('; ')}>`);
 }
 
-/** What stands in zoo.cfg. */
+/** The group and weight lines for zoo.cfg. */
 const linesOf = ({ groups = [], weights = {} }: Described): string[] => [
   ...groups.map((group, index) => `group.${index + 1}=${group.join(':')}`),
   ...Object.entries(weights).map(([id, weight]) => `weight.${id}=${weight}`),

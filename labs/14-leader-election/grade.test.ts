@@ -1,4 +1,4 @@
-/** The checks of lab 14, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 14, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import {
   effectiveWeight,
@@ -13,11 +13,11 @@ import { QUORUM_GAME } from './grade-calls.js';
 import { crash, cut, cutAgainAndAgain, expectLeaderAmong, settle, startEnsemble } from './grade-ensemble.js';
 import { configOf, type Described, ids, sid } from './grade-groups.js';
 
-const IN_COMMON = 'Two quorums have a server in common, and so there are never two leaders.';
-const ENOUGH = 'A quorum that is there is enough: the ensemble goes on without the others.';
-const BY_WEIGHT = 'A vote counts by its weight, and only the votes of participants count.';
-const AS_PROMISED = 'Each function does what the comment above it says.';
-const NO_MISTAKE = 'A configuration with which two leaders, or none, could be elected is refused.';
+const IN_COMMON = 'Any two quorums intersect, so there are never two leaders.';
+const ENOUGH = 'One quorum is enough: the ensemble stays available without the other servers.';
+const BY_WEIGHT = 'Votes are weighted, and only participants have a vote.';
+const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
+const NO_MISTAKE = 'A configuration that could elect two leaders, or none, is rejected.';
 
 const THREE_BY_THREE = [
   [1, 2, 3],
@@ -25,9 +25,9 @@ const THREE_BY_THREE = [
   [7, 8, 9],
 ];
 
-// ----------------------------------------------------------------------------------------- 14.1 a majority
+// ------------------------------------------------------------------------------------------ 14.1 hasMajority
 
-unit({ gap: '14.1', name: 'more than half of three, and of five', invariant: IN_COMMON }, (attempt) => {
+unit({ gap: '14.1', name: 'a majority is two of three, or three of five', invariant: IN_COMMON }, (attempt) => {
   const majority = attempt.function('hasMajority', hasMajority);
   attempt.equal(majority(ids(1, 3), ids(1, 2, 3)), true);
   attempt.equal(majority(ids(2), ids(1, 2, 3)), false);
@@ -35,31 +35,34 @@ unit({ gap: '14.1', name: 'more than half of three, and of five', invariant: IN_
   attempt.equal(majority(ids(1, 4, 5), ids(1, 2, 3, 4, 5)), true);
 });
 
-// ------------------------------------------------------------------------------ 14.2 the weight of a vote
+// -------------------------------------------------------------------------------------- 14.2 effectiveWeight
 
-unit({ gap: '14.2', name: 'a vote weighs what was configured, or else 1', invariant: BY_WEIGHT }, (attempt) => {
-  const weight = attempt.function('effectiveWeight', effectiveWeight);
-  const config = configOf({ voters: [1, 2, 4], observers: [3], groups: [[1, 2, 3, 4]], weights: { 2: 5, 4: 0 } });
-  attempt.equal(weight(config, sid(2)), 5);
-  attempt.equal(weight(config, sid(1)), 1);
-  attempt.equal(weight(config, sid(3)), 0);
-  attempt.equal(weight(config, sid(4)), 0);
-});
+unit(
+  { gap: '14.2', name: 'a participant has its configured weight, or 1 by default', invariant: BY_WEIGHT },
+  (attempt) => {
+    const weight = attempt.function('effectiveWeight', effectiveWeight);
+    const config = configOf({ voters: [1, 2, 4], observers: [3], groups: [[1, 2, 3, 4]], weights: { 2: 5, 4: 0 } });
+    attempt.equal(weight(config, sid(2)), 5);
+    attempt.equal(weight(config, sid(1)), 1);
+    attempt.equal(weight(config, sid(3)), 0);
+    attempt.equal(weight(config, sid(4)), 0);
+  },
+);
 
-// --------------------------------------------------------------------------- 14.3 a mistake in the groups
+// --------------------------------------------------------------------------------- 14.3 findGroupConfigError
 
-/** @param key the line that is wrong; null when nothing is */
+/** @param key the expected key of the error; null if the configuration is valid */
 function mistake(name: string, key: string | RegExp | null, described: Described): void {
   unit({ gap: '14.3', name, invariant: NO_MISTAKE }, (attempt) => {
     const found = attempt.function('findGroupConfigError', findGroupConfigError)(configOf(described));
     if (key === null) attempt.equal(found, null);
-    else if (found === null) attempt.fail(`a mistake in ${key}`, 'none');
-    else if (typeof key === 'string') attempt.equal(found.key, key, 'the key of the mistake');
+    else if (found === null) attempt.fail(`an error in ${key}`, 'none');
+    else if (typeof key === 'string') attempt.equal(found.key, key, 'the key of the error');
     else attempt.assert(key.test(found.key), `the key of a weight`, found.key);
   });
 }
 
-mistake('groups that are in order have none', null, {
+mistake('a valid configuration has no error', null, {
   voters: [1, 2, 3, 4],
   observers: [5, 6],
   groups: [
@@ -68,13 +71,18 @@ mistake('groups that are in order have none', null, {
   ],
   weights: { 1: 2, 2: 0, 5: 0 },
 });
-mistake('a participant in no group', 'server.3', { voters: [1, 2, 3], groups: [[1, 2]] });
-mistake('a group with a server that there is not', 'group.2', { voters: [1, 2], groups: [[1, 2], [7]] });
-mistake('a weight of a server that there is not', 'weight.7', { voters: [1], groups: [[1]], weights: { 7: 1 } });
-mistake('a weight that is negative', 'weight.2', { voters: [1, 2], groups: [[1, 2]], weights: { 2: -1 } });
-mistake('an observer with a weight', 'weight.2', { voters: [1], observers: [2], groups: [[1]], weights: { 2: 3 } });
-mistake('weights that are all 0', /^weight/, { voters: [1, 2], groups: [[1, 2]], weights: { 1: 0, 2: 0 } });
-mistake('a server in two groups', 'group.2', {
+mistake('a participant in no group is an error', 'server.3', { voters: [1, 2, 3], groups: [[1, 2]] });
+mistake('an unknown server in a group is an error', 'group.2', { voters: [1, 2], groups: [[1, 2], [7]] });
+mistake('a weight for an unknown server is an error', 'weight.7', { voters: [1], groups: [[1]], weights: { 7: 1 } });
+mistake('a negative weight is an error', 'weight.2', { voters: [1, 2], groups: [[1, 2]], weights: { 2: -1 } });
+mistake('an observer with a nonzero weight is an error', 'weight.2', {
+  voters: [1],
+  observers: [2],
+  groups: [[1]],
+  weights: { 2: 3 },
+});
+mistake('a total weight of 0 is an error', /^weight/, { voters: [1, 2], groups: [[1, 2]], weights: { 1: 0, 2: 0 } });
+mistake('a server in two groups is an error', 'group.2', {
   voters: [1, 2],
   observers: [3],
   groups: [
@@ -83,9 +91,9 @@ mistake('a server in two groups', 'group.2', {
   ],
 });
 
-// ---------------------------------------------------------------------------------- 14.4 a group is won
+// --------------------------------------------------------------------------------------- 14.4 hasGroupQuorum
 
-unit({ gap: '14.4', name: 'more than half of a group, by weight', invariant: BY_WEIGHT }, (attempt) => {
+unit({ gap: '14.4', name: 'a group quorum needs more than half of the weight', invariant: BY_WEIGHT }, (attempt) => {
   const won = attempt.function('hasGroupQuorum', hasGroupQuorum);
   const equal = configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]] });
   attempt.equal(won(ids(1, 3), [...ids(1, 2, 3)], equal), true);
@@ -97,15 +105,15 @@ unit({ gap: '14.4', name: 'more than half of a group, by weight', invariant: BY_
   attempt.equal(won(ids(2, 3), [...ids(2, 3)], weightless), false);
 });
 
-unit({ gap: '14.4', name: 'servers of other groups do not help', invariant: BY_WEIGHT }, (attempt) => {
+unit({ gap: '14.4', name: 'servers of other groups do not count', invariant: BY_WEIGHT }, (attempt) => {
   const won = attempt.function('hasGroupQuorum', hasGroupQuorum);
   const config = configOf({ voters: [1, 2, 3, 4, 5, 6], groups: THREE_BY_THREE.slice(0, 2) });
   attempt.equal(won(ids(1, 4, 5, 6), [...ids(1, 2, 3)], config), false);
 });
 
-// ----------------------------------------------------------------------------------- 14.5 the groups decide
+// ------------------------------------------------------------------------------------- 14.5 hasGroupMajority
 
-unit({ gap: '14.5', name: 'two of three groups decide, one does not', invariant: ENOUGH }, (attempt) => {
+unit({ gap: '14.5', name: 'two of three groups are a quorum, but one is not', invariant: ENOUGH }, (attempt) => {
   const decides = attempt.function('hasGroupMajority', hasGroupMajority);
   const config = configOf({ voters: [1, 2, 3, 4, 5, 6, 7, 8, 9], groups: THREE_BY_THREE });
   attempt.equal(decides(ids(1, 2, 4, 5, 7), config), true);
@@ -122,21 +130,24 @@ unit({ gap: '14.5', name: 'two of three groups decide, one does not', invariant:
   attempt.equal(decides(ids(1, 2), withObservers), true);
 });
 
-// -------------------------------------------------------------------------------- 14.6 how much may fail
+// ------------------------------------------------------------------------------------ 14.6 failuresTolerated
 
-unit({ gap: '14.6', name: 'less than half of one group, and of two', invariant: ENOUGH }, (attempt) => {
-  const tolerated = attempt.function('failuresTolerated', failuresTolerated);
-  attempt.equal(tolerated(configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]] })), 1);
-  attempt.equal(tolerated(configOf({ voters: [1, 2, 3, 4, 5], groups: [[1, 2, 3, 4, 5]] })), 2);
-  attempt.equal(tolerated(configOf({ voters: [1], groups: [[1]] })), 0);
-  const two = configOf({ voters: [1, 2, 3, 4, 5, 6], groups: THREE_BY_THREE.slice(0, 2) });
-  attempt.equal(tolerated(two), 1);
-});
+unit(
+  { gap: '14.6', name: 'one or two groups tolerate the failure of a minority of a group', invariant: ENOUGH },
+  (attempt) => {
+    const tolerated = attempt.function('failuresTolerated', failuresTolerated);
+    attempt.equal(tolerated(configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]] })), 1);
+    attempt.equal(tolerated(configOf({ voters: [1, 2, 3, 4, 5], groups: [[1, 2, 3, 4, 5]] })), 2);
+    attempt.equal(tolerated(configOf({ voters: [1], groups: [[1]] })), 0);
+    const two = configOf({ voters: [1, 2, 3, 4, 5, 6], groups: THREE_BY_THREE.slice(0, 2) });
+    attempt.equal(tolerated(two), 1);
+  },
+);
 
-// ------------------------------------------------------------------------------------ an ensemble, simulated
+// ---------------------------------------------------------------------------------------- simulated ensembles
 
 simulated(
-  { gap: '14.1', name: 'four servers, cut in two halves', invariant: IN_COMMON, points: 2, seeds: 4 },
+  { gap: '14.1', name: 'four servers split in half have no leader', invariant: IN_COMMON, points: 2, seeds: 4 },
   async (attempt) => {
     const zoo = await startEnsemble(attempt, { participants: 4 });
     await settle(zoo);
@@ -144,7 +155,7 @@ simulated(
     cut(attempt, zoo, [1, 2]);
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, []);
-    attempt.record('all hear each other again');
+    attempt.record('the partition heals');
     zoo.simulation.network.heal();
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, [1, 2, 3, 4]);
@@ -152,7 +163,7 @@ simulated(
 );
 
 simulated(
-  { gap: '14.1', name: 'a leader whom only observers follow gives up', invariant: IN_COMMON, points: 2, seeds: 4 },
+  { gap: '14.1', name: 'a leader with only observers left steps down', invariant: IN_COMMON, points: 2, seeds: 4 },
   async (attempt) => {
     const zoo = await startEnsemble(attempt, { participants: 3, observers: 3 });
     await settle(zoo);
@@ -180,7 +191,7 @@ simulated(
 );
 
 simulated(
-  { gap: '14.5', name: 'of two groups, one does not decide', invariant: IN_COMMON, points: 2, seeds: 3 },
+  { gap: '14.5', name: 'one of two groups is not a quorum', invariant: IN_COMMON, points: 2, seeds: 3 },
   async (attempt) => {
     const zoo = await startEnsemble(attempt, { participants: 6, lines: ['group.1=1:2:3', 'group.2=4:5:6'] });
     await settle(zoo);
@@ -192,7 +203,13 @@ simulated(
 );
 
 simulated(
-  { gap: '14.5', name: 'four servers in the right groups go before five', invariant: IN_COMMON, points: 2, seeds: 3 },
+  {
+    gap: '14.5',
+    name: 'four servers in the right groups outvote the other five',
+    invariant: IN_COMMON,
+    points: 2,
+    seeds: 3,
+  },
   async (attempt) => {
     const lines = THREE_BY_THREE.map((group, index) => `group.${index + 1}=${group.join(':')}`);
     const zoo = await startEnsemble(attempt, { participants: 9, lines });
@@ -205,7 +222,7 @@ simulated(
 );
 
 simulated(
-  { gap: '14.5', name: 'a group without weight stands in nobody’s way', invariant: ENOUGH, points: 2, seeds: 3 },
+  { gap: '14.5', name: 'a group with zero weight does not block a quorum', invariant: ENOUGH, points: 2, seeds: 3 },
   async (attempt) => {
     const lines = ['group.1=1:2:3', 'group.2=4:5', 'weight.4=0', 'weight.5=0'];
     const zoo = await startEnsemble(attempt, { participants: 5, lines });
@@ -218,7 +235,7 @@ simulated(
 );
 
 simulated(
-  { gap: '14.5', name: 'groups of any shape, cut again and again', invariant: IN_COMMON, points: 2, seeds: 8 },
+  { gap: '14.5', name: 'random groups survive repeated partitions', invariant: IN_COMMON, points: 2, seeds: 8 },
   async (attempt) => {
     const participants = 4 + (attempt.seed % 4);
     const groups = 1 + (attempt.seed % 3);
@@ -235,4 +252,7 @@ simulated(
   },
 );
 
-compared({ gap: '14.6', name: 'whatever is asked about an ensemble', invariant: AS_PROMISED, points: 2 }, QUORUM_GAME);
+compared(
+  { gap: '14.6', name: 'random configurations match the reference', invariant: AS_PROMISED, points: 2 },
+  QUORUM_GAME,
+);

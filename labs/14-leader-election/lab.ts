@@ -2,7 +2,7 @@ import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
   title: 'Quorums',
-  goal: 'Decide which servers may speak for all, so that two halves of an ensemble never go different ways.',
+  goal: 'Decide which sets of servers form a quorum, so that a network partition can never cause split brain.',
   file: 'quorums.ts',
   effortMinutes: [40, 80],
   after: [],
@@ -10,56 +10,56 @@ export default defineLab({
   gaps: [
     {
       id: '14.1',
-      title: 'A majority',
+      title: 'Majority quorums',
       hints: [
-        'Two sets of servers that may both decide must have a server in common. How large do they have to be, of four?',
-        'Exactly half is not enough: the other half would think the same of itself. And who has no vote must not help.',
-        'Count those of the set that are voters, and compare twice that number with the number of voters. Nothing is rounded then.',
+        'Any two quorums must share a server. How large must a quorum of four servers be?',
+        'Exactly half is not enough, because the other half would be a quorum too. And non-voters must not count.',
+        'Count the voters in the set, and compare twice that count with the total number of voters. That avoids rounding.',
       ],
     },
     {
       id: '14.2',
       title: 'The weight of a vote',
       hints: [
-        'Three cases: the server votes and a weight was given, it votes and none was given, it does not vote.',
-        '0 is a weight that somebody may give. What do `||` and `??` make of it?',
+        'There are three cases: a voter with a configured weight, a voter without one, and a non-voter.',
+        '0 is a valid weight. How do `||` and `??` treat it?',
       ],
     },
     {
       id: '14.3',
-      title: 'A mistake in the groups',
+      title: 'Validating groups and weights',
       hints: [
-        'Go through the groups once, and keep for each server the group in which you have met it. Then what is known of a server in two groups, and of one in none?',
-        'A server that stands in two groups helps to win both. Draw three groups with such servers, and two sets of servers that have nobody in common.',
-        'Besides the groups, look at each weight: is it of a server, is it negative, is it of an observer and not 0? In the end: is there a participant whose vote weighs anything?',
-        'A mistake is an object with the key of the line that is wrong, such as `group.2`, and a clause that says what about it. The words are yours.',
+        'Iterate over the groups once and record the group of each server. How does that reveal a server in two groups, or in none?',
+        'A server in two groups counts toward both. Draw three groups with such servers, and find two quorums that do not intersect.',
+        'Then check each weight: does its server exist, is it negative, and is it a nonzero weight for an observer? Finally, does any participant have a nonzero weight?',
+        'An error is an object with the offending key, such as `group.2`, and a clause that describes the problem. The wording is up to you.',
       ],
     },
     {
       id: '14.4',
-      title: 'A group is won',
+      title: 'A quorum within one group',
       hints: [
-        'The same question as for a majority, but with weights: how much of the group has agreed, and how much is there in all?',
-        'The set may hold servers of other groups. The group is what you go through.',
-        'What becomes of a group in which all weights are 0? Nothing is not more than half of nothing.',
+        'This is a majority with weights: how much of the weight of the group has agreed, and what is the total?',
+        'The set may contain servers of other groups, so iterate over the group.',
+        'What happens if all weights in the group are 0? Zero is not more than half of zero.',
       ],
     },
     {
       id: '14.5',
-      title: 'The groups decide',
+      title: 'A majority of groups',
       hints: [
-        'Once more the same question, one floor up: how many groups are won, and of how many?',
-        'A group whose servers all have the weight 0 can never be won. If it counted among the groups, it would always be a vote against.',
-        'To add up the weights of all groups is something else. Two large groups would then decide about ten small ones.',
+        'Ask the same question one level up: how many groups have a quorum, and out of how many?',
+        'A group whose servers all have weight 0 can never have a quorum. If you counted it, it would always be a vote against.',
+        'Summing the weights across all groups is not equivalent: two large groups could then outvote ten small ones.',
       ],
     },
     {
       id: '14.6',
-      title: 'How much may fail',
+      title: 'Failures tolerated',
       hints: [
-        'Take the side of bad luck: you want to stop the ensemble with as few failures as you can. In which groups do they have to happen, and in how many?',
-        'A group is out of the game when those that are left do not win it. In which order do you let its servers fail?',
-        'Work out for each group how many failures it costs. Half of the groups, rounded up, are enough: the cheapest ones. One failure less, and the ensemble goes on. A group without weight costs nothing, and is none.',
+        'Think like an adversary who wants to stop the ensemble with as few failures as possible. Which groups would you target, and how many?',
+        'A group is blocked when its remaining servers have no quorum in it. In which order should its servers fail?',
+        'Compute how many failures it takes to block each group. Blocking the cheapest half of the groups, rounded up, stops the ensemble; it tolerates one failure fewer. Leave out groups with zero weight.',
       ],
     },
   ],

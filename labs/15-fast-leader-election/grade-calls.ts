@@ -1,4 +1,4 @@
-/** Everything that can be asked of a round, in any order. */
+/** The differential check of lab 15: random sequences of calls on an `ElectionRound`. */
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
@@ -20,7 +20,7 @@ const GAPS = {
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-/** Server 4 has no vote, and nobody knows server 5. */
+/** Server 4 is a non-voter in most of these, and server 5 is in none. */
 const CONFIGURATIONS = [
   [ensemble(3, 1)],
   [ensemble(3, 1), ensemble(4)],
@@ -28,9 +28,9 @@ const CONFIGURATIONS = [
   [withoutWeight(sid(3), ensemble(3)), ensemble(3, 1)],
 ];
 const SERVERS = [1, 2, 3, 4, 5].map(sid);
-/** Mostly voters: what they say changes something. */
+/** Mostly voters, because only their votes have an effect. */
 const SENDERS = [1, 1, 1, 3, 3, 3, 2, 4, 5].map(sid);
-/** Few, so that servers agree now and then. */
+/** Few enough that servers sometimes agree. */
 const CANDIDATES = [
   candidate(1, 1, 10),
   candidate(2, 1, 10),
@@ -46,14 +46,14 @@ const STATES: readonly PeerState[] = ['following', 'leading'];
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly configuration: number;
-  /** The server whose round begins: a voter or an observer. */
+  /** The server, a voter or an observer, for which a new round is created. */
   readonly id: number;
   readonly sender: ServerId;
-  /** Of one that looks. */
+  /** A vote from a looking server. */
   readonly vote: Vote;
-  /** Of one that has a leader. */
+  /** A vote from a following or leading server. */
   readonly word: Vote;
-  /** What servers 1, 2, … say: the vote, or else the word. */
+  /** For servers 1, 2, …, whether each casts the looking vote or the established one. */
   readonly agree: readonly boolean[];
   readonly atMs: number;
 }
@@ -63,7 +63,7 @@ interface Table {
   readonly attempt: Attempt;
   round: ElectionRound;
   configuration: number;
-  /** Somebody is elected, and nothing is promised of this round any more. */
+  /** A leader has been elected, so the round's further behavior is unspecified. */
   isOver: boolean;
   nowMs: number;
 }
@@ -93,9 +93,9 @@ export const ROUND_GAME: ComparisonSpec<ElectionModule, Table, Step> = {
     isOver
       ? {}
       : {
-          'the own vote': formatVote(round.vote),
+          'this server’s vote': formatVote(round.vote),
           'the votes of this round': textsOf(round.votes),
-          'what is kept of those who have a leader': textsOf(round.outOfElection),
+          'the votes in outOfElection': textsOf(round.outOfElection),
         },
 };
 

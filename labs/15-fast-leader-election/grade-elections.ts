@@ -1,4 +1,6 @@
-/** Elections for the checks: what there is to vote for, and runs that are looked at while they go. */
+/**
+ * Helpers for the checks of lab 15: builders for votes and ensembles, and simulated elections with invariant checks.
+ */
 import { inspect } from 'node:util';
 import { InvariantViolation } from '#00-introduction/invariant.js';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -18,31 +20,31 @@ import { withDisplayName } from '../runner/report/format-value.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 
-/** A log of an epoch, with so many transactions in it. */
+/** A candidate whose log has the given number of transactions in the given epoch. */
 export function candidate(id: number, epoch: number, transactions: number): Candidate {
   const lastZxid = zxid((BigInt(epoch) << 32n) + BigInt(transactions));
   return candidateOf({ leader: sid(id), zxid: lastZxid, peerEpoch: BigInt(epoch) });
 }
 
-/** Whom a vote is for. */
+/** Extracts the candidate from a vote. */
 export function candidateOf({ leader, zxid, peerEpoch }: Candidate): Candidate {
   const candidate = { leader, zxid, peerEpoch };
   return withDisplayName(candidate, formatCandidate(candidate));
 }
 
-/** What a server says: for whom, in which round, and what it is doing. */
+/** A vote for a candidate, with the sender's round and state. */
 export function says(of: Candidate, round: number, state: PeerState = 'looking'): Vote {
   const { leader, zxid, peerEpoch } = of;
   const vote = { leader, zxid, peerEpoch, electionEpoch: BigInt(round), state, version: 2 };
   return withDisplayName(vote, formatVote(vote));
 }
 
-/** Expects what a server says, or what it has kept of others: `round 1, votes 2 (epoch 1, zxid 0x10000000a)`. */
+/** Compares two votes in their formatted form: `round 1, votes 2 (epoch 1, zxid 0x10000000a)`. */
 export function expectVote(attempt: Attempt, got: Vote | undefined, expected: Vote | undefined, what: string): void {
   attempt.equal(got && formatVote(got), expected && formatVote(expected), what);
 }
 
-/** Servers 1, 2, 3 … of whom the first ones vote. */
+/** An ensemble of servers 1, 2, 3 …, with the voters first. */
 export function ensemble(voters: number, observers = 0, version = 0n): QuorumMaj {
   const servers = Array.from({ length: voters + observers }, (_, index): QuorumServer => {
     const host = `zk${index + 1}`;
@@ -57,10 +59,10 @@ export function ensemble(voters: number, observers = 0, version = 0n): QuorumMaj
   return withDisplayName(new QuorumMaj(servers, version), words);
 }
 
-/** The same ensemble, where a server's vote does not count. */
+/** A copy of a verifier in which one server has zero weight. */
 export function withoutWeight(of: ServerId, verifier: QuorumVerifier): QuorumVerifier {
   const other: QuorumVerifier = Object.create(verifier);
-  const words = `${inspect(verifier)}, of whom server ${of} has no weight`;
+  const words = `${inspect(verifier)}, where server ${of} has zero weight`;
   return withDisplayName(Object.assign(other, { weightOf: (id: ServerId) => (id === of ? 0 : 2) }), words);
 }
 
@@ -76,19 +78,19 @@ export function roundOf(
   return attempt.construct('round', Round, withDisplayName(elector, words), 1n);
 }
 
-/** What has to hold, and is looked at by name in every run. */
+/** The expectation that a report shows for each invariant of the election checker. */
 const EXPECTED: Readonly<Record<string, string>> = {
   'a-leader-has-a-quorum-behind-it':
-    'who ends its search has heard a quorum, and from a leader that was there before, itself',
-  'the-winner-is-the-greatest-of-a-quorum': 'who begins to lead is the greatest of a quorum, by what is in its log',
-  'one-leader-per-established-round': 'one leader in each round that is established',
-  'talk-comes-to-an-end': 'two servers do not talk without end',
-  'everybody-decides-in-bounded-time': 'all who can reach a quorum are under one leader, in the end',
-  'the-greatest-of-all-wins-when-all-is-quiet': 'the greatest of all leads, since nothing has kept it from being heard',
-  'the-run-comes-to-an-end': 'the run comes to its end',
+    'a server ends its election only with a quorum, and joins an existing leader only after that leader confirms it',
+  'the-winner-is-the-greatest-of-a-quorum': 'the new leader is the most up-to-date server of a quorum',
+  'one-leader-per-established-round': 'one leader per established round',
+  'talk-comes-to-an-end': 'two servers do not exchange messages forever',
+  'everybody-decides-in-bounded-time': 'all servers that can reach a quorum eventually agree on one leader',
+  'the-greatest-of-all-wins-when-all-is-quiet': 'the best candidate wins, because no fault delayed its vote',
+  'the-run-comes-to-an-end': 'the run terminates',
 };
 
-/** Runs a plan, and expects that everything holds that has to. */
+/** Runs a plan and fails the attempt if any invariant is violated. */
 export async function expectGood(attempt: SimulatedAttempt, plan: ElectionPlan): Promise<SimulatedElection> {
   const { zoo, failure } = await runElectionPlan(plan, {}, (created) => attempt.observe(created));
   if (failure) attempt.fail(EXPECTED[failure.invariant] ?? failure.invariant, failure.details);
@@ -102,7 +104,7 @@ export interface Member {
   readonly pastRounds?: number;
 }
 
-/** A plan for servers that are named one by one. */
+/** Builds a plan from explicit lists of voters and observers. */
 export function planOf(
   attempt: SimulatedAttempt,
   voters: readonly Member[],
@@ -121,12 +123,12 @@ export function planOf(
   return { seed: attempt.seed, servers, network: 'ordinary', faults, permanentlyDown: [] };
 }
 
-/** An ensemble that the check runs by itself. */
+/** Creates a simulated election that the check drives itself. */
 export function elect(attempt: SimulatedAttempt, plan: ElectionPlan): SimulatedElection {
   return attempt.observe(new SimulatedElection(plan));
 }
 
-/** Lets time pass, in which everything has to hold that always has to. */
+/** Advances the simulation and fails the attempt if a safety invariant is violated. */
 export function runFor(attempt: SimulatedAttempt, zoo: SimulatedElection, ms: number): Promise<void> {
   return watched(attempt, zoo, zoo.simulation.runFor(ms));
 }
@@ -140,10 +142,10 @@ async function watched(attempt: SimulatedAttempt, zoo: SimulatedElection, run: P
   }
 }
 
-/** How long an election may take, with everything that a lost leader takes. */
+/** The time limit for an election, including the time to detect a failed leader. */
 const SETTLED_WITHIN_MS = 40_000;
 
-/** Expects that all but some are under one leader before long. */
+/** Asserts that all servers but those in `except` agree on one leader within the time limit. */
 export async function expectSettled(
   attempt: SimulatedAttempt,
   zoo: SimulatedElection,
@@ -151,5 +153,5 @@ export async function expectSettled(
 ): Promise<void> {
   const untilMs = zoo.simulation.nowMs + SETTLED_WITHIN_MS;
   await watched(attempt, zoo, zoo.simulation.run({ until: () => zoo.isSettled(except), untilMs }));
-  attempt.assert(zoo.isSettled(except), 'all are under one leader', zoo.stateSummary);
+  attempt.assert(zoo.isSettled(except), 'all servers agree on one leader', zoo.stateSummary);
 }

@@ -1,7 +1,7 @@
 /**
- * The last picture of lab 15: the learner's own server votes in an ensemble of three processes, beside two servers of
- * Apache ZooKeeper where they are installed, else beside two of ours. What it says and hears is drawn as it passes its
- * connections; what the others think of it they say in their own logs.
+ * The live demo at the end of lab 15. The learner's server votes in a real ensemble with two Apache ZooKeeper servers,
+ * or two Zoowalk servers if Apache is not installed. Its notifications are drawn as they pass through its connections,
+ * and the other servers' decisions are read from their logs.
  */
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { decodeNotification } from '#15-fast-leader-election/notification.js';
@@ -13,7 +13,7 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 
 const YOURS = 2;
-/** Of what is said in one scene. */
+/** Per section of the diagram. */
 const MOST_MESSAGES = 14;
 
 /** Another server of the ensemble. */
@@ -25,7 +25,7 @@ const isApaches = peers.apacheServer.isInstalled();
 const nameOf = (id: number | ServerId): string =>
   Number(id) === YOURS ? 'your server 2' : `${isApaches ? "Apache's" : 'our'} server ${id}`;
 
-/** What a server writes into its log when it has decided. */
+/** Matches the log line with which a server reports the result of an election. */
 const DECIDED = isApaches
   ? /(LEADING|FOLLOWING) - LEADER ELECTION TOOK - \d+ MS/g
   : /(leading|following): round \d+ was won by .*/g;
@@ -40,7 +40,7 @@ const decisions = (server: Neighbour): string[] => server.logText().match(DECIDE
 
 async function show(): Promise<void> {
   const picture = new LiveDiagram(MOST_MESSAGES);
-  // Your server votes and no more: servers of Apache's that follow it wait so many ticks for its next word.
+  // The learner's server only votes, so Apache followers wait for it until initLimit expires.
   await using zoo = await EnsembleUnderTest.plan([1, YOURS, 3], [], { initLimit: '120' });
   const yours = (log: VotingMemberOptions): Promise<VotingMember> =>
     VotingMember.start(zoo, YOURS, {
@@ -62,13 +62,13 @@ async function show(): Promise<void> {
     () => first.stateText,
   );
   picture.event(nameOf(YOURS), 'leads');
-  await eventually('server 1 comes to follow it', () => first.followers.includes(1), one.logText);
-  picture.event(nameOf(1), 'comes to follow you');
+  await eventually('server 1 connects to it as a follower', () => first.followers.includes(1), one.logText);
+  picture.event(nameOf(1), 'connects to you as a follower');
 
-  picture.section('Server 3 starts: it has the largest id, and comes too late for that');
+  picture.section('Server 3 starts: it has the highest ID, but the election is already over');
   await using three = await startNeighbour(zoo, 3);
-  await eventually('server 3 comes to follow yours', () => first.followers.includes(3), three.logText);
-  picture.event(nameOf(3), 'comes to follow you');
+  await eventually('server 3 connects to yours as a follower', () => first.followers.includes(3), three.logText);
+  picture.event(nameOf(3), 'connects to you as a follower');
 
   picture.section('Your server is killed');
   const before = new Map([one, three].map((server) => [server, decisions(server).length]));
@@ -85,7 +85,7 @@ async function show(): Promise<void> {
   const leader = leads(three) ? 3 : 1;
   picture.event(nameOf(leader), 'leads');
 
-  picture.section('Your server comes back, with an empty log');
+  picture.section('Your server restarts with an empty log');
   await using second = await yours({});
   await eventually(
     'yours follows',
@@ -103,7 +103,7 @@ async function show(): Promise<void> {
 }
 
 console.log(
-  `\nYour file among ${isApaches ? 'servers of Apache ZooKeeper' : 'our servers (Apache ZooKeeper is not installed here)'} …`,
+  `\nRunning your election code with ${isApaches ? 'servers of Apache ZooKeeper' : 'our servers (Apache ZooKeeper is not installed here)'} …`,
 );
 await show();
 process.exit(0);

@@ -1,12 +1,12 @@
-/** What it costs to hear a vote, in ensembles of more servers than anybody has. */
+/** Measures how the cost of processing votes scales, using unrealistically large ensembles. */
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { ElectionRound } from '#15-fast-leader-election/election-round.js';
 import { slope } from '../runner/checks/bench-checks.js';
 import { candidate, ensemble, says } from './grade-elections.js';
 
-const CHEAP = 'To hear a vote takes one look at each of those that were heard before, and no more.';
+const CHEAP = 'Processing a vote takes at most one pass over the votes received so far.';
 
-/** Each of them says that it wants the greatest; the last word of some comes twice. */
+/** Delivers a vote for the best candidate from every other server. */
 function hearAll(voters: number): void {
   const me: ServerId = serverId(BigInt(voters));
   const greatest = candidate(voters, 1, 10);
@@ -29,7 +29,7 @@ function ensembleOf(voters: number): ReturnType<typeof ensemble> {
 export default [
   slope({
     gap: '15.2',
-    name: 'all votes of an election take time as the square of the servers, at most',
+    name: 'processing all votes takes at most quadratic time in the number of servers',
     invariant: CHEAP,
     unit: 'servers',
     sizes: [50, 150, 450],

@@ -1,4 +1,4 @@
-/** The checks of lab 15, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 15, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
@@ -22,17 +22,17 @@ import {
   withoutWeight,
 } from './grade-elections.js';
 
-const AS_PROMISED = 'Each function does what the comment above it says.';
-const NOTHING_LOST = 'Who leads has everything that was ever acknowledged.';
-const TWO_QUORUMS = 'Two quorums have a server in common, so they can’t decide differently.';
-const ONE_ROUND = 'Votes of two rounds are never counted together.';
-const ONLY_BETTER = 'Within a round a vote is only ever replaced by a better one.';
-const NOT_TOO_SOON = 'A better candidate that is only a little late is not passed over.';
-const NOT_THE_DEAD = 'Nobody follows a leader that is not there.';
-const ALL_HEAR = 'Whoever looks for a leader hears of it.';
-const SILENCE_COMES = 'Talk comes to an end.';
+const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
+const NOTHING_LOST = 'The leader has every committed transaction.';
+const TWO_QUORUMS = 'Any two quorums intersect, so they cannot elect different leaders.';
+const ONE_ROUND = 'Votes from different rounds are never counted together.';
+const ONLY_BETTER = 'Within a round, a vote is only replaced by a better one.';
+const NOT_TOO_SOON = 'A better candidate that is only slightly late still wins.';
+const NOT_THE_DEAD = 'A server never follows a leader that is gone.';
+const ALL_HEAR = 'Every looking server eventually learns who the leader is.';
+const SILENCE_COMES = 'Every exchange of notifications terminates.';
 
-// ------------------------------------------------------------------------------------- 15.1 the total order
+// ---------------------------------------------------------------------------------- 15.1 totalOrderPredicate
 
 unit(
   { gap: '15.1', name: 'a later epoch outweighs any number of transactions', invariant: NOTHING_LOST },
@@ -41,28 +41,28 @@ unit(
     const three = [ensemble(3)];
     attempt.equal(isBetter(candidate(1, 2, 0), candidate(3, 1, 99), three), true);
     attempt.equal(isBetter(candidate(3, 1, 99), candidate(1, 2, 0), three), false);
-    // It has come into epoch 2, and no transaction has come to it there.
+    // This server has entered epoch 2 but has no transaction from that epoch yet.
     const empty = { ...candidate(1, 1, 5), peerEpoch: 2n };
     attempt.equal(isBetter(empty, candidate(3, 1, 99), three), true);
     attempt.equal(isBetter(candidate(3, 1, 99), empty, three), false);
   },
 );
 
-unit({ gap: '15.1', name: 'in one epoch the longer log is better', invariant: NOTHING_LOST }, (attempt) => {
+unit({ gap: '15.1', name: 'within an epoch, the higher zxid is better', invariant: NOTHING_LOST }, (attempt) => {
   const isBetter = attempt.function('totalOrderPredicate', totalOrderPredicate);
   const three = [ensemble(3)];
   attempt.equal(isBetter(candidate(1, 1, 6), candidate(3, 1, 5), three), true);
   attempt.equal(isBetter(candidate(3, 1, 5), candidate(1, 1, 6), three), false);
 });
 
-unit({ gap: '15.1', name: 'of equals the larger id is better', invariant: ONLY_BETTER }, (attempt) => {
+unit({ gap: '15.1', name: 'the higher ID breaks a tie', invariant: ONLY_BETTER }, (attempt) => {
   const isBetter = attempt.function('totalOrderPredicate', totalOrderPredicate);
   const three = [ensemble(3)];
   attempt.equal(isBetter(candidate(2, 1, 5), candidate(1, 1, 5), three), true);
   attempt.equal(isBetter(candidate(1, 1, 5), candidate(2, 1, 5), three), false);
 });
 
-unit({ gap: '15.1', name: 'a server without weight is never better', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.1', name: 'a server with zero weight is never better', invariant: TWO_QUORUMS }, (attempt) => {
   const isBetter = attempt.function('totalOrderPredicate', totalOrderPredicate);
   const weightless = withoutWeight(sid(3), ensemble(3));
   attempt.equal(isBetter(candidate(3, 9, 9), candidate(1, 1, 1), [weightless]), false);
@@ -70,9 +70,9 @@ unit({ gap: '15.1', name: 'a server without weight is never better', invariant: 
   attempt.equal(isBetter(candidate(3, 9, 9), candidate(1, 1, 1), [weightless, ensemble(3)]), true);
 });
 
-// ------------------------------------------------------------------------------------------ 15.2 a quorum
+// -------------------------------------------------------------------------------------------- 15.2 hasQuorum
 
-unit({ gap: '15.2', name: 'a quorum says the same', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.2', name: 'a majority of identical votes is a quorum', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(5));
   const vote = says(candidate(3, 1, 10), 1);
   const votes = new Map([1, 2].map((id) => [sid(id), vote]));
@@ -102,28 +102,28 @@ unit({ gap: '15.2', name: 'a quorum is needed in each configuration', invariant:
   attempt.equal(round.hasQuorum(votesOf(1, 2, 4), vote), true);
 });
 
-// ----------------------------------------------------------------- 15.3 the vote of a server that is looking
+// -------------------------------------------------------------------------------- 15.3 onLookingNotification
 
-unit({ gap: '15.3', name: 'a better vote is taken over, and told', invariant: ONLY_BETTER }, (attempt) => {
+unit({ gap: '15.3', name: 'a better vote is adopted and broadcast', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
   attempt.equal(round.onLookingNotification(sid(3), says(candidate(3, 1, 10), 1)), true);
-  expectVote(attempt, round.vote, says(candidate(3, 1, 10), 1), 'the own vote');
-  expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 10), 1), 'the own vote as it is counted');
+  expectVote(attempt, round.vote, says(candidate(3, 1, 10), 1), 'this server’s vote');
+  expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 10), 1), 'this server’s entry in votes');
   expectVote(attempt, round.votes.get(sid(3)), says(candidate(3, 1, 10), 1), 'the vote of server 3');
 });
 
-unit({ gap: '15.3', name: 'a vote that is not better is only kept', invariant: ONLY_BETTER }, (attempt) => {
+unit({ gap: '15.3', name: 'a vote that is not better is only recorded', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
   attempt.equal(round.onLookingNotification(sid(1), says(candidate(1, 1, 10), 1)), false);
-  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'the own vote');
+  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'this server’s vote');
   expectVote(attempt, round.votes.get(sid(1)), says(candidate(1, 1, 10), 1), 'the vote of server 1');
 });
 
-unit({ gap: '15.3', name: 'a vote of an earlier round is worth nothing', invariant: ONE_ROUND }, (attempt) => {
+unit({ gap: '15.3', name: 'a vote from an earlier round is ignored', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
   round.onLookingNotification(sid(1), says(candidate(1, 1, 10), 5));
   attempt.equal(round.onLookingNotification(sid(3), says(candidate(3, 9, 99), 4)), false);
-  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 5), 'the own vote');
+  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 5), 'this server’s vote');
   expectVote(attempt, round.votes.get(sid(3)), undefined, 'the vote of server 3');
 });
 
@@ -131,49 +131,49 @@ unit({ gap: '15.3', name: 'a later round begins with the initial vote', invarian
   const round = roundOf(attempt, ElectionRound, 2, ensemble(5));
   round.onLookingNotification(sid(3), says(candidate(3, 2, 0), 1));
   attempt.equal(round.onLookingNotification(sid(1), says(candidate(1, 1, 9), 4)), true);
-  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 4), 'the own vote');
+  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 4), 'this server’s vote');
   expectVote(attempt, round.votes.get(sid(1)), says(candidate(1, 1, 9), 4), 'the vote of server 1');
-  expectVote(attempt, round.votes.get(sid(2)), says(candidate(2, 1, 10), 4), 'the own vote as it is counted');
-  attempt.equal([...round.votes.keys()].length, 2, 'how many votes there are of this round');
+  expectVote(attempt, round.votes.get(sid(2)), says(candidate(2, 1, 10), 4), 'this server’s entry in votes');
+  attempt.equal([...round.votes.keys()].length, 2, 'the number of votes in this round');
 });
 
-unit({ gap: '15.3', name: 'in a later round what was heard may be better', invariant: ONLY_BETTER }, (attempt) => {
+unit({ gap: '15.3', name: 'a better vote from a later round is adopted', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
   attempt.equal(round.onLookingNotification(sid(1), says(candidate(3, 1, 12), 4)), true);
-  expectVote(attempt, round.vote, says(candidate(3, 1, 12), 4), 'the own vote');
-  expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 12), 4), 'the own vote as it is counted');
+  expectVote(attempt, round.vote, says(candidate(3, 1, 12), 4), 'this server’s vote');
+  expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 12), 4), 'this server’s entry in votes');
 });
 
-unit(
-  { gap: '15.3', name: 'a vote for somebody who has none counts for nothing', invariant: TWO_QUORUMS },
-  (attempt) => {
-    const round = roundOf(attempt, ElectionRound, 2, ensemble(3, 1));
-    attempt.equal(round.onLookingNotification(sid(1), says(candidate(4, 9, 99), 7)), false);
-    expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'the own vote');
-    expectVote(attempt, round.votes.get(sid(1)), undefined, 'the vote of server 1');
-  },
-);
+unit({ gap: '15.3', name: 'a vote for a non-voter is ignored', invariant: TWO_QUORUMS }, (attempt) => {
+  const round = roundOf(attempt, ElectionRound, 2, ensemble(3, 1));
+  attempt.equal(round.onLookingNotification(sid(1), says(candidate(4, 9, 99), 7)), false);
+  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'this server’s vote');
+  expectVote(attempt, round.votes.get(sid(1)), undefined, 'the vote of server 1');
+});
 
-// ------------------------------------------------------------------------------- 15.4 when to stop waiting
+// -------------------------------------------------------------------------------------- 15.4 remainingWaitMs
 
-unit({ gap: '15.4', name: 'without a quorum nobody waits for the end', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.4', name: 'the finalize wait does not start without a quorum', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 3, ensemble(5));
   round.onLookingNotification(sid(1), says(candidate(3, 1, 10), 1));
   attempt.equal(round.remainingWaitMs(1000), null);
 });
 
-unit({ gap: '15.4', name: 'with a quorum the end comes after 200 ms', invariant: NOT_TOO_SOON }, (attempt) => {
-  const round = roundOf(attempt, ElectionRound, 3, ensemble(3));
-  round.onLookingNotification(sid(1), says(candidate(3, 1, 10), 1));
-  attempt.equal(round.remainingWaitMs(1000), 200);
-  attempt.equal(round.remainingWaitMs(1150.5), 49.5);
-  attempt.equal(round.remainingWaitMs(1200), 0);
-  attempt.equal(round.remainingWaitMs(1300), 0);
-});
+unit(
+  { gap: '15.4', name: 'the election ends 200 ms after a quorum is first seen', invariant: NOT_TOO_SOON },
+  (attempt) => {
+    const round = roundOf(attempt, ElectionRound, 3, ensemble(3));
+    round.onLookingNotification(sid(1), says(candidate(3, 1, 10), 1));
+    attempt.equal(round.remainingWaitMs(1000), 200);
+    attempt.equal(round.remainingWaitMs(1150.5), 49.5);
+    attempt.equal(round.remainingWaitMs(1200), 0);
+    attempt.equal(round.remainingWaitMs(1300), 0);
+  },
+);
 
-// -------------------------------------------------------------------------- 15.5 there is a leader already
+// ---------------------------------------------------------------------------- 15.5 onEstablishedNotification
 
-unit({ gap: '15.5', name: 'a quorum and its leader are believed', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.5', name: 'a leader is accepted once it and a quorum agree', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(5));
   const follows = says(candidate(3, 1, 10), 7, 'following');
   const leads = says(candidate(3, 1, 10), 7, 'leading');
@@ -183,7 +183,7 @@ unit({ gap: '15.5', name: 'a quorum and its leader are believed', invariant: TWO
   attempt.equal(round.electionEpoch, 7n, 'the round');
 });
 
-unit({ gap: '15.5', name: 'the leader’s round counts, also an earlier one', invariant: ONE_ROUND }, (attempt) => {
+unit({ gap: '15.5', name: 'the leader’s round is adopted even if it is earlier', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
   round.onLookingNotification(sid(2), says(candidate(2, 1, 10), 9));
   const leads = says(candidate(3, 1, 10), 4, 'leading');
@@ -192,7 +192,7 @@ unit({ gap: '15.5', name: 'the leader’s round counts, also an earlier one', in
   attempt.equal(round.electionEpoch, 4n, 'the round');
 });
 
-unit({ gap: '15.5', name: 'in this round votes count as well', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.5', name: 'looking votes of the same round count too', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
   round.onLookingNotification(sid(2), says(candidate(3, 1, 10), 1));
   const leads = says(candidate(3, 1, 10), 1, 'leading');
@@ -203,49 +203,60 @@ unit({ gap: '15.5', name: 'in this round votes count as well', invariant: TWO_QU
   const follows = says(candidate(3, 1, 10), 1, 'following');
   const third = roundOf(attempt, ElectionRound, 1, ensemble(5));
   attempt.equal(third.onEstablishedNotification(sid(2), follows), null);
-  expectVote(attempt, third.outOfElection.get(sid(2)), follows, 'what is kept of server 2');
+  expectVote(attempt, third.outOfElection.get(sid(2)), follows, 'the entry for server 2 in outOfElection');
 });
 
-unit({ gap: '15.5', name: 'nobody is made to lead in a round of others', invariant: NOT_THE_DEAD }, (attempt) => {
-  const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
-  for (const id of [2, 3]) {
-    attempt.equal(round.onEstablishedNotification(sid(id), says(candidate(1, 1, 10), 5, 'following')), null);
-  }
-  attempt.equal(
-    round.onEstablishedNotification(sid(2), says(candidate(1, 1, 10), 1, 'following'))?.leader,
-    1n,
-    'the leader',
-  );
-});
+unit(
+  { gap: '15.5', name: 'a server becomes the leader only in its current round', invariant: NOT_THE_DEAD },
+  (attempt) => {
+    const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
+    for (const id of [2, 3]) {
+      attempt.equal(round.onEstablishedNotification(sid(id), says(candidate(1, 1, 10), 5, 'following')), null);
+    }
+    attempt.equal(
+      round.onEstablishedNotification(sid(2), says(candidate(1, 1, 10), 1, 'following'))?.leader,
+      1n,
+      'the leader',
+    );
+  },
+);
 
-unit({ gap: '15.5', name: 'the word of one without a vote counts for nothing', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.5', name: 'a vote from or for a non-voter is ignored', invariant: TWO_QUORUMS }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3, 1));
   const leads = says(candidate(3, 1, 10), 7, 'leading');
   attempt.equal(round.onEstablishedNotification(sid(3), leads), null);
   attempt.equal(round.onEstablishedNotification(sid(4), says(candidate(3, 1, 10), 7, 'following')), null);
-  expectVote(attempt, round.outOfElection.get(sid(4)), undefined, 'the word of server 4');
+  expectVote(attempt, round.outOfElection.get(sid(4)), undefined, 'the entry for server 4 in outOfElection');
   attempt.equal(round.onEstablishedNotification(sid(2), says(candidate(4, 1, 10), 7, 'following')), null);
-  expectVote(attempt, round.outOfElection.get(sid(2)), undefined, 'the word of server 2, for one without a vote');
+  expectVote(
+    attempt,
+    round.outOfElection.get(sid(2)),
+    undefined,
+    'the entry for server 2, which voted for a non-voter',
+  );
 });
 
-// ----------------------------------------------------------------------------------- 15.6 who gets an answer
+// ------------------------------------------------------------------------------------------ 15.6 shouldReply
 
-unit({ gap: '15.6', name: 'one that leads answers whoever is looking', invariant: ALL_HEAR }, (attempt) => {
+unit({ gap: '15.6', name: 'a leader replies to every looking server', invariant: ALL_HEAR }, (attempt) => {
   const owes = attempt.function('shouldReply', shouldReply);
   const me = { state: 'leading', electionEpoch: 5n } as const;
   for (const round of [1, 5, 9]) attempt.equal(owes(me, says(candidate(1, 1, 1), round), true), true);
   attempt.equal(owes(me, says(candidate(1, 1, 1), 9), false), true);
 });
 
-unit({ gap: '15.6', name: 'one that is looking answers those who are behind', invariant: ALL_HEAR }, (attempt) => {
-  const owes = attempt.function('shouldReply', shouldReply);
-  const me = { state: 'looking', electionEpoch: 5n } as const;
-  attempt.equal(owes(me, says(candidate(1, 1, 1), 4), true), true);
-  attempt.equal(owes(me, says(candidate(1, 1, 1), 4), false), true);
-  attempt.equal(owes(me, says(candidate(1, 1, 1), 5), false), true);
-});
+unit(
+  { gap: '15.6', name: 'a looking server replies to earlier rounds and to non-voters', invariant: ALL_HEAR },
+  (attempt) => {
+    const owes = attempt.function('shouldReply', shouldReply);
+    const me = { state: 'looking', electionEpoch: 5n } as const;
+    attempt.equal(owes(me, says(candidate(1, 1, 1), 4), true), true);
+    attempt.equal(owes(me, says(candidate(1, 1, 1), 4), false), true);
+    attempt.equal(owes(me, says(candidate(1, 1, 1), 5), false), true);
+  },
+);
 
-unit({ gap: '15.6', name: 'who has a leader is not answered', invariant: SILENCE_COMES }, (attempt) => {
+unit({ gap: '15.6', name: 'a server that is not looking gets no reply', invariant: SILENCE_COMES }, (attempt) => {
   const owes = attempt.function('shouldReply', shouldReply);
   for (const state of ['looking', 'leading'] as const) {
     const me = { state, electionEpoch: 5n };
@@ -254,10 +265,10 @@ unit({ gap: '15.6', name: 'who has a leader is not answered', invariant: SILENCE
   }
 });
 
-// ------------------------------------------------------------------------------------ an ensemble, simulated
+// ---------------------------------------------------------------------------------------- simulated ensembles
 
 simulated(
-  { gap: '15.1', name: 'where nothing goes wrong the greatest leads', invariant: NOTHING_LOST, points: 2, seeds: 12 },
+  { gap: '15.1', name: 'without faults, the best candidate wins', invariant: NOTHING_LOST, points: 2, seeds: 12 },
   async (attempt) => {
     const random = new SeededRandom(attempt.seed);
     const member = () => ({
@@ -270,7 +281,13 @@ simulated(
 );
 
 simulated(
-  { gap: '15.3', name: 'an election of five takes few messages', invariant: SILENCE_COMES, points: 2, seeds: 6 },
+  {
+    gap: '15.3',
+    name: 'five servers need few messages to elect a leader',
+    invariant: SILENCE_COMES,
+    points: 2,
+    seeds: 6,
+  },
   async (attempt) => {
     const zoo = elect(attempt, { ...planOf(attempt, [{}, {}, {}, {}, {}]), network: 'calm' });
     await expectSettled(attempt, zoo);
@@ -280,13 +297,13 @@ simulated(
 );
 
 simulated(
-  { gap: '15.2', name: 'observers don’t make a quorum', invariant: TWO_QUORUMS, points: 2, seeds: 6 },
+  { gap: '15.2', name: 'observers do not count toward a quorum', invariant: TWO_QUORUMS, points: 2, seeds: 6 },
   async (attempt) => {
     const later = { startMs: 15_000 };
     const zoo = elect(attempt, planOf(attempt, [{}, later, later], [{}, {}]));
     await runFor(attempt, zoo, 14_000);
     const leading = [...zoo.servers.values()].filter(({ state }) => state !== 'looking' && state !== 'down');
-    attempt.assert(leading.length === 0, 'nobody has a leader: of three voters one is there', zoo.stateSummary);
+    attempt.assert(leading.length === 0, 'no leader, because only one of three voters is up', zoo.stateSummary);
     attempt.record('servers 2 and 3 start');
     await runFor(attempt, zoo, 1000);
     await expectSettled(attempt, zoo, [4, 5]);
@@ -296,7 +313,7 @@ simulated(
 simulated(
   {
     gap: '15.3',
-    name: 'servers in different rounds come together',
+    name: 'servers in different rounds converge',
     invariant: ONE_ROUND,
     points: 2,
     seeds: 20,
@@ -316,17 +333,23 @@ simulated(
 );
 
 simulated(
-  { gap: '15.4', name: 'who comes a moment later and is better leads', invariant: NOT_TOO_SOON, points: 2, seeds: 12 },
+  {
+    gap: '15.4',
+    name: 'a better candidate that starts slightly later wins',
+    invariant: NOT_TOO_SOON,
+    points: 2,
+    seeds: 12,
+  },
   async (attempt) => {
     await expectGood(attempt, { ...createFaultFreePlan(attempt.seed, { voters: 5, observers: 0 }), network: 'calm' });
-    attempt.record('each of them came before those before it had waited to the end');
+    attempt.record('each server started before the finalize wait of the earlier ones had ended');
   },
 );
 
 simulated(
   {
     gap: '15.5',
-    name: 'who comes late finds the leader, and disturbs nobody',
+    name: 'a late server joins the leader without disrupting it',
     invariant: ALL_HEAR,
     points: 2,
     seeds: 8,
@@ -335,46 +358,50 @@ simulated(
     const zoo = elect(attempt, planOf(attempt, [{}, {}, {}, {}, { startMs: 20_000, transactions: 99, pastRounds: 7 }]));
     await expectSettled(attempt, zoo, [5]);
     const { leader } = zoo;
-    attempt.record('server 5 starts: its log is longer, and it has been in later rounds');
+    attempt.record('server 5 starts with a longer log and a later round');
     await runFor(attempt, zoo, 20_000);
     await expectSettled(attempt, zoo);
     const same = zoo.leader === leader;
-    attempt.assert(same, `server ${leader?.id} goes on leading`, `server ${zoo.leader?.id} leads`);
+    attempt.assert(same, `server ${leader?.id} remains the leader`, `server ${zoo.leader?.id} leads`);
   },
 );
 
 simulated(
-  { gap: '15.5', name: 'a leader that is out of reach is not followed', invariant: NOT_THE_DEAD, points: 2, seeds: 12 },
+  { gap: '15.5', name: 'an unreachable leader is not followed', invariant: NOT_THE_DEAD, points: 2, seeds: 12 },
   async (attempt) => {
     const zoo = elect(attempt, planOf(attempt, [{}, {}, {}, {}, { startMs: 30_000 }]));
     await expectSettled(attempt, zoo, [5]);
     const { leader } = zoo;
     if (leader === null) return;
     zoo.simulation.network.isolate(leader.name);
-    attempt.record(`server ${leader.id} is cut off. Server 5 starts, before the others have noticed`);
+    attempt.record(`server ${leader.id} is partitioned, and server 5 starts before the others notice`);
     zoo.server(5).start();
     for (let ms = 0; ms < 1500; ms += 50) {
       await runFor(attempt, zoo, 50);
       const { state, stateDescription } = zoo.server(5);
-      attempt.assert(state === 'looking', 'server 5 looks, as long as it hears of nobody who leads', stateDescription);
+      attempt.assert(
+        state === 'looking',
+        'server 5 keeps looking until a leader confirms that it leads',
+        stateDescription,
+      );
     }
     await runFor(attempt, zoo, 20_000);
     await expectSettled(attempt, zoo, [Number(leader.id)]);
-    attempt.record('all hear each other again');
+    attempt.record('the partition heals');
     zoo.simulation.network.heal();
     await expectSettled(attempt, zoo);
   },
 );
 
 simulated(
-  { gap: '15.6', name: 'everybody who asks is told by a quorum', invariant: ALL_HEAR, points: 2, seeds: 8 },
+  { gap: '15.6', name: 'every looking server gets replies from a quorum', invariant: ALL_HEAR, points: 2, seeds: 8 },
   async (attempt) => {
     const zoo = elect(attempt, planOf(attempt, [{}, {}, {}], [{ startMs: 5000 }, { startMs: 9000 }]));
     await expectSettled(attempt, zoo, [4, 5]);
     await runFor(attempt, zoo, 10_000);
     await expectSettled(attempt, zoo);
     const back = zoo.server(1 + attempt.random.integer(2));
-    attempt.record(`server ${back.id} crashes, and comes back`);
+    attempt.record(`server ${back.id} crashes and restarts`);
     back.crash();
     await runFor(attempt, zoo, 100);
     back.start();
@@ -385,14 +412,14 @@ simulated(
 simulated(
   {
     gap: '15.6',
-    name: 'an observer and a voter who look do not talk without end',
+    name: 'a looking observer and voter do not exchange messages forever',
     invariant: SILENCE_COMES,
     points: 2,
     seeds: 6,
   },
   async (attempt) => {
     const late = { startMs: 8000 };
-    // To an observer that is rounds ahead the voter has nothing to say, so it hears nothing but questions.
+    // The voter does not reply to an observer in a later round, so only the observer's own notifications are counted.
     const isAhead = attempt.seed % 2 === 0;
     const most = isAhead ? 8 : 20;
     const zoo = elect(attempt, planOf(attempt, [{}, late, late], [{ pastRounds: isAhead ? 5 : 0 }]));
@@ -407,8 +434,8 @@ simulated(
 simulated(
   {
     gap: '15.5',
-    name: 'whatever goes wrong, one leader is found in the end',
-    invariant: 'Partitions, crashes, slow links, frozen machines: when they are over, all are under one leader.',
+    name: 'a leader is eventually elected under random faults',
+    invariant: 'After partitions, crashes, slow links and pauses have ended, all servers agree on one leader.',
     points: 4,
     seeds: 60,
   },
@@ -418,9 +445,9 @@ simulated(
 );
 
 compared(
-  { gap: '15.6', name: 'whatever a server hears, in whatever order', invariant: AS_PROMISED, points: 2 },
+  { gap: '15.6', name: 'random sequences of notifications match the reference', invariant: AS_PROMISED, points: 2 },
   ROUND_GAME,
 );
 
-/** Our answer needs 70. */
+/** The reference solution needs 70. */
 const MOST_NOTIFICATIONS = 100;

@@ -1,4 +1,4 @@
-/** Everything that a server can hear of its ensemble, in any order. */
+/** The differential check of lab 25: random sequences of calls on a `Membership`. */
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
@@ -24,16 +24,16 @@ const GAPS = {
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const LAST_SERVER = 6;
 const LAST_VERSION = 9;
-/** Two of them are one place, and two mean another one on each machine. */
+/** Includes a duplicate host, and two hosts that mean something different on each machine. */
 const PLACES = ['zoo1', 'zoo2', 'zoo7', 'zoo7', 'localhost', '0.0.0.0'];
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly version: number;
-  /** Of the configuration. */
+  /** The servers in the configuration. */
   readonly members: readonly number[];
   readonly moved: readonly number[];
-  /** Of the set that is asked about. */
+  /** The servers passed to the call. */
   readonly others: readonly number[];
   readonly isDiskFull: boolean;
   readonly isOdd: boolean;
@@ -100,7 +100,7 @@ export const MEMBERSHIP_GAME: ComparisonSpec<MembershipModule, Table, Step> = {
   sequences: 1000,
   gapOf: ({ call }) => GAPS[call],
   apply,
-  observe: ({ server: known }) => ({ 'what it goes by': known.known, 'what it has done': known.take() }),
+  observe: ({ server: known }) => ({ 'the configurations': known.known, 'the side effects': known.take() }),
   simplify: (step) => [
     ...(step.moved.length > 0 ? [{ ...step, moved: [] }] : []),
     ...(step.isOdd ? [{ ...step, isOdd: false }] : []),

@@ -1,4 +1,7 @@
-/** What one server knows of its ensemble, with a disk that can be full. Configurations have short names: `5:123` is version 5 of servers 1, 2, 3. */
+/**
+ * A test harness for `Membership`, with a store that can run out of space. Configurations have short names: `5:123` is
+ * version 5 with servers 1, 2 and 3.
+ */
 import { DiskError } from '#00-introduction/world.js';
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -15,7 +18,7 @@ export type MembershipModule = typeof import('#25-production-ensemble/membership
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 export const ids = (...numbers: readonly number[]): Set<ServerId> => new Set(numbers.map(sid));
 
-/** @param place where it is; default: on a machine of its own */
+/** @param place the `host` or `host:port` of the server. Default: its own host */
 export function server(id: number, place = `zoo${id}`, role: QuorumServer['role'] = 'participant'): QuorumServer {
   const [host = '', port = '2888'] = place.split(':');
   const address = { quorum: { host, port: Number(port) }, election: { host, port: Number(port) + 1000 } };
@@ -23,8 +26,8 @@ export function server(id: number, place = `zoo${id}`, role: QuorumServer['role'
 }
 
 /**
- * Each server is in two networks. In which order a configuration names them says nothing; here it depends on the version.
- * @param moved those that are at another port
+ * Each server is on two networks. The order of its addresses must not matter, so it alternates with the version.
+ * @param moved the servers that use a different port
  */
 export function configuration(
   version: number,
@@ -40,7 +43,7 @@ export function configuration(
   return new QuorumMaj(servers, BigInt(version));
 }
 
-/** The same, in which the last server has a vote that weighs nothing. */
+/** A configuration in which the last server has zero weight. */
 export function lastWithoutWeight(version: number, members: readonly number[]): QuorumVerifier {
   const groups = new Map([[1n, members.map(sid)]]);
   const weights = new Map([[sid(members.at(-1) ?? 0), 0]]);
@@ -67,24 +70,24 @@ export class MembershipUnderTest {
     proposed: QuorumVerifier | null,
   ) {
     this.attempt = attempt;
-    attempt.record(`in force ${nameOf(inForce)}, proposed ${nameOf(proposed)}`);
+    attempt.record(`committed ${nameOf(inForce)}, proposed ${nameOf(proposed)}`);
     const keep = (what: string) => (kept: QuorumVerifier) => {
       if (this.isDiskFull) throw new DiskError('ENOSPC', '/conf/zoo.cfg');
-      this.done.push(`keeps ${nameOf(kept)} as ${what}, while ${this.known}`);
+      this.done.push(`saves ${nameOf(kept)} as ${what} (state: ${this.known})`);
     };
-    const store = { saveProposed: keep('proposed'), saveCommitted: keep('in force') };
+    const store = { saveProposed: keep('proposed'), saveCommitted: keep('committed') };
     this.membership = new Membership(inForce, proposed, store, (before) => {
-      this.done.push(`tells that it was ${nameOf(before)}, while ${this.known}`);
+      this.done.push(`calls onChange(${nameOf(before)}) (state: ${this.known})`);
     });
   }
 
-  /** What it goes by. */
+  /** Describes the committed and proposed configurations. */
   get known(): string {
     const { committed, proposed } = this.membership;
-    return `in force ${nameOf(committed)}, proposed ${nameOf(proposed)}`;
+    return `committed ${nameOf(committed)}, proposed ${nameOf(proposed)}`;
   }
 
-  /** What it has done since the last look. */
+  /** Returns the side effects since the last call. */
   take(): string[] {
     const { done } = this;
     this.done = [];
@@ -106,10 +109,10 @@ export class MembershipUnderTest {
     return this.membership.containsQuorum(ids(...members));
   }
 
-  /** @param next null: the client has asked for nonsense */
+  /** @param next null if the client's request is invalid */
   decide(from: number, inStep: readonly number[], next: QuorumVerifier | null): string {
     this.attempt.record(
-      `decide(version ${from}, in step ${inStep.join(', ')}, ${next === null ? 'nonsense' : nameOf(next)})`,
+      `validateReconfig(version ${from}, synced ${inStep.join(', ')}, ${next === null ? 'an invalid request' : nameOf(next)})`,
     );
     return outcomeOf(() =>
       nameOf(
@@ -121,7 +124,7 @@ export class MembershipUnderTest {
     );
   }
 
-  /** @param acknowledged servers, each with the counter of its last transaction, in the order in which they said it */
+  /** @param acknowledged each server with its last zxid, in the order of their acknowledgments */
   nextLeader(leader: number, acknowledged: readonly (readonly [id: number, last: number])[]): number {
     this.attempt.record(
       `designatedLeader(${leader}, {${acknowledged.map(([id, last]) => `${id}: ${last}`).join(', ')}})`,
@@ -131,18 +134,18 @@ export class MembershipUnderTest {
   }
 }
 
-/** What is returned, or the error that a contract names. */
+/** Describes the return value, or an error that the contract allows. */
 export function outcomeOf(run: () => unknown): string {
   try {
     return String(run() ?? 'done');
   } catch (error) {
     if (error instanceof KeeperException) return errorCodeName(error.code);
-    if (error instanceof DiskError) return 'the error of the disk';
+    if (error instanceof DiskError) return 'DiskError';
     throw error;
   }
 }
 
-/** Where each server is in the end, by its number. */
+/** Describes each server's address and role, sorted by ID. */
 export const placesOf = (servers: readonly QuorumServer[]): string =>
   servers
     .map(({ id, addresses, role }) => `${id} at ${addresses[0]?.quorum.host}:${addresses[0]?.quorum.port} (${role})`)

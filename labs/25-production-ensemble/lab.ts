@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'An ensemble that changes',
-  goal: 'Replace servers, the leader included, while clients write, so that no two halves ever decide without each other.',
+  title: 'Dynamic reconfiguration',
+  goal: 'Replace servers, including the leader, while clients keep writing, without ever allowing two disjoint quorums.',
   file: 'membership.ts',
   effortMinutes: [60, 120],
   after: ['14', '17'],
@@ -10,53 +10,53 @@ export default defineLab({
   gaps: [
     {
       id: '25.1',
-      title: 'Who decides meanwhile',
+      title: 'Joint quorums',
       hints: [
-        'Servers 1 and 2 go by the old list, 4 and 5 by the new one, and neither pair hears the other. What may each of them decide?',
-        'Each configuration can say by itself whether a set is a quorum of it. Ask all that count.',
+        'Servers 1 and 2 use the old configuration, 4 and 5 use the new one, and the two pairs are partitioned. What may each pair commit?',
+        'Each configuration can tell whether a set is one of its quorums. Check every configuration that applies.',
       ],
     },
     {
       id: '25.2',
-      title: 'A configuration is proposed',
+      title: 'Proposing a configuration',
       hints: [
-        'The power may fail between any two lines. What has this server said by then, and what will it know when it is back?',
-        'A leader was elected by a quorum. Could it have missed something that was agreed to?',
-        '`next` is always later than `current`. What if the leader names something that is not?',
+        'The power can fail between any two lines. What has this server acknowledged by then, and what will it know after a restart?',
+        'The leader was elected by a quorum. Could it have missed a committed configuration?',
+        '`next` must always be newer than `current`. What if the configuration from the leader is not?',
       ],
     },
     {
       id: '25.3',
-      title: 'It is in force',
+      title: 'Committing a configuration',
       hints: [
-        'Three things have to happen, and one of them can fail. Which one comes first?',
-        'What is proposed now may be this configuration, an earlier one, or a later one. Which of them still waits for an answer?',
-        'Compare versions only. A configuration that was read again from a message is another object.',
+        'Three things must happen, and one of them can fail. Which one comes first?',
+        'The proposed configuration may be this one, an older one or a newer one. In which case is it still pending?',
+        'Compare only versions. A configuration that was parsed from a message is a different object.',
       ],
     },
     {
       id: '25.4',
-      title: 'May it be changed now?',
+      title: 'Validating a reconfiguration',
       hints: [
-        'There are four ways to say no, one of them in `build`. The contract has their order.',
-        '`KeeperException.of(ErrorCode.BadVersion)` makes an error. `synced` is a set that `containsQuorum` takes.',
+        'There are four ways to reject the request, one of them inside `build`. The doc comment gives their order.',
+        '`KeeperException.of(ErrorCode.BadVersion)` creates an error. `synced` is a set that you can pass to `containsQuorum`.',
       ],
     },
     {
       id: '25.5',
-      title: 'Who leads then',
+      title: 'Designating the next leader',
       hints: [
-        'First the reasons to change nothing. A vote without a weight can’t lead (chapter 14).',
-        'Of the others, who would lose least? `acknowledged` is a Map from servers to zxids, and has some in it that have no vote in the new configuration.',
-        'The present leader may be in the list as well, and must not be chosen.',
+        'Start with the cases in which the leader stays. A server with zero weight cannot lead (chapter 14).',
+        'Which of the other servers is the most up to date? `acknowledged` maps servers to zxids, and may include servers that have no vote in the new configuration.',
+        'The current leader may be in the map too, and must not be chosen as its own successor.',
       ],
     },
     {
       id: '25.6',
-      title: 'Who is there in the end',
+      title: 'Applying a membership change',
       hints: [
-        'A Map from numbers to servers does most of it. In which order do you take out and put in?',
-        'Compare each one who has joined with all who are there in the end, but for itself.',
+        'A Map from IDs to servers does most of the work. Do you remove first or add first?',
+        'Compare each joining server with every other server in the result.',
       ],
     },
   ],

@@ -20,7 +20,7 @@ type Files = Readonly<Record<string, string>>;
 const BASE = 'dataDir=/data\nclientPort=2181\n';
 const LIMITS = `${BASE}initLimit=10\nsyncLimit=5\n`;
 const THREE = 'server.1=zoo1:2888:3888\nserver.2=zoo2:2888:3888\nserver.3=zoo3:2888:3888\n';
-/** The lines 1 to 7. */
+/** Lines 1 to 7 of the file. */
 const ENSEMBLE = LIMITS + THREE;
 
 function diskWith(files: Files): Disk {
@@ -41,7 +41,7 @@ function read(text: string, files: Files = { '/data/myid': '1\n' }, properties: 
 
 function peerOf(text: string, files?: Files): PeerConfiguration {
   const configuration = read(text, files);
-  if (configuration.kind !== 'peer') throw new Error('it is a server alone');
+  if (configuration.kind !== 'peer') throw new Error('expected a peer configuration');
   return configuration;
 }
 
@@ -51,7 +51,7 @@ function aloneOf(lines: string): { clientPort: number; clientPortAddress: string
   return server;
 }
 
-/** The message of the error, which has to be one line. */
+/** Returns the error message and asserts that it is a single line. */
 function errorOf(text: string, files?: Files): string {
   try {
     read(text, files);
@@ -60,18 +60,18 @@ function errorOf(text: string, files?: Files): string {
     expect(error.message).toMatch(/^[^\p{Cc}]+$/u);
     return error.message;
   }
-  throw new Error('it was accepted');
+  throw new Error('expected a ConfigError');
 }
 
-describe('a server alone', () => {
-  test('has no server line, or one', () => {
+describe('a standalone server', () => {
+  test('has at most one server line', () => {
     expect(aloneOf(BASE)).toMatchObject({ clientPort: 2181 });
     expect(aloneOf(`${BASE}server.1=localhost:2888:3888`)).toMatchObject({ clientPort: 2181, clientPortAddress: '' });
     expect(aloneOf(`${BASE}server.1=[::1]:2888:3888:PARTICIPANT`).clientPort).toBe(2181);
     proves('RC-04');
   });
 
-  test('can say in that line where to listen', () => {
+  test('can take its client address from the server line', () => {
     const at = (line: string) => {
       const { clientPort, clientPortAddress } = aloneOf(`dataDir=/data\n${line}\n`);
       return `${clientPortAddress}|${clientPort}`;
@@ -84,7 +84,7 @@ describe('a server alone', () => {
     expect(at('clientPort=2182\nserver.1=localhost:2888:3888;2182')).toBe('|2182');
   });
 
-  test('must not say otherwise in clientPort and clientPortAddress', () => {
+  test('rejects a clientPort or clientPortAddress that contradicts the server line', () => {
     expect(errorOf(`${BASE}server.1=h:2888:3888;2182`)).toBe(
       'zoo.cfg, line 2: clientPort is "2181", but must be 2182, as the server line says; or leave one of the two out',
     );
@@ -93,13 +93,13 @@ describe('a server alone', () => {
       `${BASE}clientPortAddress=${address}\nserver.1=h:2888:3888;${line}:2181`;
     expect(errorOf(inBoth('127.0.0.1', '127.0.0.2'))).toContain('must be 127.0.0.2,');
     expect(errorOf(inBoth('localhost', '0.0.0.0'))).toContain('must be 0.0.0.0,');
-    // The same address, written otherwise; and a name, which may stand for it.
+    // The same address in another notation is accepted, and so is a host name, which may resolve to it.
     expect(aloneOf(inBoth('::1', '[::1]')).clientPortAddress).toBe('0:0:0:0:0:0:0:1');
     expect(aloneOf(inBoth('127.0.0.1', 'localhost')).clientPortAddress).toBe('localhost');
     proves('CF-03');
   });
 
-  test('does not need what only an ensemble needs, and is told nothing of it', () => {
+  test('ignores ensemble settings without a warning', () => {
     const { warnings } = read(`${ENSEMBLE.replace(/server\.[23].*\n/g, '')}peerType=observer\n`, {});
     expect(warnings).toEqual([]);
   });
@@ -108,14 +108,14 @@ describe('a server alone', () => {
     ['server.1=h:1:2:observer', 'line 3: server.1 is an observer, but there is no participant to observe'],
     ['server.1=h:1:2\nserver.2=i:1:2:observer', 'line 4: server.2 is an observer, but the only participant would run'],
     ['standaloneEnabled=false', 'line 3: standaloneEnabled is false, but no server.N is a participant'],
-  ])('is not what %j means, nor is it an ensemble', (lines, message) => {
+  ])('rejects %j, which is valid neither standalone nor in an ensemble', (lines, message) => {
     expect(errorOf(BASE + lines)).toContain(`zoo.cfg, ${message}`);
     proves('RC-04');
   });
 });
 
 describe('a member of an ensemble', () => {
-  test('knows who it is, who the others are, and its limits', () => {
+  test('reads its ID, the members and the tick limits', () => {
     const { peer, myId, quorum, lastSeenQuorum, server, warnings } = peerOf(ENSEMBLE, { '/data/myid': '2' });
     expect(myId).toBe(2n);
     expect([...quorum.votingMembers.keys()]).toEqual([1n, 2n, 3n]);
@@ -126,13 +126,13 @@ describe('a member of an ensemble', () => {
     proves('CF-05', 'CF-06', 'CF-07', 'CF-08', 'RC-04');
   });
 
-  test('can be the only one', () => {
+  test('can be the only member', () => {
     const { quorum } = peerOf(`${LIMITS}standaloneEnabled=false\nserver.1=zoo1:2888:3888`);
     expect(quorum.containsQuorum(new Set([serverId(1n)]))).toBe(true);
     proves('CF-18', 'RC-04');
   });
 
-  test('has its address for clients in its own server line', () => {
+  test('takes its client address from its own server line', () => {
     const lines = `dataDir=/data\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2;2181\nserver.2=b:1:2;10.0.0.2:2182\n`;
     expect(peerOf(lines).server).toMatchObject({ clientPort: 2181, clientPortAddress: '' });
     expect(peerOf(lines, { '/data/myid': '2' }).server).toMatchObject({
@@ -145,7 +145,7 @@ describe('a member of an ensemble', () => {
     proves('CF-03');
   });
 
-  test('has groups and weights, or an oracle', () => {
+  test('supports groups and weights, or an oracle', () => {
     const { quorum } = peerOf(`${ENSEMBLE}group.1=1:2\ngroup.2=3\nweight.1=2`);
     expect(quorum).toBeInstanceOf(QuorumHierarchical);
     expect(quorum.weightOf(serverId(1n))).toBe(2);
@@ -162,7 +162,7 @@ describe('a member of an ensemble', () => {
     proves('EL-19', 'EL-20', 'RC-03');
   });
 
-  test('reads all its keys', () => {
+  test('reads every peer setting', () => {
     const lines =
       'connectToLearnerMasterLimit=3\nreconfigEnabled=true\nelectionAlg=3\nquorumListenOnAllIPs=true\n' +
       'electionPortBindRetry=0\ncnxTimeout=7000\nquorumCnxnTimeoutMs=900\nmultiAddress.enabled=true\n' +
@@ -171,7 +171,7 @@ describe('a member of an ensemble', () => {
       'localSessionsEnabled=true\nlocalSessionsUpgradingEnabled=true\ndb.autocreate=false\n' +
       'observer.reconnectDelayMs=300\nobserverMasterPort=2191\nobserverMaster.sizeLimit=1000000\nsyncEnabled=false\n' +
       'leader.maxConcurrentSnapSyncs=2\nleader.maxConcurrentDiffSyncs=20\n' +
-      // What these ask for is always so.
+      // These are accepted because they describe what Zoowalk always does.
       'learner.asyncSending=true\nlearner.closeSocketAsync=true\nleader.closeSocketAsync=true\n';
     const { peer, warnings } = peerOf(ENSEMBLE + lines);
     expect(peer).toEqual({
@@ -242,33 +242,33 @@ describe('a member of an ensemble', () => {
   });
 });
 
-describe('the file myid', () => {
+describe('the myid file', () => {
   const myId = (files: Files): string => errorOf(ENSEMBLE, files);
 
-  test('has to be there', () => {
-    expect(myId({})).toBe('/data/myid is missing: it must say which of the servers this is, such as 1 for server.1');
+  test('is required', () => {
+    expect(myId({})).toBe("/data/myid is missing: create it with this server's ID, such as 1 for server.1");
     expect(errorOf(ENSEMBLE.replace('/data', 'data'), {})).toContain('/here/data/myid is missing');
     proves('CF-08');
   });
 
-  test.each(['', 'one', '-1', '1.0', '0x1', '1 2', '9223372036854775807'])('%j is no number of a server', (text) => {
+  test.each(['', 'one', '-1', '1.0', '0x1', '1 2', '9223372036854775807'])('%j is not a valid server ID', (text) => {
     expect(myId({ '/data/myid': text })).toBe(
-      `/data/myid, line 1 is "${text}", but must be a whole number from 0 to 9223372036854775806`,
+      `/data/myid, line 1 is "${text}", but must be an integer from 0 to 9223372036854775806`,
     );
     proves('CF-08');
   });
 
-  test('has to name a server of the list', () => {
+  test('must match a server line', () => {
     expect(myId({ '/data/myid': '4\n' })).toBe(
       '/data/myid, line 1 is "4", but zoo.cfg has no server.4; it has server.1, server.2, server.3',
     );
   });
 
-  test('is its first line only, white space aside', () => {
+  test('is read from its first line, ignoring whitespace', () => {
     expect(peerOf(ENSEMBLE, { '/data/myid': ' 3 \r\nzoo3\n' }).myId).toBe(3n);
   });
 
-  test('may name the server 255 and later ones only without extended types', () => {
+  test('may exceed 254 only without extended types', () => {
     const lines = `${ENSEMBLE}server.255=h:1:2\n`;
     expect(peerOf(lines, { '/data/myid': '255' }).myId).toBe(255n);
     expect(errorOf(`${lines}extendedTypesEnabled=true`, { '/data/myid': '255' })).toBe(
@@ -282,7 +282,7 @@ describe('a dynamic configuration file', () => {
   const lines = `${LIMITS}dynamicConfigFile=zoo.cfg.dynamic.1f0000002a\n`;
   const files = { '/data/myid': '1', '/here/zoo.cfg.dynamic.1f0000002a': THREE };
 
-  test('has the servers, and their version at the end of its name', () => {
+  test('lists the servers and has the version as the suffix of its name', () => {
     const { quorum, warnings } = peerOf(lines, files);
     expect(quorum.allMembers.size).toBe(3);
     expect(quorum.version).toBe(0x1f_0000_002an);
@@ -292,7 +292,7 @@ describe('a dynamic configuration file', () => {
     proves('CF-16', 'RC-03', 'FI-2');
   });
 
-  test('has beside it what was proposed last', () => {
+  test('has the last proposed configuration next to it', () => {
     const next = `${THREE}server.4=zoo4:2888:3888\nversion=200000001`;
     const { lastSeenQuorum } = peerOf(lines, { ...files, '/here/zoo.cfg.dynamic.next': next });
     expect(lastSeenQuorum?.version).toBe(0x2_0000_0001n);
@@ -300,35 +300,35 @@ describe('a dynamic configuration file', () => {
     proves('RC-03', 'FI-2');
   });
 
-  test('has to be there', () => {
+  test('must exist', () => {
     expect(errorOf(lines, { '/data/myid': '1' })).toBe(
       'zoo.cfg, line 5: dynamicConfigFile is "zoo.cfg.dynamic.1f0000002a", but there is no such file',
     );
   });
 
-  test.each(['server.9=h:1:2', 'group.1=1', 'weight.1=1'])('takes %s out of zoo.cfg', (line) => {
-    expect(errorOf(`${lines}${line}\n`, files)).toContain(`line 6: ${line.split('=')[0]} must not stand here`);
+  test.each(['server.9=h:1:2', 'group.1=1', 'weight.1=1'])('rules out %s in zoo.cfg', (line) => {
+    expect(errorOf(`${lines}${line}\n`, files)).toContain(`line 6: ${line.split('=')[0]} is not allowed here`);
     proves('CF-16');
   });
 
   test.each([
-    ['version=5', 'line 4: version must not stand here'],
-    ['clientPort=2181', 'line 4: clientPort does not belong'],
+    ['version=5', 'line 4: version is not allowed here'],
+    ['clientPort=2181', 'line 4: clientPort is not allowed here'],
     ['server.4=h', 'line 4: server.4 is "h", but must be'],
-  ])('must not say %s', (line, message) => {
+  ])('must not contain %s', (line, message) => {
     const dynamic = { ...files, '/here/zoo.cfg.dynamic.1f0000002a': `${THREE}${line}\n` };
     expect(errorOf(lines, dynamic)).toContain(`/here/zoo.cfg.dynamic.1f0000002a, ${message}`);
     proves('RC-03');
   });
 });
 
-describe('an ensemble is refused', () => {
+describe('an ensemble configuration is rejected', () => {
   test.each([
-    ['initLimit', 'Ticks that followers may take to connect to a new leader and get level with it'],
-    ['syncLimit', 'Ticks that a follower may be out of touch with its leader'],
+    ['initLimit', 'Ticks allowed for a follower to connect to a new leader and sync with it'],
+    ['syncLimit', 'Ticks that a follower and its leader wait for each other before they time out'],
   ])('without %s', (key, doc) => {
     expect(errorOf(ENSEMBLE.replace(new RegExp(`${key}=.*\n`), ''))).toBe(
-      `zoo.cfg: ${key} is not set, but must be in an ensemble (${doc})`,
+      `zoo.cfg: ${key} is not set, but is required in an ensemble (${doc})`,
     );
     expect(errorOf(ENSEMBLE.replace(new RegExp(`${key}=.*`), `${key}=0`))).toMatch(
       `${key} is "0", but must be at least 1 in an ensemble`,
@@ -337,7 +337,7 @@ describe('an ensemble is refused', () => {
   });
 
   test.each([
-    ['electionAlg=0', 'electionAlg is "0", but must be 3 (fast leader election), the only one there is'],
+    ['electionAlg=0', 'electionAlg is "0", but must be 3 (fast leader election), the only supported algorithm'],
     ['electionAlg=1', 'but must be 3'],
     ['electionAlg=2', 'but must be 3'],
     ['peerType=witness', 'peerType is "witness", but must be participant or observer'],
@@ -358,7 +358,7 @@ describe('an ensemble is refused', () => {
   });
 });
 
-describe('servers that log in to each other', () => {
+describe('SASL between servers', () => {
   const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
   const lines = (...keys: string[]): string => `${ENSEMBLE}${keys.map((key) => `quorum.auth.${key}=true\n`).join('')}`;
   const readWith = (text: string, jaas: string): Configuration =>
@@ -366,7 +366,7 @@ describe('servers that log in to each other', () => {
   const learner = `QuorumLearner { ${MODULE} username="zoo" password="secret"; };`;
   const server = `QuorumServer { ${MODULE} user_zoo="secret"; };`;
 
-  test('have their passwords in two sections of a JAAS file', () => {
+  test('reads the passwords from two sections of a JAAS file', () => {
     const all = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'];
     expect(readWith(lines(...all), learner + server)).toMatchObject({
       quorumSasl: { credentials: { username: 'zoo' }, users: new Map([['zoo', 'secret']]), isRequired: true },
@@ -378,7 +378,7 @@ describe('servers that log in to each other', () => {
     expect(peerOf(ENSEMBLE).quorumSasl).toBeNull();
   });
 
-  test('do not start without one of them, or without logging in where all have to', () => {
+  test('rejects a missing section, and serverRequireSasl without learnerRequireSasl', () => {
     expect(() => readWith(lines('enableSasl'), server)).toThrow(
       '/jaas.conf has no section QuorumLearner with username="…" and password="…"',
     );
@@ -390,12 +390,12 @@ describe('servers that log in to each other', () => {
   });
 });
 
-describe('an ensemble is warned', () => {
+describe('an ensemble configuration causes a warning', () => {
   const warningsOf = (text: string, files?: Files) => peerOf(text, files).warnings;
 
-  test('when it is too small, or larger than it has to be', () => {
+  test('when it tolerates no failure or has an even number of voters', () => {
     expect(warningsOf(`${LIMITS}server.1=a:1:2\nserver.2=b:1:2`)).toEqual([
-      'zoo.cfg: with these 2 voting servers no failure is tolerated; for one it takes 3',
+      'zoo.cfg: with these 2 voting servers no failure is tolerated; use at least 3 to tolerate one',
     ]);
     expect(warningsOf(`${ENSEMBLE}server.4=d:1:2`)).toEqual([
       'zoo.cfg: 4 voting servers tolerate no more failures than 3',
@@ -410,23 +410,23 @@ describe('an ensemble is warned', () => {
   test('when peerType and the server line differ', () => {
     const lines = `${ENSEMBLE}server.4=d:1:2:observer\n`;
     expect(warningsOf(`${lines}peerType=observer`)).toEqual([
-      'zoo.cfg, line 9: peerType is observer, but server.1 is a line of a participant, which counts',
+      'zoo.cfg, line 9: peerType is observer, but the server.1 line declares a participant and takes precedence',
     ]);
     expect(warningsOf(lines, { '/data/myid': '4' })).toEqual([
-      'zoo.cfg: peerType is not set, but server.4 is a line of an observer, which counts',
+      'zoo.cfg: peerType is not set, but the server.4 line declares an observer and takes precedence',
     ]);
     expect(warningsOf(`${lines}peerType=OBSERVER`, { '/data/myid': '4' })).toEqual([]);
     proves('CF-15', 'PE-03');
   });
 
-  test('when two servers have one address', () => {
+  test('when two servers share an address', () => {
     expect(warningsOf(`${LIMITS}${THREE.replace('zoo3', 'zoo2')}`)).toEqual([
       'zoo.cfg: server.2 and server.3 both have the address zoo2:2888',
       'zoo.cfg: server.2 and server.3 both have the address zoo2:3888',
     ]);
   });
 
-  test('when it has nothing for a key of ensembles', () => {
+  test('when it has an ensemble setting that Zoowalk does not implement', () => {
     expect(warningsOf(`${ENSEMBLE}leaderServes=no\n`)).toEqual([
       'zoo.cfg, line 8: leaderServes has no effect: this server has nothing that it sets',
     ]);
@@ -434,13 +434,13 @@ describe('an ensemble is warned', () => {
 });
 
 describe('the settings of a peer', () => {
-  test.each(Object.entries(PEER_SETTINGS))('%s: its type allows its default', (_, setting) => {
+  test.each(Object.entries(PEER_SETTINGS))('%s has a valid default', (_, setting) => {
     expect(setting.type.parse(setting.default ?? '')).toBeDefined();
   });
 
-  test('are in the list of keys, which fits 80 columns', () => {
+  test('appear in the list of keys, which fits in 80 columns', () => {
     const list = formatSettingsHelp(peerSettings());
-    expect(list).toContain('\ninitLimit=0\n    Ticks that followers may take');
+    expect(list).toContain('\ninitLimit=0\n    Ticks allowed for a follower');
     expect(list.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** The configuration of a server as a member of an ensemble: what is set beside what every server has. */
+/** The settings that only an ensemble member has, in addition to those of every server. */
 
 import {
   fileKey,
@@ -18,13 +18,13 @@ import {
 } from '#07-standalone-startup/config/value-types.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 
-/** What each field means, and what it is called in zoo.cfg, is in `PEER_SETTINGS`, field by field. */
+/** `PEER_SETTINGS` documents each field and gives its zoo.cfg key. */
 export interface PeerConfig {
   readonly initLimitTicks: number;
   readonly syncLimitTicks: number;
   readonly connectToLearnerMasterLimitTicks: number;
   readonly dynamicConfigFile: string;
-  /** Whether a server that finds no data votes all the same. */
+  /** Whether a server with an empty data directory may vote. */
   readonly autocreateDb: boolean;
   readonly standaloneEnabled: boolean;
   readonly reconfigEnabled: boolean;
@@ -71,185 +71,195 @@ const peerRoleType: ValueType<PeerRole> = {
 };
 
 const electionAlgType: ValueType<3> = {
-  allowed: '3 (fast leader election), the only one there is',
+  allowed: '3 (fast leader election), the only supported algorithm',
   parse: (text) => (decimal(3, 3).parse(text) === 3 ? 3 : undefined),
 };
 
-/** In the order in which they settle and are listed. The defaults are those of Apache ZooKeeper 3.9. */
+/** In the order in which they are resolved and listed. The defaults are those of Apache ZooKeeper 3.9. */
 export const PEER_SETTINGS: SettingsTable<PeerConfig> = {
   initLimitTicks: fileKey(
     'initLimit',
     decimal(0),
     '0',
-    'Ticks that followers may take to connect to a new leader and get level with it. Has to be set in an ensemble.',
+    'Ticks allowed for a follower to connect to a new leader and sync with it. Required in an ensemble.',
   ),
   syncLimitTicks: fileKey(
     'syncLimit',
     decimal(0),
     '0',
-    'Ticks that a follower may be out of touch with its leader. Has to be set in an ensemble.',
+    'Ticks that a follower and its leader wait for each other before they time out. Required in an ensemble.',
   ),
   connectToLearnerMasterLimitTicks: {
-    ...fileKey('connectToLearnerMasterLimit', decimal(0), '0', 'Ticks for connecting to the leader; 0: initLimit.'),
+    ...fileKey(
+      'connectToLearnerMasterLimit',
+      decimal(0),
+      '0',
+      'Ticks allowed for connecting to the leader; 0 means initLimit.',
+    ),
     resolve: (value, config) => (value === 0 ? config.initLimitTicks : value),
   },
   dynamicConfigFile: fileKey(
     'dynamicConfigFile',
     anyText,
     '',
-    'The file of the lines server.N, group.N and weight.N; none of them is in zoo.cfg then. Default: they are.',
+    'A file with the server.N, group.N and weight.N lines, which must then not be in zoo.cfg. Default: they are in zoo.cfg.',
   ),
   autocreateDb: keyOrProperty(
     'db.autocreate',
     trueOrFalse,
     'true',
-    'false: a server that finds no data does not vote until it has them from a leader, unless a file named initialize is in dataLogDir.',
+    'If false, a server without data does not vote until it has synced with a leader, unless dataLogDir contains a file named initialize.',
   ),
-  standaloneEnabled: fileKey('standaloneEnabled', trueOrFalse, 'true', 'Whether a single participant runs alone.'),
-  reconfigEnabled: fileKey('reconfigEnabled', trueOrFalse, 'false', 'Whether clients may change the ensemble.'),
+  standaloneEnabled: fileKey(
+    'standaloneEnabled',
+    trueOrFalse,
+    'true',
+    'Whether a single participant runs in standalone mode.',
+  ),
+  reconfigEnabled: fileKey('reconfigEnabled', trueOrFalse, 'false', 'Whether clients may reconfigure the ensemble.'),
   peerType: fileKey(
     'peerType',
     peerRoleType,
     'participant',
-    'What this server is; where its server line differs, that counts.',
+    'The role of this server. Its server line takes precedence.',
   ),
-  electionAlg: fileKey('electionAlg', electionAlgType, '3', 'How the leader is elected.'),
+  electionAlg: fileKey('electionAlg', electionAlgType, '3', 'The leader election algorithm.'),
 
   quorumListenOnAllIps: fileKey(
     'quorumListenOnAllIPs',
     trueOrFalse,
     'false',
-    'Whether servers may connect to every address of this machine, not only to that of the server line.',
+    'Whether to listen for other servers on all local addresses, not only the one in the server line.',
   ),
   electionPortBindRetry: keyOrProperty(
     'electionPortBindRetry',
     javaInteger(0),
     '3',
-    'How often a port for votes that is taken is tried again, a second apart; 0: for ever.',
+    'Attempts to bind the election port, one second apart; 0 means no limit.',
   ),
   connectionTimeoutMs: keyOrProperty(
     'cnxTimeout',
     javaInteger(1),
     '5000',
-    'Milliseconds for connecting to a server to vote.',
+    'Timeout in milliseconds for opening an election connection.',
   ),
   quorumConnectionTimeoutMs: keyOrProperty(
     'quorumCnxnTimeoutMs',
     javaInteger(INT_MIN),
     '-1',
-    'Milliseconds that a server which connects may take to say who it is; -1: syncLimit.',
+    'Timeout in milliseconds for a connecting server to send its ID; -1 means syncLimit.',
   ),
   sslQuorum: fileKey('sslQuorum', trueOrFalse, 'false', 'Whether servers connect to each other with TLS.'),
   portUnification: fileKey(
     'portUnification',
     trueOrFalse,
     'false',
-    'Whether servers may connect to this one with TLS and without, while an ensemble goes over to it.',
+    'Whether to accept both TLS and plaintext connections from other servers, while migrating an ensemble to TLS.',
   ),
   multiAddressEnabled: keyOrProperty(
     'multiAddress.enabled',
     trueOrFalse,
     'false',
-    'Whether servers have several addresses.',
+    'Whether a server may have several addresses.',
   ),
   multiAddressReachabilityCheckEnabled: keyOrProperty(
     'multiAddress.reachabilityCheckEnabled',
     trueOrFalse,
     'true',
-    'Needs no answer here: whatever it says, an address is good when a connection to it opens.',
+    'Has no effect: an address counts as reachable when a connection to it succeeds.',
   ),
   multiAddressReachabilityCheckTimeoutMs: keyOrProperty(
     'multiAddress.reachabilityCheckTimeoutMs',
     decimal(1),
     '1000',
-    'Milliseconds that one of several addresses has to itself before the next one is tried besides.',
+    "Milliseconds to wait for one of a server's addresses before trying the next one in parallel.",
   ),
 
   quorumSaslEnabled: fileKey(
     'quorum.auth.enableSasl',
     trueOrFalse,
     'false',
-    'Whether servers can log in to each other by SASL, with the passwords of -Djava.security.auth.login.config.',
+    'Whether servers can authenticate to each other with SASL, using the passwords in -Djava.security.auth.login.config.',
   ),
   quorumLearnerRequiresSasl: fileKey(
     'quorum.auth.learnerRequireSasl',
     trueOrFalse,
     'false',
-    'Whether this server logs in where it connects to.',
+    'Whether this server authenticates on outgoing connections.',
   ),
   quorumServerRequiresSasl: fileKey(
     'quorum.auth.serverRequireSasl',
     trueOrFalse,
     'false',
-    'Whether this server refuses those that do not log in.',
+    'Whether this server rejects unauthenticated servers.',
   ),
   quorumLearnerLoginContext: fileKey(
     'quorum.auth.learner.saslLoginContext',
     nonEmptyText,
     'QuorumLearner',
-    'The section of that file which says as whom this server logs in.',
+    'The JAAS section with the credentials of this server.',
   ),
   quorumServerLoginContext: fileKey(
     'quorum.auth.server.saslLoginContext',
     nonEmptyText,
     'QuorumServer',
-    'The section that says who may log in here.',
+    'The JAAS section with the users that may authenticate to this server.',
   ),
 
   minNotificationIntervalMs: keyOrProperty(
     'fastleader.minNotificationInterval',
     javaInteger(1),
     '200',
-    'Milliseconds after which a server that hears no votes sends its own again; doubled each time.',
+    'Milliseconds after which a server that receives no votes resends its own. The interval doubles each time.',
   ),
   maxNotificationIntervalMs: keyOrProperty(
     'fastleader.maxNotificationInterval',
     javaInteger(1),
     '60000',
-    'Milliseconds up to which it is doubled.',
+    'The maximum of that interval, in milliseconds.',
   ),
   observerElectionDelayMs: keyOrProperty(
     'observer.election.DelayMs',
     javaInteger(0),
     '200',
-    'Milliseconds, a random part of them, that an observer waits before it looks for a leader again.',
+    'Maximum random delay in milliseconds before an observer looks for a new leader.',
   ),
   observerReconnectDelayMs: keyOrProperty(
     'observer.reconnectDelayMs',
     javaInteger(0),
     '0',
-    'Milliseconds, a random part of them, that an observer waits before it connects to the leader.',
+    'Maximum random delay in milliseconds before an observer connects to the leader.',
   ),
   observerMasterPort: fileKey(
     'observerMasterPort',
     decimal(INT_MIN, 65535),
     '0',
-    'Port of followers at which observers learn from them, to spare the leader; 0: observers go to the leader.',
+    'The port on which followers serve observers, to offload the leader; 0 means that observers connect to the leader.',
   ),
   observerSizeLimitBytes: keyOrProperty(
     'observerMaster.sizeLimit',
     javaInteger(1),
     '33554432',
-    'Bytes that may wait for an observer that is slow; with more it is disconnected, and has to catch up.',
+    'Maximum bytes queued for a slow observer. Above this, it is disconnected and must resync.',
   ),
   maxConcurrentSnapSyncs: keyOrProperty(
     'leader.maxConcurrentSnapSyncs',
     javaInteger(1),
     '10',
-    'Most servers that are sent the whole tree at a time. Observers beyond that come again later; followers always get it.',
+    'Maximum concurrent snapshot syncs. Observers over the limit retry later; followers are exempt.',
   ),
   maxConcurrentDiffSyncs: keyOrProperty(
     'leader.maxConcurrentDiffSyncs',
     javaInteger(1),
     '100',
-    'The same for servers that are sent the transactions which they lack.',
+    'The same limit for diff syncs, which send only the missing transactions.',
   ),
   syncEnabled: {
     ...fileKey(
       'syncEnabled',
       trueOrFalse,
       'true',
-      'false: an observer syncs its log once a second, not with each write.',
+      'If false, an observer fsyncs its log once a second instead of on every write.',
     ),
     property: 'zookeeper.observer.syncEnabled',
   },
@@ -257,29 +267,29 @@ export const PEER_SETTINGS: SettingsTable<PeerConfig> = {
     'oraclePath',
     anyText,
     '',
-    'A file that says 1 when one server of two may go on without the other. Default: it may not.',
+    'A file that contains 1 if one of two servers may continue without the other. Default: no oracle.',
   ),
 
   localSessionsEnabled: fileKey(
     'localSessionsEnabled',
     trueOrFalse,
     'false',
-    'Whether sessions are known to one server only, until they need more.',
+    'Whether a session starts as a local session, known only to the server that it is connected to.',
   ),
   localSessionsUpgradingEnabled: fileKey(
     'localSessionsUpgradingEnabled',
     trueOrFalse,
     'false',
-    'Whether such a session becomes one of the whole ensemble when it needs more.',
+    'Whether a local session is upgraded to a global one when it creates an ephemeral node.',
   ),
 };
 
-/** A whole configuration: what was given, Apache ZooKeeper's defaults for the rest. */
+/** Completes a partial configuration with Apache ZooKeeper's defaults. */
 export function peerConfig(overrides: Partial<PeerConfig>): PeerConfig {
   return resolveSettings(PEER_SETTINGS, overrides);
 }
 
-/** The table as rows. */
+/** `PEER_SETTINGS` as a list. */
 export function peerSettings(): readonly SettingSpec<unknown>[] {
   return Object.values(PEER_SETTINGS);
 }

@@ -1,5 +1,5 @@
 /**
- * Whether and how the servers of an ensemble log in to each other: from zoo.cfg, and from the JAAS file with their passwords.
+ * Reads the settings for SASL authentication between servers from zoo.cfg and the JAAS file.
  *
  * @apache server.quorum.auth.QuorumAuth
  */
@@ -12,7 +12,7 @@ import type { PeerConfig } from '#08-cluster-startup/config/peer-config.js';
 import type { QuorumSasl } from '#08-cluster-startup/network/sasl-network.js';
 import { credentialsOf, type LoginModule, usersOf } from '#security/sasl/jaas-file.js';
 
-/** In each line, the first key makes sense only with the second one. */
+/** In each row, the first setting requires the second. */
 const PREREQUISITES = [
   ['quorumServerRequiresSasl', 'quorumSaslEnabled', 'quorum.auth.enableSasl'],
   ['quorumLearnerRequiresSasl', 'quorumSaslEnabled', 'quorum.auth.enableSasl'],
@@ -20,8 +20,8 @@ const PREREQUISITES = [
 ] as const;
 
 /**
- * @returns null when they do not
- * @throws {ConfigError} they should, and can't
+ * @returns null if SASL between servers is disabled
+ * @throws {ConfigError} if it is enabled but misconfigured
  */
 export function readQuorumSasl(
   { peer, parsed }: { readonly peer: PeerConfig; readonly parsed: ParsedSettings<PeerConfig> },
@@ -37,7 +37,7 @@ export function readQuorumSasl(
   }
   if (!peer.quorumSaslEnabled) return null;
   const label = parsed.entries.get('quorumSaslEnabled')?.label;
-  if (fipsMode) throw new ConfigError(`${label} is true, but so is fips-mode, and then there is no DIGEST-MD5`);
+  if (fipsMode) throw new ConfigError(`${label} is true, but fips-mode is enabled, which rules out DIGEST-MD5`);
   const requireSection = (name: string, expectedOptions: string): readonly LoginModule[] => {
     const modules = file?.contexts.get(name) ?? [];
     if (modules.length > 0) return modules;

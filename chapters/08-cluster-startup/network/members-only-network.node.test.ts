@@ -97,7 +97,7 @@ test.each([
   expect(server.warnings).toHaveLength(expected ? 0 : 1);
 });
 
-test('a refusal logs the names in the certificate, the expected hosts and the setting', async () => {
+test('a rejection logs the names in the certificate, the expected hosts and the setting', async () => {
   const server = new Peer('127.0.0.1');
   await admits(server, 'w1', 99);
   await admits(server, 'zoo2.example', 3);

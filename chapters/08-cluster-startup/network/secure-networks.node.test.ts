@@ -51,14 +51,14 @@ async function canTalk(from: Network, to: Network): Promise<boolean> {
       },
       closed: () => resolve(false),
     });
-    // An election begins like this: a number below zero.
+    // Like an election connection, start with a negative protocol version.
     connection.write(Buffer.from('ffffffffffff0000', 'hex'));
   });
   await listener.close();
   return answered;
 }
 
-test('servers go over to TLS in three steps, and each can talk with those that are a step ahead or behind', async () => {
+test('at each step of a rolling migration to TLS, a server can talk to servers one step ahead or behind', async () => {
   const steps = [server(false, false), server(false, true), server(true, true), server(true, false)];
   const talks = await Promise.all(steps.map((from) => Promise.all(steps.map((to) => canTalk(from, to)))));
   expect(talks).toEqual([

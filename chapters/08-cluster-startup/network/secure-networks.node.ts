@@ -1,4 +1,4 @@
-/** The ways by which a server on this machine is reached, and reaches others: with TLS and SASL where its configuration says so. */
+/** Builds a server's client and quorum networks, with the TLS and SASL that its configuration enables. */
 import type { PeerCertificate } from 'node:tls';
 import { type Log, type Network, NetworkError, type World } from '#00-introduction/world.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
@@ -15,7 +15,10 @@ import { TlsNetwork } from '#security/tls/tls-network.node.js';
 
 type Dependencies = Pick<World, 'network' | 'log'>;
 
-/** For its clients. @throws {ConfigError} a file with keys or certificates can't be used */
+/**
+ * Creates the networks for client connections.
+ * @throws {ConfigError} if a key store or trust store cannot be used
+ */
 export function createClientNetworks(
   { network, log }: Dependencies,
   { server, clientTls }: Pick<Configuration, 'server' | 'clientTls'>,
@@ -34,9 +37,9 @@ export function createClientNetworks(
 }
 
 /**
- * For the other servers of its ensemble.
- * @param members asked at every check of a certificate. Default: the servers in the configuration file
- * @throws {ConfigError} a file with keys or certificates can't be used
+ * Creates the network for connections between servers.
+ * @param members called on every certificate check. Default: the servers in the configuration file
+ * @throws {ConfigError} if a key store or trust store cannot be used
  */
 export function createQuorumNetwork(
   world: Omit<World, 'disk'>,
@@ -63,7 +66,8 @@ function describeExemption({ portUnification }: PeerConfiguration['peer'], tls: 
 }
 
 /**
- * While an ensemble goes over to TLS, server by server, each takes both kinds of connections.
+ * With `portUnification`, accepts both TLS and plaintext, which allows a rolling migration to TLS.
+ *
  * @apache server.quorum.UnifiedServerSocket
  */
 function createTlsNetwork(

@@ -1,14 +1,14 @@
 /**
- * Backoff for election connections that open but never carry a message from the peer. A proxy accepts a connection even when
- * the server behind it is down, so an open connection proves nothing. Until the peer is heard, each attempt starts at the
- * peer's next address, and the attempts are spaced further and further apart.
+ * Backoff for election connections that open but never carry a message from the peer. A proxy accepts a connection even
+ * when the server behind it is down, so an open connection proves nothing. Until a message arrives, each attempt starts
+ * at the peer's next address, and the delay between attempts grows exponentially.
  */
 
 import type { Address, Clock, Timer } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { formatAddress } from '#runtime/network-error.js';
 
-/** A healthy server with the smaller id may open several connections before its peer has connected back. */
+/** A healthy server with the lower ID may open several connections before its peer has connected back. */
 const ATTEMPTS_BEFORE_BACKOFF = 3;
 const INITIAL_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 2000;
@@ -37,13 +37,13 @@ export class ConnectBackoff {
     this.peers.set(id, { count, address, notBeforeMs: this.clock.monotonicMs() + backoffMs, retry: null });
   }
 
-  /** The peer has been heard. */
+  /** Called when a message from the peer arrives. */
   reset(id: ServerId): void {
     this.peers.get(id)?.retry?.cancel();
     this.peers.delete(id);
   }
 
-  /** Calls `connect` now, or when the pause is over. All calls during one pause result in one attempt. */
+  /** Calls `connect` now, or when the backoff has elapsed. All calls during one backoff result in one attempt. */
   schedule(id: ServerId, connect: () => void): void {
     const peer = this.peers.get(id);
     const remainingMs = (peer?.notBeforeMs ?? 0) - this.clock.monotonicMs();
@@ -51,7 +51,9 @@ export class ConnectBackoff {
     else peer.retry ??= this.clock.schedule(remainingMs, connect);
   }
 
-  /** The addresses in the order to try them: starting after the one that last accepted a connection in vain. */
+  /**
+   * The addresses in the order to try them, starting after the last one that accepted a connection but sent nothing.
+   */
   rotate(id: ServerId, addresses: readonly Address[]): readonly Address[] {
     const last = this.peers.get(id)?.address;
     if (last === undefined) return addresses;

@@ -1,9 +1,9 @@
 /**
- * Opens a connection to a server that has several addresses, one for each network that it is in. The first address is
- * tried first; if it does not answer soon, the next one is tried besides. The first connection that opens is used.
+ * Connects to a server that has one address on each of several networks. If an address does not respond quickly, the
+ * next one is tried in parallel, and the first connection that opens wins.
  *
- * Apache's server asks first which address is alive, by a ping of the operating system, and then connects to one that
- * was. What counts is whether a connection opens, and here nothing else is asked.
+ * Apache first pings the addresses and then connects to one that responded. Zoowalk skips the ping, because only a
+ * successful connection matters.
  *
  * @apache quorum.MultipleAddresses#getReachableOrOne
  */
@@ -16,16 +16,16 @@ import {
 import { formatAddress } from '#runtime/network-error.js';
 
 export interface ConnectTimeouts {
-  /** How long the last address that was tried may take, milliseconds. */
+  /** The timeout after the last address has been tried. */
   readonly connectTimeoutMs: number;
-  /** How long an address has before the next one is tried besides, milliseconds. */
+  /** How long to wait for an address before trying the next in parallel. */
   readonly nextAddressAfterMs: number;
 }
 
 export interface ConnectCallbacks {
-  /** @param connection open, and in need of another owner */
+  /** @param connection an open connection; the callback must set its `owner` */
   onConnected(connection: ElectionConnection, address: Address): void;
-  /** No address has answered. */
+  /** Called if no address is reachable. */
   onFailed(error: Error): void;
 }
 
@@ -52,7 +52,7 @@ export class FirstReachableConnector implements ElectionConnectionOwner {
     this.tryNext();
   }
 
-  /** Gives up; nobody is told. */
+  /** Aborts all attempts without calling the callbacks. */
   stop(): void {
     this.timer?.cancel();
     for (const connection of this.attempts.keys()) connection.destroy();
@@ -69,7 +69,7 @@ export class FirstReachableConnector implements ElectionConnectionOwner {
   closed(connection: ElectionConnection, error: Error | null): void {
     this.attempts.delete(connection);
     if (this.hasMore) this.tryNext();
-    else if (this.attempts.size === 0) this.fail(error ?? new NetworkError('ECONNRESET', 'closed before it was open'));
+    else if (this.attempts.size === 0) this.fail(error ?? new NetworkError('ECONNRESET', 'the connection closed before it was established'));
   }
 
   private tryNext(): void {
@@ -94,5 +94,5 @@ export class FirstReachableConnector implements ElectionConnectionOwner {
 }
 
 function timeoutError(address: Address): NetworkError {
-  return new NetworkError('ETIMEDOUT', `cannot connect to ${formatAddress(address)}: no answer in time (ETIMEDOUT)`);
+  return new NetworkError('ETIMEDOUT', `cannot connect to ${formatAddress(address)}: connection timed out (ETIMEDOUT)`);
 }

@@ -1,6 +1,7 @@
 /**
- * One TCP connection between the election ports of two servers, whoever opened it. It finds the messages in the bytes.
- * Whoever accepts a connection reads first who is at the other end; after that both sides send frames.
+ * One TCP connection between the election ports of two servers, incoming or outgoing. It splits the byte stream into
+ * messages. The accepting side first reads the peer's initial message; after that, both sides send length-prefixed
+ * frames.
  *
  * @apache quorum.QuorumCnxManager.RecvWorker
  */
@@ -16,31 +17,31 @@ import {
 } from '#15-fast-leader-election/connections/initial-message.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
 
-/** A longer notification ends the connection. */
+/** A longer notification closes the connection. */
 const MAX_NOTIFICATION_BYTES = 512 * 1024;
 
-/** Who is told what happens. Nothing is told after `closed`, or after the connection was closed from this side. */
+/** Receives a connection's events. None is delivered after `closed`, or after this side has closed the connection. */
 export interface ElectionConnectionOwner {
-  /** A connection that this server asked for is there. */
+  /** An outgoing connection has been established. */
   opened?(connection: ElectionConnection): void;
-  /** The peer has said who it is. Only on connections that were accepted. */
+  /** The peer has sent its initial message. Called only on accepted connections. */
   onInitialMessage?(connection: ElectionConnection, message: InitialMessage): void;
-  /** @param message the owner's to keep */
+  /** @param message a copy that the owner may keep */
   received?(connection: ElectionConnection, message: Buffer): void;
-  /** There is room for the next message. */
+  /** The connection is writable again. */
   drained?(connection: ElectionConnection): void;
-  /** @param error why, when it was not closed in good order, or when the peer broke the protocol */
+  /** @param error null after a clean close; otherwise the network or protocol error */
   closed(connection: ElectionConnection, error: Error | null): void;
 }
 
 export class ElectionConnection implements ConnectionHandler {
-  /** May be changed: a connection that was opened for one purpose is then used for another. */
+  /** Mutable, because the connector hands an established connection over to the manager. */
   owner: ElectionConnectionOwner;
-  /** Who is at the other end; null as long as nobody has said so. */
+  /** The peer's ID; null until it is known. */
   peer: ServerId | null = null;
   private readonly frames = new FrameParser(MAX_NOTIFICATION_BYTES);
   private connection: Connection | null = null;
-  /** The beginning of an initial message; null when none is expected, or not any more. */
+  /** The bytes of the initial message so far; null on an outgoing connection and once the message is complete. */
   private partialInitialMessage: Buffer | null;
   private isClosed = false;
 
@@ -49,7 +50,7 @@ export class ElectionConnection implements ConnectionHandler {
     this.partialInitialMessage = partialInitialMessage;
   }
 
-  /** To be called in the `accept` of a listener. */
+  /** Must be called from a listener's `accept` callback. */
   static accepted(owner: ElectionConnectionOwner, connection: Connection): ElectionConnection {
     const accepted = new ElectionConnection(owner, Buffer.alloc(0));
     accepted.connection = connection;
@@ -57,7 +58,7 @@ export class ElectionConnection implements ConnectionHandler {
     return accepted;
   }
 
-  /** @param connect as `World.network.connect` */
+  /** @param connect opens the underlying connection, like `World.network.connect` */
   static open(owner: ElectionConnectionOwner, connect: (handler: ConnectionHandler) => Connection): ElectionConnection {
     const outgoing = new ElectionConnection(owner, null);
     outgoing.connection = connect(outgoing);
@@ -73,30 +74,30 @@ export class ElectionConnection implements ConnectionHandler {
     return acceptClaim(this.connection as Connection, id);
   }
 
-  /** Whether what is written now goes out before anything else is. */
+  /** Whether the connection is open and has no unsent bytes. */
   get isWritable(): boolean {
     return !this.isClosed && this.connection?.unsentBytes === 0;
   }
 
-  /** @param bytes not to be changed any more */
+  /** @param bytes must not be modified afterward */
   write(bytes: Buffer): void {
     if (!this.isClosed) this.connection?.write(bytes);
   }
 
-  /** Sends what was written, and closes. The owner is not told. */
+  /** Flushes the written data and closes the connection, without notifying the owner. */
   end(): void {
     if (this.isClosed) return;
     this.isClosed = true;
     this.connection?.end();
   }
 
-  /** Closes at once. The owner is not told. */
+  /** Closes the connection immediately, without notifying the owner. */
   destroy(): void {
     this.isClosed = true;
     this.connection?.destroy();
   }
 
-  // ------------------------------------------------------------------------------ what the network calls
+// ----------------------------------------------------------------------------------- ConnectionHandler
 
   opened(): void {
     if (!this.isClosed) this.owner.opened?.(this);
@@ -127,7 +128,7 @@ export class ElectionConnection implements ConnectionHandler {
 
   // ------------------------------------------------------------------------------------------- helpers
 
-  /** @returns what comes after the introduction; null when that is not complete */
+  /** @returns the bytes after the initial message; null if the message is incomplete */
   private readInitialMessage(buffered: Buffer, chunk: Buffer): Buffer | null {
     const bytes = Buffer.concat([buffered, chunk]);
     const decoded = decodeInitialMessage(bytes);

@@ -1,6 +1,6 @@
 /**
- * Listens for other servers, on each of this server's election addresses. A port that is taken may be free a moment
- * later, when the process that was here before is gone for good; so listening is tried again.
+ * Listens on each of this server's election addresses. A failed bind is retried, because a port that is in use may
+ * become free once the previous process has exited.
  *
  * @apache quorum.QuorumCnxManager.Listener
  */
@@ -10,9 +10,9 @@ import { formatAddress } from '#runtime/network-error.js';
 
 export interface ElectionListenerOptions {
   readonly electionAddresses: readonly Address[];
-  /** All addresses of the machine, at the ports of the named ones. */
+  /** Whether to bind the configured ports on all local addresses. */
   readonly quorumListenOnAllIPs: boolean;
-  /** 0: for ever. */
+  /** The number of bind attempts; 0 means no limit. */
   readonly bindRetries: number;
 }
 
@@ -40,9 +40,9 @@ export class ElectionListener {
   }
 
   /**
-   * Waits for the first address that works. The others may belong to a network that is down at present: several addresses
-   * are there for that.
-   * @throws {NetworkError} (as a rejection) none of them can be listened on, after all retries
+   * Resolves as soon as one address is bound. The others may be on a network that is down, which is the reason for
+   * having several.
+   * @throws {NetworkError} (as a rejection) if no address can be bound after all retries
    */
   async listen(): Promise<void> {
     const attempts = this.bindAddresses().map((address) => this.listenOn(address));
@@ -72,7 +72,7 @@ export class ElectionListener {
         failures++;
         const isLast = failures === bindRetries;
         const next = isLast ? 'giving up' : 'trying again';
-        this.world.log.warn(`cannot listen for elections on ${formatAddress(address)}, ${next}`, error);
+        this.world.log.warn(`cannot bind the election port ${formatAddress(address)}, ${next}`, error);
         if (isLast) throw error;
         await new Promise<void>((resolve) => void this.world.clock.schedule(BIND_RETRY_DELAY_MS, resolve));
       }

@@ -16,7 +16,7 @@ const here = [
   { host: 'fe80::1%br-1a.100', port: 3889 },
 ];
 
-/** As a server would write it, with any text for the addresses. */
+/** Builds an initial message with arbitrary text as its addresses. */
 function messageWith(text: string, version = -65536n): Buffer {
   const addresses = Buffer.from(text);
   const bytes = Buffer.alloc(20 + addresses.length);
@@ -28,7 +28,7 @@ function messageWith(text: string, version = -65536n): Buffer {
 }
 
 describe('an initial message', () => {
-  test('names one address, for servers that know only one', () => {
+  test('has one address in the single-address format', () => {
     proves('QC-01');
     const bytes = encodeInitialMessage(serverId(7n), here, false);
     expect(bytes).toEqual(messageWith('zk1.example:3888'));
@@ -38,21 +38,21 @@ describe('an initial message', () => {
     });
   });
 
-  test('names all addresses, IPv6 in brackets', () => {
+  test('has all addresses in the multi-address format, with IPv6 in brackets', () => {
     proves('QC-01');
     const bytes = encodeInitialMessage(serverId(7n), here, true);
     expect(bytes).toEqual(messageWith('zk1.example:3888|[2001:db8::1]:3889|[fe80::1%br-1a.100]:3889', -65535n));
     expect(decodeInitialMessage(bytes)?.message.addresses).toEqual(here);
   });
 
-  test('may only be an id', () => {
+  test('may consist of only an ID', () => {
     proves('QC-02');
     const bytes = Buffer.alloc(12);
     bytes.writeBigInt64BE(7n);
     expect(decodeInitialMessage(bytes)).toEqual({ message: { sender: 7n, addresses: [] }, sizeBytes: 8 });
   });
 
-  test('is awaited until it is complete, and what comes after it is left alone', () => {
+  test('decodes only when complete, and does not consume the following bytes', () => {
     const bytes = encodeInitialMessage(serverId(7n), here, true);
     for (let sizeBytes = 0; sizeBytes < bytes.length; sizeBytes++) {
       expect(decodeInitialMessage(bytes.subarray(0, sizeBytes))).toBeNull();
@@ -60,12 +60,12 @@ describe('an initial message', () => {
     expect(decodeInitialMessage(Buffer.concat([bytes, bytes]))?.sizeBytes).toBe(bytes.length);
   });
 
-  test.each([-1n, -65534n, -65537n, -(2n ** 63n)])('of version %d is refused', (version) => {
+  test.each([-1n, -65534n, -65537n, -(2n ** 63n)])('of version %d is rejected', (version) => {
     proves('QC-02');
     expect(() => decodeInitialMessage(messageWith('a:1', version))).toThrow(InitialMessageError);
   });
 
-  test.each([-1, 0, 2049, 0x7fff_ffff])('with %d bytes of addresses is refused before they arrive', (lengthBytes) => {
+  test.each([-1, 0, 2049, 0x7fff_ffff])('with an address length of %d is rejected before the addresses arrive', (lengthBytes) => {
     proves('QC-02');
     const bytes = messageWith('a:1');
     bytes.writeInt32BE(lengthBytes, 16);
@@ -78,7 +78,7 @@ describe('an initial message', () => {
     expect(decodeInitialMessage(bytes)?.message.addresses).toHaveLength(1);
   });
 
-  test.each(['0.0.0.0:1', '[::]:1', '[0:0:0:0:0:0:0:0]:1', '0:1'])('does not name the address %s', (address) => {
+  test.each(['0.0.0.0:1', '[::]:1', '[0:0:0:0:0:0:0:0]:1', '0:1'])('drops the wildcard address %s', (address) => {
     proves('QC-04');
     expect(decodeInitialMessage(messageWith(address))?.message.addresses).toEqual([]);
     expect(decodeInitialMessage(messageWith(`${address}|b:2`, -65535n))?.message.addresses).toEqual([
@@ -87,13 +87,13 @@ describe('an initial message', () => {
   });
 
   test.each(['a', 'a:', ':1', 'a:b', 'a:1:2', 'a:65536', 'a:-1', '[::1]', '[::1:1', '::1:1', 'a:1|', '|', 'a b:1'])(
-    'with the address %j is refused',
+    'with the address %j is rejected',
     (address) => {
-      expect(() => decodeInitialMessage(messageWith(address))).toThrow('is no address');
+      expect(() => decodeInitialMessage(messageWith(address))).toThrow('is not a valid address');
     },
   );
 
-  test('is read, awaited or refused, whatever its bytes are', () => {
+  test('of arbitrary bytes decodes, is incomplete, or throws InitialMessageError', () => {
     const text = fc.stringMatching(/^[a0:.|[\]19 ]{0,30}$/);
     const any = fc.oneof(
       text.map((addresses) => messageWith(addresses)),

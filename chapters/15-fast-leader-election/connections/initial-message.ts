@@ -1,12 +1,12 @@
 /**
- * What a server says first on a connection to the election port of another: who it is, and where it can be reached.
+ * Encodes and decodes the first message on an election connection, which carries the sender's ID and addresses.
  *
- *     long  version: -65536, one address; -65535, several with | between them (multiAddress.enabled)
- *     long  the sender's id
+ *     long  version: -65536 for one address; -65535 for several, separated by | (multiAddress.enabled)
+ *     long  sender's ID
  *     int   length of the addresses, 1 to 2048
  *     …     host:port, or host:port|host:port; IPv6 in brackets
  *
- * Servers before 3.5 say only their id. It can't be negative, so it can't be taken for a version.
+ * Servers before 3.5 send only their ID. An ID is never negative, so it cannot be mistaken for a version.
  *
  * @apache quorum.QuorumCnxManager.InitialMessage
  */
@@ -18,11 +18,11 @@ import { isWildcard } from '#runtime/network-error.js';
 
 export interface InitialMessage {
   readonly sender: ServerId;
-  /** Where to connect back to. Empty when the sender named none, or none that means anything elsewhere. */
+  /** Where to connect back to. Empty if the sender advertised no addresses, or only wildcard ones. */
   readonly addresses: readonly Address[];
 }
 
-/** What arrived is no initial message. The connection is of no use. */
+/** A malformed initial message. The connection must be closed. */
 export class InitialMessageError extends Error {
   override readonly name = 'InitialMessageError';
 }
@@ -34,10 +34,9 @@ const LONG_BYTES = 8;
 const ADDRESSES_OFFSET = 2 * LONG_BYTES + 4;
 const MAX_ADDRESSES_BYTES = 2048;
 
-/** No initial message is longer. */
 export const MAX_INITIAL_MESSAGE_BYTES = ADDRESSES_OFFSET + MAX_ADDRESSES_BYTES;
 
-/** @param multiAddress whether all addresses are sent, or only the first: a server that knows only one form is told one */
+/** @param multiAddress whether to send all addresses, or only the first, in the format that older servers understand */
 export function encodeInitialMessage(sender: ServerId, addresses: readonly Address[], multiAddress: boolean): Buffer {
   const sent = multiAddress ? addresses : addresses.slice(0, 1);
   const text = Buffer.from(sent.map(formatAddress).join('|'), 'utf8');
@@ -50,16 +49,16 @@ export function encodeInitialMessage(sender: ServerId, addresses: readonly Addre
 }
 
 /**
- * Reads it from the beginning of what has arrived so far.
- * @returns the message and its length; null when more has to arrive
- * @throws {InitialMessageError} whatever arrives, this becomes no initial message
+ * Decodes an initial message from the start of the bytes received so far.
+ * @returns the message and its size; null if it is incomplete
+ * @throws {InitialMessageError} if the bytes cannot be the prefix of a valid message
  */
 export function decodeInitialMessage(bytes: Buffer): { message: InitialMessage; sizeBytes: number } | null {
   if (bytes.length < LONG_BYTES) return null;
   const version = bytes.readBigInt64BE(0);
   if (version >= 0n) return { message: { sender: serverId(version), addresses: [] }, sizeBytes: LONG_BYTES };
   if (version !== PROTOCOL_VERSION_V1 && version !== PROTOCOL_VERSION_V2) {
-    throw new InitialMessageError(`${version} is no version of the election protocol`);
+    throw new InitialMessageError(`unknown election protocol version ${version}`);
   }
   if (bytes.length < ADDRESSES_OFFSET) return null;
   const addressesBytes = bytes.readInt32BE(2 * LONG_BYTES);
@@ -73,7 +72,7 @@ export function decodeInitialMessage(bytes: Buffer): { message: InitialMessage; 
   return { message: { sender: serverId(bytes.readBigInt64BE(LONG_BYTES)), addresses: usable }, sizeBytes };
 }
 
-/** How much of a wrong address goes into a message. */
+/** The maximum length of an invalid address that is quoted in an error. */
 const MAX_EXCERPT_CHARS = 100;
 
 const ADDRESS_PATTERN = /^(?:\[(?<ipv6>[0-9a-fA-F:.]+(?:%[^\]\s]+)?)\]|(?<host>[^:[\]\s]+)):(?<port>\d{1,5})$/;
@@ -83,7 +82,7 @@ function parseAddress(text: string): Address {
   const port = Number(groups?.port);
   if (groups === undefined || port > 65_535) {
     const excerpt = JSON.stringify(text.slice(0, MAX_EXCERPT_CHARS));
-    throw new InitialMessageError(`${excerpt} is no address; host:port or [host]:port is one`);
+    throw new InitialMessageError(`${excerpt} is not a valid address; expected host:port or [host]:port`);
   }
   return { host: groups.ipv6 ?? (groups.host as string), port };
 }

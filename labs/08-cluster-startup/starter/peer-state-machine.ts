@@ -1,10 +1,11 @@
 /**
- * The life of a peer: it looks for a leader, then leads, follows or observes as long as that can be done, and looks again.
+ * The main loop of a peer: it looks for a leader, then leads, follows or observes until that role ends, and looks
+ * again.
  *
  * Invariants:
- * - `one-role-at-a-time`: a role has ended before the next one begins, and before this server looks for another leader. A
- *   server that voted for a new leader while it still acted for the old one would serve two.
- * - The state changes at once when the election is over, before any message is answered.
+ * - `one-role-at-a-time`: a role ends before the next role or election starts. Otherwise a server could vote for a new
+ *   leader while it still acknowledges proposals from the old one.
+ * - The state changes synchronously when the election ends, before the peer replies to any other message.
  *
  * @apache server.quorum.QuorumPeer#run
  */
@@ -18,17 +19,17 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 export interface PeerStateDependencies {
   readonly world: Pick<World, 'clock' | 'random' | 'log'>;
   readonly id: ServerId;
-  /** By the configuration in force. */
+  /** This server's role in the committed configuration. */
   readonly role: () => PeerRole;
-  /** Makes another one; the one before was shut down. */
+  /** Creates an election, either the first one or a replacement for one that was shut down. */
   readonly createElection: () => Election;
   readonly roles: Roles;
   readonly tickTimeMs: number;
-  /** An observer waits a random part of this before it looks again, so that not all of them come at once. */
+  /** The upper bound of an observer's random delay before an election, which prevents a thundering herd. */
   readonly observerElectionDelayMs: number;
 }
 
-/** The pause after the first role that ended too soon; it doubles each time. */
+/** The backoff limit after the first short-lived role. It doubles with each consecutive one. */
 const INITIAL_BACKOFF_MS = 100;
 
 export class PeerStateMachine {
@@ -37,7 +38,7 @@ export class PeerStateMachine {
   private role: Role | null = null;
   private pendingSleep: { readonly timer: Timer; readonly wake: () => void } | null = null;
   private isStopped = false;
-  /** How many roles have ended too soon, one after the other. */
+  /** The number of consecutive roles that lasted less than a tick. */
   private shortRoleCount = 0;
   private currentState: PeerState = 'looking';
   private currentVote: Vote | null = null;
@@ -51,14 +52,14 @@ export class PeerStateMachine {
     return this.currentState;
   }
 
-  /** The vote under which this server acts; null while it looks. */
+  /** The vote that decided the current role; null while looking. */
   get vote(): Vote | null {
     return this.currentVote;
   }
 
   /**
-   * Lives until `stop`.
-   * @throws {InvariantViolation | DiskError | NetworkError} (as a rejection) what a server can't go on from
+   * Runs until `stop` is called.
+   * @throws {InvariantViolation | DiskError | NetworkError} (as a rejection) on a fatal error
    */
   run(): Promise<void> {
     this.mainLoop ??= this.runLoop();
@@ -66,21 +67,23 @@ export class PeerStateMachine {
   }
 
   /**
-   * A search is over: takes on the state that the vote means for this server, and the vote with that state in it. Called
-   * while this server looks. The winner leads; the others follow, or observe if they have no vote of their own.
+   * Handles the result of an election: sets the current state, and sets the current vote to `vote` with that state in
+   * it. Must be called only while this server is looking. The winner leads, other participants follow, and observers
+   * observe.
+   *
    * @lab 08.1
    */
   elected(vote: Vote): void {
     throw new Error('lab 08.1 is not written yet: PeerStateMachine.elected');
   }
 
-  // ------------------------------------------------------------------------------- what `run` is made of
+  // ------------------------------------------------------------------------------------- steps of `run`
 
   /**
-   * Looks for a leader once, with the election that is there; without one, makes one first. An election that says that it
-   * was shut down is of no more use: the next time another one is made. Some elections say by `elected` who leads, before
-   * they return it; those that don't are believed too.
-   * @throws what the election throws: without one, a server can't go on
+   * Looks for a leader once. Reuses the current election, or creates one first if there is none. An election that
+   * reports that it was shut down cannot be reused, so the next call creates a new one. Some elections call `elected`
+   * before they return the winning vote, and others only return it. Both kinds must work.
+   * @throws any error from the election, because a server cannot run without one
    * @lab 08.2
    */
   async lookForLeader(): Promise<void> {
@@ -88,10 +91,10 @@ export class PeerStateMachine {
   }
 
   /**
-   * Begins the role of the state that is in the vote, runs it to its end, and only then goes back to looking. A role that
-   * fails is logged, and is over like any other, unless no server can go on after that (`isFatal`).
-   * @param vote never says `looking`; an `invariant` tells the compiler so, too
-   * @throws that reason
+   * Starts the role for the vote's state, runs it until it ends, and only then returns to looking. If the role fails,
+   * the error is logged and the role counts as ended, unless the error is fatal (`isFatal`).
+   * @param vote its state is never `looking`; an `invariant` can also tell the compiler that
+   * @throws the fatal error
    * @lab 08.3
    */
   async runRole(vote: Vote): Promise<void> {
@@ -99,12 +102,13 @@ export class PeerStateMachine {
   }
 
   /**
-   * How long to wait before looking again. Nothing after a role that has lasted a tick or longer. After shorter ones, a
-   * random time below a limit, which is 100 ms after the first, doubles with each that follows on it, and stays within a
-   * tick. An observer adds a random time below its own delay, however long it has observed.
-   * @param state the one that has ended
-   * @param roleDurationMs how long it was
-   * @returns milliseconds
+   * Computes the delay before the next election. After a role that lasted at least one tick, the backoff is zero. After
+   * a shorter role, it is a random time below a limit. The limit is 100 ms after the first short role, doubles with
+   * each consecutive short role, and is capped at one tick. An observer always adds a random time below
+   * `observerElectionDelayMs`, no matter how long its role lasted.
+   * @param state the state of the role that ended
+   * @param roleDurationMs how long that role lasted
+   * @returns the delay in milliseconds
    * @lab 08.4
    */
   backoffMs(state: PeerState, roleDurationMs: number): number {
@@ -112,38 +116,39 @@ export class PeerStateMachine {
   }
 
   /**
-   * The life of a peer until it is stopped: it looks while it has no leader, acts while it has one, and pauses after each
-   * role (`sleep`).
-   * @throws what `lookForLeader` and `runRole` throw
+   * The main loop. Until the peer is stopped, it looks for a leader while it has none, runs its role while it has one,
+   * and backs off after each role (`sleep`).
+   * @throws any error from `lookForLeader` or `runRole`
    * @lab 08.5
    */
   private async runLoop(): Promise<void> {
     throw new Error('lab 08.5 is not written yet: PeerStateMachine.runLoop');
   }
 
-  // ---------------------------------------------------------------------------------------- from outside
+  // ------------------------------------------------------------------------------------ external control
 
-  /** The configuration has changed while this server looks: it gives up the search, and looks among the new servers. */
+  /** Aborts the current election after a configuration change, so that a new one starts with the new members. */
   restartElection(): void {
     this.election?.shutdown();
   }
 
   /**
-   * Ends the search, the role or the pause that there is, and the life with it. No role begins any more, and the election is
-   * of no use either.
-   * @returns when the life is over, however it ended; at once if it has not begun
+   * Stops the main loop by interrupting the election, role or sleep in progress. No role starts afterward, and the
+   * election is always shut down.
+   * @returns a promise that resolves when the main loop has ended, even if it failed, or immediately if it never
+   * started
    * @lab 08.6
    */
   async stop(): Promise<void> {
     throw new Error('lab 08.6 is not written yet: PeerStateMachine.stop');
   }
 
-  /** A whole number from 0 up to, not including, a limit; 0 when that is 0. */
+  /** A random integer in [0, limit), or 0 if the limit is 0. */
   private randomBelow(limit: number): number {
     return limit === 0 ? 0 : this.deps.world.random.integer(limit);
   }
 
-  /** Waits, at the longest until the server is stopped. */
+  /** Waits for `durationMs`, or until the peer is stopped. */
   private async sleep(durationMs: number): Promise<void> {
     if (durationMs === 0 || this.isStopped) return;
     await new Promise<void>((resolve) => {
@@ -158,7 +163,7 @@ export class PeerStateMachine {
   }
 }
 
-/** Nothing is mended by looking for another leader. */
+/** Whether the error is one that a new election cannot fix. */
 function isFatal(error: unknown): boolean {
   return error instanceof InvariantViolation || error instanceof DiskError;
 }

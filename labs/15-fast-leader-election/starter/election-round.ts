@@ -1,14 +1,14 @@
 /**
- * What one server thinks while a leader is being elected: whom it wants, what it has heard from others, and whether that
- * is enough. Only decisions are here. It has no clock, no timer and no connection; `FastLeaderElection` has those, hands
- * in what arrives, and does what comes out.
+ * The decision logic of Fast Leader Election on one server: which candidate it votes for, which votes it has received,
+ * and whether they form a quorum. This file has no clock, timers or connections. `FastLeaderElection` owns those,
+ * passes notifications in, and acts on the results.
  *
- * Servers vote in *rounds*, which have numbers (`electionEpoch`, the logical clock). Whoever looks for a leader begins a
- * round by voting for itself. A server that hears of a better candidate takes over that vote and tells everybody; so the
- * best one gets through to all who can hear each other, and a quorum ends up with the same vote.
+ * Servers vote in numbered *rounds* (`electionEpoch`, the logical clock). A looking server starts a round by voting for
+ * itself. When it learns of a better candidate, it adopts that vote and broadcasts it. The best candidate therefore
+ * spreads to all connected servers, until a quorum casts the same vote.
  *
- * Invariants: within a round a vote is only ever replaced by a better one; votes of two rounds are never counted
- * together; whoever is elected has a quorum behind it in every configuration that has a say.
+ * Invariants: within a round, a vote is only replaced by a better one; votes from different rounds are never counted
+ * together; the winner has a quorum in every active configuration.
  *
  * @apache quorum.FastLeaderElection
  */
@@ -16,33 +16,34 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
 
-/** Somebody who could lead, and what speaks for it: the last transaction in its log, and of which epoch that log is. */
+/** A potential leader, with the last logged zxid and the epoch that rank it. */
 export type Candidate = Pick<Vote, 'leader' | 'zxid' | 'peerEpoch'>;
 
-/** The server that votes. */
+/** The server that runs this election. */
 export interface Elector {
   readonly id: ServerId;
-  /** What it votes for at the beginning of a round: itself. One that has no vote names a candidate that loses to all. */
+  /** The vote with which it starts each round: itself. A non-voter uses a placeholder that loses to every candidate. */
   readonly initialVote: Candidate;
-  /** The configuration in force, and a newer one that has been proposed, if there is one. */
+  /** The committed configuration, followed by a newer proposed one if there is any. */
   readonly verifiers: readonly QuorumVerifier[];
 }
 
-/** How long a server that has seen a quorum waits for somebody better. */
+/** How long a server waits for a better vote after it has seen a quorum. */
 export const FINALIZE_WAIT_MS = 200;
 
-/** Of the messages that this release sends. */
+/** The version of the notifications that this release sends. */
 export const NOTIFICATION_VERSION = 2;
 
 /**
- * Whether a candidate is to be preferred to another one.
+ * Whether `challenger` is a strictly better candidate than `current`.
  *
- * The order is chosen so that nothing is lost that was acknowledged. A transaction is acknowledged when a quorum has
- * it. Among the servers of any quorum, then, one has it; and the one with the latest log has all that the others have.
- * First comes the epoch of the log: what a later leader has decided outweighs any number of transactions of an earlier
- * one. Then the last zxid. The id only breaks the tie, so that two equals don't wait for each other.
+ * The order ensures that no committed transaction is lost. A transaction commits once a quorum has it, so every quorum
+ * includes a server that has it, and the most up-to-date server of that quorum has all committed transactions. The
+ * epoch ranks first, because the history of a later leader outweighs any number of transactions from an earlier one.
+ * The last zxid ranks second. The higher ID breaks a tie, so that two equal servers do not wait for each other.
  *
- * A candidate whose vote has weight in none of the configurations is never preferred.
+ * A challenger with zero weight in all of the configurations is never better.
+ *
  * @apache quorum.FastLeaderElection#totalOrderPredicate
  * @lab 15.1
  */
@@ -55,16 +56,19 @@ export function totalOrderPredicate(
 }
 
 export class ElectionRound {
-  /** The number of the round. It changes when this server hears that others are further. */
+  /** The round number. It changes when this server learns that others are in a later round. */
   electionEpoch: bigint;
-  /** Whom this server wants at present. */
+  /** The candidate that this server currently votes for. */
   proposal: Candidate;
-  /** What voters say in this round, this server included: the last word of each. */
+  /** The latest vote of each voter in this round, including this server's own. */
   readonly votes = new Map<ServerId, Vote>();
-  /** What each voter said last while it had a leader, in whatever round that was elected. It stays when it looks again. */
+  /**
+   * The latest vote that each voter sent while following or leading, from any round. An entry remains when its sender
+   * starts looking again.
+   */
   readonly outOfElection = new Map<ServerId, Vote>();
   private readonly elector: Elector;
-  /** The vote for which a quorum was seen, and when that was first seen; null when there is none. */
+  /** The vote that has a quorum and the time when that quorum was first seen; null if there is none. */
   private finalizing: { readonly vote: Vote; readonly sinceMs: number } | null = null;
 
   /** @param electionEpoch the number of the new round */
@@ -75,21 +79,21 @@ export class ElectionRound {
     this.updateProposal(elector.initialVote);
   }
 
-  /** What this server says in this round, to all voters. */
+  /** The vote that this server sends to all voters in this round. */
   get vote(): Vote {
     const { leader, zxid, peerEpoch } = this.proposal;
     const { electionEpoch } = this;
     return { leader, zxid, peerEpoch, electionEpoch, state: 'looking', version: NOTIFICATION_VERSION };
   }
 
-  /** Whether a server has a vote in any of the configurations. */
+  /** Whether a server is a voter in any of the configurations. */
   isVoter(id: ServerId): boolean {
     return this.elector.verifiers.some((verifier) => verifier.votingMembers.has(id));
   }
 
   /**
-   * Whether a quorum says the same as `vote`, in each of the configurations.
-   * @param votes the last word of each server; all of them are voters
+   * Whether the servers that cast the same vote as `vote` form a quorum in every configuration.
+   * @param votes the latest vote of each server; all of these servers are voters
    * @apache quorum.FastLeaderElection#getVoteTracker
    * @lab 15.2
    */
@@ -98,16 +102,16 @@ export class ElectionRound {
   }
 
   /**
-   * Hears the vote of a server that is looking, too.
+   * Handles a vote from a server that is also looking.
    *
-   * A vote counts if the sender has a vote, and the one that it is for has one. Then its round decides:
-   * - an earlier round: the vote is worth nothing. The sender will be told (`shouldReply`).
-   * - the same round: if the candidate is better than the present proposal, this server changes its vote.
-   * - a later round: this server leaves its own round behind, and all votes in it. In the new one it starts from its
-   *   initial vote, as always, and votes for whoever is better, that or what it has just heard.
+   * The vote is ignored unless both its sender and its candidate are voters. What happens next depends on its round:
+   * - An earlier round: the vote is ignored. The sender gets a reply elsewhere (`shouldReply`).
+   * - The same round: if the candidate is better than the current proposal, this server adopts it.
+   * - A later round: this server moves to that round and discards all votes of the old one. As in any round, it starts
+   *   from its initial vote, and adopts the received candidate only if that is better.
    *
-   * What the sender said is kept in `votes`, if it belongs to the round in which this server is now.
-   * @returns true when this server's own vote is another one now, or in another round: all voters must be told
+   * The sender's vote is recorded in `votes` if it belongs to the round that this server is in afterward.
+   * @returns true if this server's candidate or round changed, in which case its vote must be sent to all voters
    * @apache quorum.FastLeaderElection#lookForLeader
    * @lab 15.3
    */
@@ -116,14 +120,14 @@ export class ElectionRound {
   }
 
   /**
-   * When to stop waiting. A quorum behind the present proposal is not the end: the vote of somebody better may be on its
-   * way, and whoever changes its vote takes its support along. So the proposal has to hold for `FINALIZE_WAIT_MS` from the
-   * moment when the quorum was first seen. Another proposal, another round or a lost quorum: the wait is over, and the
-   * next one begins anew.
+   * Decides when the election ends. A quorum for the current proposal is not final: a better vote may be in flight, and
+   * a server that changes its vote withdraws its support. The proposal must therefore keep its quorum for
+   * `FINALIZE_WAIT_MS`, measured from when the quorum was first seen. A change of proposal, a change of round or the
+   * loss of the quorum cancels the wait, and the next wait starts from the beginning.
    *
-   * Called after everything that this server has heard, and when the time is over that was returned last.
-   * @param nowMs monotonic milliseconds
-   * @returns how long to wait still, milliseconds; 0: the proposal is elected; null: there is no quorum behind it
+   * Called after every notification, and when the previously returned time has elapsed.
+   * @param nowMs monotonic time in milliseconds
+   * @returns the milliseconds left to wait; 0 if the proposal is elected; null if it has no quorum
    * @apache quorum.FastLeaderElection#lookForLeader
    * @lab 15.4
    */
@@ -132,17 +136,17 @@ export class ElectionRound {
   }
 
   /**
-   * Hears from a server that follows or leads: there is a leader already, or there was one a moment ago.
+   * Handles a vote from a server that is following or leading, which means that there is a leader or recently was one.
    *
-   * It counts on the same conditions as a vote of one that is looking. If it is about the round in which this server
-   * is, it is kept in `votes`, and counted with the votes there. In any case it is kept in `outOfElection`: those who
-   * have a leader may have elected it in a round of which this server knows nothing, and then it is counted with what
-   * the others there say.
+   * As for a looking server, the vote is ignored unless both its sender and its candidate are voters. If it is from
+   * this server's current round, it is recorded in `votes` and counted with the votes there. Whatever its round, it is
+   * also recorded in `outOfElection` and counted with the votes there, because the leader may have been elected in a
+   * round that this server never saw.
    *
-   * In both places the leader is believed only if a quorum says the same and the leader is there (`checkLeader`). Whoever is
-   * elected by what is in `outOfElection` was elected in the round of that vote, which may be an earlier one: it becomes
-   * this server's round.
-   * @returns what the sender said, if that is the leader; null when this server has to go on looking
+   * In either collection, the leader is accepted only if a quorum casts the same vote and `checkLeader` confirms it. If
+   * `outOfElection` decides the election, this server adopts the round of the received vote, even if that round is
+   * earlier than its own.
+   * @returns the received vote if its leader is accepted; null if this server must keep looking
    * @apache quorum.FastLeaderElection#receivedFollowingNotification
    * @lab 15.5
    */
@@ -151,10 +155,11 @@ export class ElectionRound {
   }
 
   /**
-   * Whether the leader of a vote can be believed to lead. Others may not have noticed yet that it is gone, and would
-   * elect it again and again. If it is somebody else, it must have said itself that it leads. If it is this server, it
-   * can only lead in the round in which it is now: it does not remember what it was before it began to look.
-   * @param votes the last word of each server
+   * Whether the leader that `vote` names can be trusted to be leading. Followers may not have noticed that it has
+   * failed, and would otherwise elect it again and again. If the leader is another server, its own vote in `votes` must
+   * say that it is leading. If the leader is this server, the vote must be from the current round, because this server
+   * does not remember its role from before the election.
+   * @param votes the latest vote of each server
    * @apache quorum.FastLeaderElection#checkLeader
    * @lab 15.5
    */
@@ -162,12 +167,12 @@ export class ElectionRound {
     throw new Error('lab 15.5 is not written yet: ElectionRound.checkLeader');
   }
 
-  /** The total order, with the weights of this election. */
+  /** `totalOrderPredicate` with this election's configurations. */
   protected isBetter(challenger: Candidate, current: Candidate): boolean {
     return totalOrderPredicate(challenger, current, this.elector.verifiers);
   }
 
-  /** Votes for a candidate. The own vote counts like those of others; a server without a vote only has an opinion. */
+  /** Votes for a candidate. This server's vote is counted like any other, but only if it is a voter. */
   protected updateProposal(candidate: Candidate): void {
     this.proposal = candidate;
     if (this.isVoter(this.elector.id)) this.votes.set(this.elector.id, this.vote);
@@ -175,15 +180,16 @@ export class ElectionRound {
 }
 
 /**
- * Whether a message has to be answered with what this server thinks. Only a server that looks for a leader wants to
- * know. To one that looks, this server tells what it would not hear otherwise:
- * - If this server has a leader, it says so to whoever asks. A server that comes late hears the same from a quorum.
- * - If this server is looking, too, it tells one that is still in an earlier round. In the same round voters tell each
- *   other every change unasked; but nobody tells a server that has no vote, so that one is answered there as well.
+ * Whether this server must reply to a notification with its own vote. Only a looking sender gets a reply, and only if
+ * it would not learn that vote otherwise:
+ * - If this server is not looking, it replies to every looking sender. That is how a late joiner gets the same vote
+ *   from a quorum.
+ * - If this server is also looking, it replies to a sender in an earlier round. Within a round, voters broadcast every
+ *   change to each other, but not to non-voters, so a non-voter in the same round also gets a reply.
  *
- * Nothing else is answered. Two servers that answer each other's answers would never stop.
- * @param self what this server is doing, and its round
- * @param isVoter whether the sender has a vote
+ * No other notification gets a reply. Two servers that replied to each other's replies would never stop.
+ * @param self this server's state and round
+ * @param isVoter whether the sender is a voter
  * @apache quorum.FastLeaderElection.Messenger.WorkerReceiver
  * @lab 15.6
  */

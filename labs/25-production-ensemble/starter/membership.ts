@@ -1,16 +1,15 @@
 /**
- * Who is in the ensemble, as one server knows it: the configuration in force, and another one, while there is one that was
- * proposed.
+ * One server's view of the membership: the committed configuration and, during a reconfiguration, the proposed one.
  *
- *     in force {1 2 3}                        a quorum of {1 2 3} decides
- *     in force {1 2 3}, proposed {3 4 5}      a quorum of {1 2 3} and a quorum of {3 4 5}, both
- *     in force {3 4 5}                        a quorum of {3 4 5} decides
+ *     committed {1 2 3}                        requires a quorum of {1 2 3}
+ *     committed {1 2 3}, proposed {3 4 5}      requires a quorum of {1 2 3} and a quorum of {3 4 5}
+ *     committed {3 4 5}                        requires a quorum of {3 4 5}
  *
- * No moment is the same for all servers. While one goes by the new configuration already, another one may have heard nothing
- * of it, and a third one may be down. So there is a time in between, in which nothing is decided without both.
+ * Servers cannot all switch at the same instant. While one already uses the new configuration, another may not have
+ * received it, and a third may be down. A transition period therefore requires a joint quorum of both configurations.
  *
- * Invariants: of any two sets of servers that may decide, whichever configurations they go by, one server is in both; and
- * nothing that this server goes by can be forgotten in a power cut.
+ * Invariants: any two quorums intersect, whichever configurations their servers use; and this server never relies on a
+ * configuration that a power loss could undo.
  *
  * @apache server.quorum.QuorumPeer#setQuorumVerifier, server.quorum.QuorumPeer#setLastSeenQuorumVerifier
  */
@@ -22,7 +21,7 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { isLoopback, isWildcard } from '#runtime/network-error.js';
 
-/** Where a server keeps its configurations. When a call returns, a power cut can't undo it. */
+/** Durable storage for configurations. Once a call returns, a power loss cannot undo it. */
 export interface ConfigurationStore {
   /** @throws {DiskError} */
   saveProposed(configuration: QuorumVerifier): void;
@@ -30,16 +29,19 @@ export interface ConfigurationStore {
   saveCommitted(configuration: QuorumVerifier): void;
 }
 
-/** For `validateReconfig`: whatever the version is. */
+/** For `validateReconfig`: skips the version check. */
 export const ANY_CONFIG_VERSION = -1n;
 
-/** Asked for a quorum, it wants one of each configuration that counts. All else that it says is of the one in force. */
+/**
+ * A `QuorumVerifier` that requires a joint quorum during a reconfiguration. Its other members, except for `allMembers`,
+ * describe the committed configuration.
+ */
 export class Membership implements QuorumVerifier {
   private current: QuorumVerifier;
-  /** Always of a later version than `current`. */
+  /** Always has a later version than `current`. */
   private next: QuorumVerifier | null;
   private readonly store: ConfigurationStore;
-  /** Is told that another configuration is in force, and which one was before. */
+  /** Called with the previous configuration after a new one has taken effect. */
   private readonly onChange: (previous: QuorumVerifier) => void;
 
   constructor(
@@ -58,7 +60,7 @@ export class Membership implements QuorumVerifier {
     return this.current;
   }
 
-  /** One that was proposed later, and may be in force elsewhere; null when there is none. */
+  /** A later configuration that was proposed, and may already be committed on other servers; null if there is none. */
   get proposed(): QuorumVerifier | null {
     return this.next;
   }
@@ -67,11 +69,12 @@ export class Membership implements QuorumVerifier {
     return this.next ?? this.current;
   }
 
-  // -------------------------------------------------------------------------------------------- a change
+  // ------------------------------------------------------------------------------------- reconfiguration
 
   /**
-   * Whether these servers may decide for all: by the configuration in force, and if another one is proposed, by that one as
-   * well. What one of them lacks the other one can't make up for.
+   * Whether these servers are a quorum of the committed configuration and, if one is proposed, also a quorum of the
+   * proposed one. Extra servers in one configuration do not make up for missing servers in the other.
+   *
    * @lab 25.1
    */
   containsQuorum(ids: ReadonlySet<ServerId>): boolean {
@@ -79,12 +82,14 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * A leader has named its newest configuration, and this server is about to say that it knows it. From then on others count
-   * on that, so it is kept (`store`) before it counts here.
+   * Records the leader's newest configuration, which this server is about to acknowledge. Other servers will rely on
+   * that acknowledgment, so the configuration is saved as proposed (`store`) before it takes effect here.
    *
-   * The leader's word takes the place of whatever was proposed before, also of something later: a quorum has elected this
-   * leader, and knows nothing of it, so it was never agreed to. If the leader names what is in force here, or something
-   * older, nothing is proposed any more. What is known already needs no writing.
+   * It replaces any previously proposed configuration, even one with a later version: a quorum elected this leader
+   * without knowing that proposal, so it was never committed. If the leader's configuration is not newer than the
+   * committed one, nothing is proposed afterward. A configuration with the same version as `latest` is already known
+   * and is not saved again.
+   *
    * @lab 25.2
    */
   propose(configuration: QuorumVerifier): void {
@@ -92,9 +97,10 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * A configuration is agreed to. It is kept, then it is in force, and then `onChange` is told which one was before. What was
-   * proposed later than this one stays proposed. An older one than that in force comes too late and changes nothing, and
-   * neither does the same.
+   * Commits a configuration. It is saved first, then takes effect, and then `onChange` is called with the previous one.
+   * A proposed configuration remains proposed only if its version is later than this one's. A configuration whose
+   * version is not later than the committed one's is stale and changes nothing.
+   *
    * @lab 25.3
    */
   activate(configuration: QuorumVerifier): void {
@@ -102,15 +108,15 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * A client wants another configuration, and this server leads. There can be one change at a time: with a third
-   * configuration two sets could decide that have no server in common. And the new one must be able to decide as soon as it is
-   * proposed, or all writes would wait for servers that may never come.
-   * @param expectedVersion the version that the client wants to change, or `ANY_CONFIG_VERSION`
-   * @param synced the servers that log what is proposed, this one included
-   * @param build is given what is in force, and makes the new one; what it throws is the client's mistake
-   * @returns the new one, which is not proposed yet
-   * @throws {KeeperException} ReconfigInProgress; BadVersion, if another version is in force; NewConfigNoQuorum. In this order,
-   *   and what `build` throws comes before the last
+   * Validates a client's reconfiguration on the leader. Only one change may be in progress, because with a third
+   * configuration two quorums could be disjoint. The new configuration must also have a quorum as soon as it is
+   * proposed, or all writes would wait for servers that may never connect.
+   * @param expectedVersion the version that the client expects to be committed, or `ANY_CONFIG_VERSION`
+   * @param synced the servers that currently log proposals, including this one
+   * @param build derives the new configuration from the committed one; it throws if the client's request is invalid
+   * @returns the new configuration, which is not proposed yet
+   * @throws {KeeperException} in this order of precedence: ReconfigInProgress; BadVersion if the committed version
+   * differs; any error from `build`; NewConfigNoQuorum
    * @lab 25.4
    */
   validateReconfig(
@@ -122,22 +128,23 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * Who leads once the proposed configuration is in force; while none is proposed, the present leader.
+   * The server that leads once the proposed configuration is committed. If none is proposed, it is the current leader.
    *
-   * The present one goes on if its vote has a weight in the new configuration, and the others find it there where they find it
-   * now (`hasSameQuorumAddresses`). Otherwise somebody is named, to save an election: a server whose vote has a weight there, and of
-   * these the one that has acknowledged the latest transaction. Of several, the one with the largest id.
-   * @param leader the present one
-   * @param acknowledged the last transaction that each follower has on disk
+   * The current leader stays if it has nonzero weight in the new configuration and its quorum addresses are unchanged
+   * (`hasSameQuorumAddresses`). Otherwise a successor is designated, which avoids an election: among the other servers
+   * with nonzero weight in the new configuration, the one that has acknowledged the highest zxid. The highest ID breaks
+   * a tie. If there is no such server, the result is the current leader.
+   * @param leader the current leader
+   * @param acknowledged the last zxid that each follower has on disk
    * @lab 25.5
    */
   designatedLeader(leader: ServerId, acknowledged: ReadonlyMap<ServerId, Zxid>): ServerId {
     throw new Error('lab 25.5 is not written yet: Membership.designatedLeader');
   }
 
-  // ------------------------------------------------------------------------- the configuration in force
+  // ------------------------------------------------------------------------ the committed configuration
 
-  /** What a server may do. One that is in no list follows without a vote, until it is added. */
+  /** A server's role. One that is not in the configuration acts as a non-voting follower until it is added. */
   roleOf(id: ServerId): PeerRole {
     return this.current.allMembers.get(id)?.role ?? 'participant';
   }
@@ -154,7 +161,9 @@ export class Membership implements QuorumVerifier {
     return this.current.observingMembers;
   }
 
-  /** Those that are only proposed, too: one of them may have been elected, and has to be found. */
+  /**
+   * Includes servers that are only proposed, because one of them may have been elected and its address is then needed.
+   */
   get allMembers(): QuorumVerifier['allMembers'] {
     if (this.next === null) return this.current.allMembers;
     return new Map([...this.next.allMembers, ...this.current.allMembers]);
@@ -178,8 +187,9 @@ export class Membership implements QuorumVerifier {
 }
 
 /**
- * Whether a server's followers connect to the same place in both configurations (`quorum` of its addresses). In which order
- * several addresses stand makes no difference.
+ * Whether a server has the same quorum addresses (the `quorum` field of each of its addresses) in both configurations.
+ * The order of the addresses does not matter.
+ *
  * @lab 25.5
  */
 export function hasSameQuorumAddresses(id: ServerId, previous: QuorumVerifier, after: QuorumVerifier): boolean {
@@ -187,13 +197,12 @@ export function hasSameQuorumAddresses(id: ServerId, previous: QuorumVerifier, a
 }
 
 /**
- * The servers of an ensemble after some have left, and then others have joined. To let somebody go who is not there changes
- * nothing. Who joins takes the place of the server with the same number, whether that has left or not: so a server is given
- * another role, or other ports.
+ * Returns the servers that remain after first removing `leaving` and then adding `joining`. Removing an unknown server
+ * has no effect. A joining server replaces any server with the same ID, whether or not that ID is also leaving, which
+ * is how a server's role or ports are changed.
  *
- * Nobody may join where somebody else is. Two servers that are there in the end, and one of which has joined, must have no
- * address in common (`addressesOf`).
- * @throws {KeeperException} BadArguments: they have
+ * A joining server must not share an address (`addressesOf`) with any other server in the result.
+ * @throws {KeeperException} BadArguments if it does
  * @lab 25.6
  */
 export function applyMembershipChange(
@@ -204,7 +213,7 @@ export function applyMembershipChange(
   throw new Error('lab 25.6 is not written yet: applyMembershipChange');
 }
 
-/** Where a server can be reached, but for what means another place on each machine. */
+/** A server's addresses, except wildcard and loopback ones, which mean something different on each machine. */
 export const addressesOf = ({ addresses, clientAddress }: QuorumServer): string[] =>
   [...addresses.flatMap(({ quorum, election }) => [quorum, election]), ...(clientAddress ? [clientAddress] : [])]
     .filter(({ host }) => !isWildcard(host) && !isLoopback(host))
