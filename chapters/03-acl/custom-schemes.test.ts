@@ -1,4 +1,7 @@
-/** Schemes of one's own: what they decide, that nothing overtakes them, and that their mistakes harm nobody else. */
+/**
+ * Tests custom auth schemes: their decisions, request ordering during authentication, and the isolation of their
+ * errors.
+ */
 import { Buffer } from 'node:buffer';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +23,7 @@ const entry = (id: string, perms: number = Perms.all): ACL => ({ perms, id: { sc
 const logIn = (session: RawSession, badge: string) =>
   session.call('auth', { type: 0, scheme: 'badge', auth: Buffer.from(badge) });
 
-/** What a directory would say, when the test lets it. */
+/** A fake user directory that each test can replace. */
 let directory: (badge: string) => string[] | null | Promise<string[] | null>;
 const badges: AuthScheme = {
   scheme: 'badge',
@@ -46,8 +49,8 @@ beforeEach(async () => {
 });
 afterEach(() => server.close());
 
-describe('a scheme of one’s own', () => {
-  test('says who a client is, which ids there are, and whom an entry means', async () => {
+describe('a custom auth scheme', () => {
+  test('authenticates clients, validates ids and matches ACL entries', async () => {
     using alice = await openSession(server.port);
     using guest = await openSession(server.port);
     expect((await logIn(alice, 'alice')).err).toBe(0);
@@ -68,7 +71,7 @@ describe('a scheme of one’s own', () => {
     proves('SC-10');
   });
 
-  test('may take its time: what came before has no new rights, and what comes behind waits for them', async () => {
+  test('may be asynchronous: earlier requests lack the new identity, and later ones wait for it', async () => {
     let tell: (ids: string[] | null) => void = () => {};
     const isAsked = new Promise<void>((resolve) => {
       directory = () => {
@@ -86,70 +89,70 @@ describe('a scheme of one’s own', () => {
     await isAsked;
     expect((await session.reply()).header.err).toBe(ErrorCode.NoAuth);
     using other = await openSession(server.port);
-    expect((await other.call('exists', { path: '/', watch: false })).err, 'others are served meanwhile').toBe(0);
+    expect((await other.call('exists', { path: '/', watch: false })).err, 'other clients must still be served').toBe(0);
     tell(['alice']);
     expect((await session.reply()).header).toMatchObject({ xid: -4, err: 0 });
     expect((await session.reply()).header.err).toBe(0);
   });
 
-  test('that fails refuses one client, and its log has no credentials in it', async () => {
+  test('that throws rejects only that client, and does not log the credentials', async () => {
     directory = (badge) => JSON.parse(badge);
     using alice = await openSession(server.port);
     expect((await logIn(alice, 'hunter2')).err).toBe(ErrorCode.AuthFailed);
     await alice.connection.closed;
-    expect(logged[0]).toMatch(/^authenticate of the scheme "badge" has failed, .*SyntaxError\s+at JSON\.parse/);
+    expect(logged[0]).toMatch(/^authenticate of auth scheme "badge" failed; .*SyntaxError\s+at JSON\.parse/);
     expect(logged.join()).not.toContain('hunter');
 
     directory = () => 42 as never;
     using bob = await openSession(server.port);
     expect((await logIn(bob, 'bob')).err).toBe(ErrorCode.AuthFailed);
-    expect(logged.join()).toContain('has to return ids or null, not 42');
+    expect(logged.join()).toContain('must return ids or null, not 42');
   });
 
-  test('that fails at a list lets nobody in by it', async () => {
+  test('that throws while matching an ACL entry denies access', async () => {
     using alice = await openSession(server.port);
     await logIn(alice, 'alice');
     await createNode(alice, '/broken', { acl: [entry('broken')] });
     expect((await alice.call('getData', { path: '/broken', watch: false })).err).toBe(ErrorCode.NoAuth);
-    expect(logged).toEqual([expect.stringMatching(/^matches of the scheme "badge" .*: Error: no such department/)]);
+    expect(logged).toEqual([expect.stringMatching(/^matches of auth scheme "badge" .*: Error: no such department/)]);
     expect((await alice.call('getData', { path: '/', watch: false })).err).toBe(0);
   });
 
-  test('that fails at thousands of entries fills no log', () => {
+  test('that fails repeatedly is logged at most once per second', () => {
     const clock = new ManualClock();
     const provider = createCustomProvider({ ...badges, isValid: () => 'yes' as never }, { log, clock });
     for (let i = 0; i < 1000; i++) expect(provider.matches('alice', 'broken')).toBe(false);
     expect(logged).toHaveLength(1);
     clock.advance(1000);
     expect(provider.isValid('alice')).toBe(false);
-    expect(logged[1]).toContain('it has to return true or false, not a string');
+    expect(logged[1]).toContain('it must return a boolean, not a string');
   });
 
   test.each([
     [64, 4],
     [2, 40_000],
-  ])('ends with a client that has proved %i names of %i characters', async (length, characters) => {
+  ])('cannot give a client %i identities of %i characters each', async (length, characters) => {
     directory = () => Array.from({ length }, (_, i) => String(i).padEnd(characters, 'x'));
     using session = await openSession(server.port);
     expect((await logIn(session, 'alice')).err).toBe(ErrorCode.AuthFailed);
   });
 });
 
-describe('what is no scheme', () => {
+describe('an invalid auth scheme', () => {
   const authenticate = () => null;
   test.each([
-    [{ scheme: 'world', authenticate }, 'the scheme world is there already'],
-    [{ scheme: 'a:b', authenticate }, 'without spaces, colons and commas'],
+    [{ scheme: 'world', authenticate }, 'the scheme name world is reserved'],
+    [{ scheme: 'a:b', authenticate }, 'without whitespace, colons or commas'],
     [{ scheme: 'badge' }, 'authenticate must be a function, not undefined'],
     [{ ...badges, matches: true }, 'matches must be a function, not true'],
-    [badges, 'there is another scheme badge already'],
-  ])('%o: the server does not start, and says why', async (scheme, message) => {
+    [badges, 'scheme badge is already registered'],
+  ])('%o prevents startup with an explanatory error', async (scheme, message) => {
     const authSchemes = [badges, scheme as AuthScheme];
     await expect(startServer({ authSchemes })).rejects.toThrow(message);
   });
 });
 
-describe('a module that zoo.cfg names', () => {
+describe('an auth provider module named in zoo.cfg', () => {
   const text = chapterText(import.meta.dirname);
   const folder = mkdtempSync(join(tmpdir(), 'zoowalk-schemes-'));
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -158,7 +161,7 @@ describe('a module that zoo.cfg names', () => {
     return join(folder, name);
   };
 
-  test('is that of the text, as it is printed there', async () => {
+  test('works exactly as printed in the chapter', async () => {
     const source = text.fenceAfter('### A scheme of your own', 'js').join('\n');
     const [key = '', name = ''] = text.fenceAfter('### A scheme of your own', 'properties')[0]?.split('=./') ?? [];
     const [, token = ''] = /^addauth token (\S+)$/m.exec(text.source) ?? [];
@@ -174,22 +177,22 @@ describe('a module that zoo.cfg names', () => {
     expect((await forger.call('auth', forged)).err).toBe(ErrorCode.AuthFailed);
   });
 
-  test('is needed when it is named', async () => {
+  test('prevents startup if it cannot be loaded', async () => {
     const start = (path: string) => startServer({ config: { 'authProvider.ldap': path } });
     await expect(start(join(folder, 'none.mjs'))).rejects.toThrow(
-      /^config\.authProvider\.ldap is ".*none\.mjs", but .* can't be/,
+      /^config\.authProvider\.ldap is ".*none\.mjs", but .* cannot be/,
     );
-    await expect(start(module('empty.mjs', ''))).rejects.toThrow('a scheme has to be an object, not undefined');
+    await expect(start(module('empty.mjs', ''))).rejects.toThrow('an auth scheme must be an object, not undefined');
     const failing = module('failing.mjs', "throw new Error('no directory\\nto be found')");
-    await expect(start(failing)).rejects.toThrow(/failing\.mjs can't be loaded: Error: no directory\\x0ato be found$/);
+    await expect(start(failing)).rejects.toThrow(/failing\.mjs cannot be loaded: Error: no directory\\x0ato be found$/);
   });
 
-  test('a class of Java is none: there is a warning, unless it is one that is here anyway', async () => {
+  test('that is a Java class causes a warning, unless the provider is built in', async () => {
     const auth = 'org.apache.zookeeper.server.auth';
     const config = { 'authProvider.1': `${auth}.X509AuthenticationProvider`, 'authProvider.2': 'com.example.Ldap' };
     await using _ = await startServer({ config, log });
     expect(logged).toEqual([
-      expect.stringMatching(/^config\.authProvider\.2 is "com\.example\.Ldap": .*classes of Java/),
+      expect.stringMatching(/^config\.authProvider\.2 is "com\.example\.Ldap": .*Java classes/),
     ]);
     proves('CF-25');
   });

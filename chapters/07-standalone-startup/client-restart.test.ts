@@ -1,6 +1,6 @@
 /**
- * Clients that others wrote, while the server stops, is killed, and starts again on its data: each finds its session,
- * what belongs to it, and its watches. The same with Apache's server and ours.
+ * Tests third-party clients across a server restart (SIGTERM or SIGKILL): each keeps its session, its ephemeral nodes
+ * and its watches. Runs against both Apache's server and ours.
  */
 import { expect, test } from 'vitest';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -20,11 +20,11 @@ import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
-/** A server behind a gate, which clients connect to. */
+/** A server behind a proxy, so that the client port stays the same across a restart. */
 interface Behind extends AsyncDisposable {
-  /** What clients connect to. */
+  /** The proxy's port. */
   readonly port: number;
-  /** Ends the server, and starts another on its data. */
+  /** Kills the server and starts a new one on the same data directory. */
   restart(signal: NodeJS.Signals): Promise<void>;
 }
 
@@ -47,13 +47,13 @@ async function startBehindGate(program: ServerLauncher): Promise<Behind> {
   };
 }
 
-/** Sets a node, as somebody else than the client under test. */
+/** Sets a node's data from a session other than the one under test. */
 async function setFromElsewhere(port: number, path: string, data: string): Promise<void> {
   using session = await openSession(port);
   await setData(session, path, data);
 }
 
-/** Takes a session over and ends it, with one burst of bytes: its client has no time to take it back. */
+/** Takes over a session and closes it. The requests are pipelined so that its client cannot reconnect in between. */
 async function endSession(port: number, sessionId: bigint, password: Buffer): Promise<void> {
   using connection = await connectRaw(port);
   const connecting = handshake(connection, { sessionId: sessionId as SessionId, password });
@@ -64,7 +64,7 @@ async function endSession(port: number, sessionId: bigint, password: Buffer): Pr
   await connection.closed;
 }
 
-/** The session that owns an ephemeral node. */
+/** Returns the ID, in hex, of the session that owns an ephemeral node. */
 async function ownerOf(port: number, path: string): Promise<string> {
   using session = await openSession(port);
   return (await statOf(session, path)).ephemeralOwner.toString(16);
@@ -76,7 +76,7 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
       return spawnInteractive(systemPython, ['-c', kazooProgram(port)]);
     }
 
-    test.each(['SIGTERM', 'SIGKILL'] as const)('keeps its session over a restart by %s', async (signal) => {
+    test.each(['SIGTERM', 'SIGKILL'] as const)('keeps its session across a restart after %s', async (signal) => {
       await using running = await startBehindGate(server);
       await using kazoo = startKazoo(running.port);
       const [, session] = /session (\w+)/.exec(await kazoo.waitFor(/data before\n/)) ?? [];
@@ -91,7 +91,7 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
       proves('SE-20');
     });
 
-    test('is told that its session is over, and gets another', async () => {
+    test('reports a lost session and opens a new one', async () => {
       await using running = await startBehindGate(server);
       await using kazoo = startKazoo(running.port);
       const [, session, password] = /session (\w+) (\w+)\n/.exec(await kazoo.waitFor(/data before\n/)) ?? [];
@@ -108,7 +108,7 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
   });
 });
 
-/** Says what happens to it, and at each line that it is sent, which session it has. */
+/** A kazoo client that prints state and data changes, and prints its session for each line on stdin. */
 const kazooProgram = (port: number): string => `
 import sys
 from kazoo.client import KazooClient
@@ -132,7 +132,7 @@ for line in sys.stdin:
 
 describeWithPeers([peers.cClient], "Apache's C client", () => {
   describeServerProcesses('cli_mt with', (server) => {
-    test('keeps its session, its ephemeral node and its watch over a restart', async () => {
+    test('keeps its session, ephemeral node and watch across a restart', async () => {
       await using running = await startBehindGate(server);
       await using client = await openCClient(running.port);
       const [, session] = /new session id: 0x(\w+)\n/.exec(await client.waitFor(/new session id: .*\n/)) ?? [];
@@ -153,7 +153,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
 
 describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
-    test('keeps its session, its ephemeral node and its watch over a restart', async () => {
+    test('keeps its session, ephemeral node and watch across a restart', async () => {
       await using running = await startBehindGate(server);
       await using shell = spawnInteractive(zkCliScript, ['-server', `127.0.0.1:${running.port}`], zkCliEnvironment());
       await shell.waitFor(/state:SyncConnected type:None/);
@@ -174,7 +174,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
 });
 
 describeServerProcesses('node-zookeeper-client with', (server) => {
-  test('keeps its session, its ephemeral node and its watch over a restart', async () => {
+  test('keeps its session, ephemeral node and watch across a restart', async () => {
     await using running = await startBehindGate(server);
     await using client = await openNodeClient(running.port);
     const { sessionId } = client;
@@ -182,7 +182,7 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
     const event = new Promise<string>((resolve) => {
       void client.get('/mine', (seen) => resolve(String(seen)));
     });
-    // A reply that comes after the other: the watch is set.
+    // Replies arrive in order, so the watch is registered once this returns.
     await client.exists('/mine');
     await running.restart('SIGKILL');
     await client.connected();

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulated runs that it describes. */
 import { Buffer } from 'node:buffer';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { hex } from '#06-network-protocol/ids.js';
@@ -26,7 +26,7 @@ const TEXT = chapterText(import.meta.dirname);
 const CONFIG = '/payout/config';
 const DATA = '/data/version-2';
 
-/** A server, its clients, and what they work with: `/payout/config` is `batch=100`. */
+/** Starts a server, connects the named clients, and creates `/payout/config` with the data `batch=100`. */
 async function begin(
   names: readonly string[] = ['w1'],
   options: Partial<SimulatedServerOptions> = {},
@@ -49,19 +49,19 @@ const setBatch = (client: ZooKeeper): Promise<string> =>
 
 const ms = (timeMs: number): string => timeMs.toFixed(2);
 
-/** What stands in the fence that has this word. */
+/** Returns the chapter's first text code block that contains the given string. */
 function shown(word: string): string {
   const fences = [...TEXT.source.matchAll(/```text\n([\s\S]*?)\n```/g)].map((match) => match[1] as string);
   const fence = fences.find((text) => text.includes(word));
-  if (fence === undefined) throw new Error(`no fence of the text has "${word}"`);
+  if (fence === undefined) throw new Error(`no text code block in the chapter contains "${word}"`);
   return fence;
 }
 
-/** The first line with this word in the log of the server. */
+/** Returns the first server log message that contains the given string. */
 const logged = (zoo: SimulatedServer, word: string): string =>
   zoo.machine.logEntries.find(({ message }) => message.includes(word))?.message ?? 'nothing';
 
-test('a configuration with a mistake', () => {
+test('the messages for invalid configurations', () => {
   const { disk } = new SimulatedServer({ seed: 7 }).machine.world;
   const answerTo = (name: string, text: string): string | undefined => {
     try {
@@ -82,7 +82,7 @@ test('a configuration with a mistake', () => {
   }
 });
 
-test('what the disk sees of a first start', async () => {
+test('the disk operations of a first start', async () => {
   const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
   const steps: string[] = [];
   const note = (text: string): number => steps.push(`${ms(zoo.simulation.nowMs)} ${text}`);
@@ -97,12 +97,12 @@ test('what the disk sees of a first start', async () => {
   await zoo.settle(zoo.start());
   note('clients are served from now on');
   await zoo.settle(zoo.connect('w1'));
-  // The first two rows are those of the port and of the folders.
+  // Skip the rows for binding the port and creating the directories.
   const rows = TEXT.table('| ms | event | why |').slice(2);
   expect(rows.flatMap(([time, events]) => events?.split(', ').map((event) => `${time} ${event}`))).toEqual(steps);
 });
 
-test('how one request travels', async () => {
+test('the trace of a request through the server', async () => {
   const names = ['w1', 'w2', 'w3'];
   const { zoo, clients } = await begin(names);
   const [w1, w2, w3] = clients as [ZooKeeper, ZooKeeper, ZooKeeper];
@@ -125,7 +125,7 @@ test('how one request travels', async () => {
   expect(TEXT.prose).toContain(`left in one write of ${bytesOf('to w1')}`);
 });
 
-/** The methods that are called from now on, and between them what the network and the disk do. */
+/** Starts recording calls to the request processors, interleaved with network and disk events. */
 function traced(zoo: SimulatedServer, nameOf: (session: Session) => string | undefined): string[] {
   const lines: string[] = [];
   const note = (text: string): number => lines.push(`${ms(zoo.simulation.nowMs)} ${text}`);
@@ -160,7 +160,7 @@ function traced(zoo: SimulatedServer, nameOf: (session: Session) => string | und
   return lines;
 }
 
-/** @returns tells how many there were since */
+/** Returns a function that reports the number of fsyncs since this call. */
 function countedSyncs(zoo: SimulatedServer): () => number {
   let count = 0;
   zoo.simulation.onEvent(({ kind }) => {
@@ -169,10 +169,10 @@ function countedSyncs(zoo: SimulatedServer): () => number {
   return () => count;
 }
 
-/** When a write has come so far: the kind of the event that shows it, and where something has gone. */
+/** The stages of a write, each identified by a simulation event's kind and destination. */
 const POINTS = ['data to server', 'write', 'send to w1', 'data to w1'];
 
-test('what is left after an end', async () => {
+test('the outcome of a write interrupted by a kill or a power loss', async () => {
   const rows: string[][] = [];
   for (const point of POINTS) {
     const cells: string[] = [];
@@ -189,7 +189,7 @@ test('what is left after an end', async () => {
 
 async function overtakenWrite(seed: number, point: string, end: 'kill' | 'crash'): Promise<[string, string]> {
   const { zoo, w1 } = await begin(['w1'], { seed });
-  // After a read the server does not stop for a sync, but goes on beside it.
+  // After a recent read, the server fsyncs asynchronously instead of blocking.
   await zoo.settle(w1.getData(CONFIG));
   let hasCome = false;
   zoo.simulation.onEvent((event) => {
@@ -202,19 +202,19 @@ async function overtakenWrite(seed: number, point: string, end: 'kill' | 'crash'
   return [await zoo.settle(told), `\`${zoo.server?.tree.get(CONFIG)?.data}\``];
 }
 
-/** One value, or each with how often it is there. */
+/** Formats a single distinct value as is, and several with their counts. */
 function counted(values: readonly string[]): string {
   const kinds = [...new Set(values)].sort();
   const times = kinds.map((kind) => `${kind} ${values.filter((value) => value === kind).length} times`);
   return kinds.length === 1 ? (kinds[0] as string) : times.join(', ');
 }
 
-test('a torn end of the log is cut', async () => {
+test('recovery truncates a torn write at the end of the log', async () => {
   const { zoo } = await ScenarioRun.of(writeOvertakenByPowerCut, { seed: 7 });
   expect(shown('cutting')).toBe(logged(zoo, 'cutting'));
 });
 
-test('a client is back after a stop and a start', async () => {
+test('a client resumes its session after a server restart', async () => {
   const { zoo, w1 } = await begin();
   await zoo.settle(w1.create('/payout/leader', 'w1', { mode: CreateMode.ephemeral }));
   const { sessionId } = w1;
@@ -226,7 +226,7 @@ test('a client is back after a stop and a start', async () => {
   expect(zoo.server?.tree.get('/payout/leader')?.ephemeralOwner).toBe(sessionId);
 });
 
-test('a sync that fails', async () => {
+test('the transcript of a failed fsync', async () => {
   const { zoo, w1 } = await begin(['w1'], { seed: 5 });
   const from = zoo.transcript.entries.length;
   zoo.machine.disk.faults.failSyncs = 1;
@@ -237,7 +237,7 @@ test('a sync that fails', async () => {
   expect(TEXT.prose).toContain(`after the restart the node held \`${zoo.server?.tree.get(CONFIG)?.data}\` in this run`);
 });
 
-test('a client that sends 5000 writes at once', async () => {
+test('back-pressure on a client that pipelines 5000 writes', async () => {
   const runs: string[] = [];
   for (const globalOutstandingLimit of [1000, 100]) {
     const { zoo, clients, w1 } = await begin(['w1', 'w2'], { config: { globalOutstandingLimit } });
@@ -260,7 +260,7 @@ test('a client that sends 5000 writes at once', async () => {
   expect(table.map((cells) => cells.join(' '))).toEqual(runs.map((run) => `${run} ms`));
 });
 
-test('what the log says of lost data, and of too many connections', async () => {
+test('the log messages for lost data and for too many connections', async () => {
   const { zoo } = await begin();
   await zoo.settle(zoo.stop());
   const { disk } = zoo.machine.world;

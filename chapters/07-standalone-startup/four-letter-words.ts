@@ -1,9 +1,9 @@
 /**
- * Four letters instead of a frame, and the server answers in plain text and closes: for people with a telnet, and for
- * scripts that look whether a server lives.
+ * Dispatch of four-letter words. A client sends four letters instead of a frame, and the server replies in plain text
+ * and closes the connection. Operators use them through telnet or nc, and scripts use them as health checks.
  *
- * A server is handed the words that it answers, as a table. What a word may see is here; the words are those of
- * chapter 26.
+ * This file defines the server state that a command can see. The commands themselves are in chapter 26, and are passed
+ * to the server as a table.
  *
  * @apache server.command.FourLetterCommands
  */
@@ -19,41 +19,40 @@ import type { Latencies } from '#12-request-processors/stats/latencies.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
 
-/** The words by their letters. */
+/** Commands by name. */
 export type FourLetterWords = ReadonlyMap<string, FourLetterWord>;
 
-/** @param server who is asked; null when it serves no clients at present */
+/** @param server null while the server is not serving clients */
 export type FourLetterWord = (server: MonitoredServer | null) => FourLetterResponse;
 
-/** A promise if the word needs the disk. */
+/** A promise if the command needs disk I/O. */
 export type FourLetterResponse = string | Promise<string>;
 
-/** A server that serves clients, as those see it who look after it. */
+/** The monitoring view of a server that is serving clients. */
 export interface MonitoredServer {
   readonly world: Pick<World, 'clock' | 'disk'>;
   readonly config: ServerConfig;
-  /** Where it listens; the configuration may leave that to the system. */
+  /** The bound port, which the operating system chooses if the configured port is 0. */
   readonly clientPort: number;
   readonly secureClientPort: number;
-  /** Its number in the ensemble. */
   readonly serverId: bigint;
   /** `standalone`, `leader`, `follower`, `observer` or `read-only`. */
   readonly mode: string;
   readonly isReadOnly: boolean;
-  /** Since when it serves, in monotonic milliseconds. */
+  /** When the server started serving, on the monotonic clock. */
   readonly startedMs: number;
   readonly stats: ServerStats;
   readonly connections: readonly MonitoredConnection[];
   readonly connectionThrottle: Pick<ConnectionThrottle, 'dropProbability'>;
-  /** Requests that were read and not answered yet. */
+  /** Requests received but not yet answered. */
   readonly outstanding: number;
   readonly database: MonitoredDatabase;
   readonly tree: MonitoredTree;
   readonly watches: MonitoredWatches;
   readonly sessions: Pick<SessionTracker, 'buckets' | 'count'>;
-  /** Those that no other server knows. */
+  /** Sessions that exist only on this server. */
   readonly localSessionCount: number;
-  /** What a member of an ensemble has to say beyond that. */
+  /** Role-specific statistics of an ensemble member. */
   readonly report?: RoleReport | undefined;
 }
 
@@ -75,7 +74,7 @@ export type MonitoredTree = Pick<
 
 export interface MonitoredWatches {
   readonly data: Pick<WatchManager, 'watchCount' | 'watcherCount' | 'pathCount'> & {
-    /** A learner's file of lab 2 may be older than this. */
+    /** Optional, because answers to lab 2 written for an older starter do not have it. */
     entries?(): Iterable<[path: string, watchers: ReadonlyMap<Watcher, number>]>;
   };
   readonly children: Pick<WatchManager, 'watchCount'>;
@@ -83,33 +82,32 @@ export interface MonitoredWatches {
 
 export interface MonitoredConnection extends Watcher {
   readonly remote: Address;
-  /** By which port of the server it came. */
+  /** The server port on which the connection was accepted. */
   readonly localPort: number;
-  /** When it was accepted, in milliseconds since 1970. */
+  /** When the connection was accepted, in Unix time. */
   readonly establishedMs: number;
-  /** Null as long as it has none. */
+  /** Null until the handshake completes. */
   readonly session: Session | null;
   readonly packetsReceived: number;
   readonly packetsSent: number;
-  /** Requests of this connection that were read and not answered yet. */
+  /** Requests received on this connection but not yet answered. */
   readonly outstanding: number;
-  /** Whether what the client sends is read now. */
+  /** Whether the server is currently reading from the connection. */
   readonly isReading: boolean;
-  /** Whether the client has not taken all that was sent. */
+  /** Whether output is waiting for the client to read it. */
   readonly hasUnsentBytes: boolean;
-  /** Of the last request that was answered: which operation, its number, and the last transaction then. */
+  /** The opcode and xid of the last request answered, and the server's last zxid at that time. */
   readonly lastOpcode: number | null;
   readonly lastXid: number | null;
   readonly lastZxid: Zxid | null;
   readonly latencies: Latencies;
-  /** Counts from here on. */
   resetStats(): void;
 }
 
 /**
- * @param whitelist the words that may be answered; `*` allows all
- * @param server who is asked; null when it serves no clients at present
- * @returns null when the word is none
+ * @param whitelist the enabled commands; `*` enables all
+ * @param server null while the server is not serving clients
+ * @returns null if there is no such command
  */
 export function runFourLetterWord(
   commands: FourLetterWords,

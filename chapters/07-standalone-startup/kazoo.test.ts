@@ -1,4 +1,4 @@
-/** kazoo, the Python client, with a server that is a process of its own: the same with Apache's server and ours. */
+/** Tests kazoo, the Python client, against a server process. Runs against both Apache's server and ours. */
 import { expect, test } from 'vitest';
 import { describeServerProcesses } from '#testing/harness/describe-server-processes.js';
 import { describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
@@ -10,13 +10,13 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
   describeServerProcesses('kazoo with', (server) => {
     const running = useSharedServer(server);
 
-    /** Runs a program that prints what it has put into `out`, as JSON. */
+    /** Runs a Python program and returns what it stored in the dict `out`. */
     async function kazoo(program: string): Promise<Record<string, unknown>> {
       const { stdout } = await runKazoo(running.port, `${KAZOO_HELPERS}\n${program}\nprint(json.dumps(out))`);
       return JSON.parse(stdout);
     }
 
-    test('creates nodes of every kind, and shows their stats', async () => {
+    test('creates persistent, ephemeral and sequential nodes and reads their stats', async () => {
       const out = await kazoo(`
 out['created'] = [client.create('/made', b'v1'), client.create('/made/a/b', b'deep', makepath=True),
   client.create('/made/n-', b'x', sequence=True), client.create('/made/e', b'', ephemeral=True),
@@ -44,7 +44,7 @@ out['big'] = len(client.get(client.create('/made/big', b'x' * 1000000))[0])`);
       proves('OP-02', 'OP-04', 'OP-05', 'OP-09', 'OP-12', 'OP-15', 'CM-2', 'CM-3', 'CM-4', 'ST-6', 'ST-9', 'ST-10');
     });
 
-    test('is told what was wrong', async () => {
+    test('raises the matching exception for each failed request', async () => {
       const out = await kazoo(`
 client.create('/wrong', b'v1'); client.create('/wrong/e', ephemeral=True)
 out['set'] = stat(client.set('/wrong', b'v2', version=0))
@@ -69,7 +69,7 @@ out['left'] = client.exists('/wrong')`);
       proves('ER-14', 'ER-16', 'ER-17', 'ER-18', 'ER-19');
     });
 
-    test('sees the events of its watches', async () => {
+    test('receives watch events', async () => {
       const out = await kazoo(`
 seen = out['events'] = []
 happened = threading.Event()
@@ -96,7 +96,7 @@ client.exists('/watched/later', watch=watch); after(lambda: client.delete('/watc
       proves('WM-2');
     });
 
-    test('commits transactions, or sees why one was not', async () => {
+    test('commits a multi, and reports per-operation errors when one fails', async () => {
       const out = await kazoo(`
 client.create('/multi', b'v1'); client.create('/multi/old')
 steps = client.transaction()
@@ -143,7 +143,7 @@ out['errors'] = [error(client.set_acls, '/acl', [everything], version=0), error(
       proves('OP-07', 'OP-08', 'AL-01', 'AL-14', 'SC-1', 'ER-15', 'ER-16', 'ER-22', 'ST-4');
     });
 
-    test('asks the server with four-letter words, and syncs', async () => {
+    test('runs four-letter words and sync', async () => {
       const out = await kazoo(`
 out['ruok'] = client.command(b'ruok')
 out['version'] = list(client.server_version())
@@ -159,7 +159,7 @@ out['synced'] = client.sync('/whatever')`);
       proves('FL-09', 'OP-10');
     });
 
-    test('its recipes work: lock, counter, queue, watchers', async () => {
+    test('runs the lock, counter, queue and watcher recipes', async () => {
       const out = await kazoo(`
 lock, other, got = client.Lock('/recipes/lock', 'first'), client.Lock('/recipes/lock', 'second'), []
 with lock:

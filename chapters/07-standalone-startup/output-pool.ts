@@ -1,6 +1,6 @@
 /**
- * Memory that replies are written into. A connection needs it from its first reply of a turn until they are sent, which
- * is a moment; thousands of idle ones need none. So it is lent, and the same few pieces go round.
+ * A pool of reply buffers shared by all connections. A connection needs a buffer only briefly, from its first reply in
+ * an event loop turn until the flush, so a few buffers are enough and idle connections hold none.
  */
 import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 
@@ -15,7 +15,7 @@ export class OutputPool {
     return this.free.pop() ?? new ReplyArchive(INITIAL_CAPACITY_BYTES);
   }
 
-  /** Nobody reads its memory any more. */
+  /** The caller must ensure that nothing still refers to the archive's memory. */
   release(archive: ReplyArchive): void {
     if (archive.capacityBytes > MAX_POOLED_CAPACITY_BYTES || this.free.length >= MAX_POOLED_ARCHIVES) return;
     archive.reset();

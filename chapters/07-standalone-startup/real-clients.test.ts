@@ -1,7 +1,7 @@
 /**
- * Clients that others wrote, each as its users use it: Apache's shell, its C client and node-zookeeper-client (kazoo is
- * in kazoo.test.ts). What they print and return is the same whether they speak with Apache's server or with ours, which
- * is a process of its own. What becomes of them when the server restarts is in client-restart.test.ts.
+ * Tests third-party clients against a server process: Apache's shell, Apache's C client and node-zookeeper-client. Each
+ * must print and return the same results with Apache's server and ours. See kazoo.test.ts for kazoo, and
+ * client-restart.test.ts for server restarts.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +22,9 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
     const running = useSharedServer(server);
 
-    /** What it printed, each stream line by line; what watches print comes from a thread of its own, at any place. */
+    /**
+     * Runs commands and returns the output lines. Watch events are separated out, because another thread prints them.
+     */
     async function shell(port: number, commands: readonly string[]) {
       const { stdout, stderr } = await runZkCli({ port }, commands);
       const lines = stdout.slice(stdout.indexOf('JLine support is disabled\n')).split('\n').slice(1);
@@ -34,7 +36,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       };
     }
 
-    test('creates nodes of every kind, and shows them with their stats', async () => {
+    test('creates persistent, ephemeral, sequential and container nodes and prints their stats', async () => {
       await using running = await server.start();
       const { printed, errors } = await shell(running.port, [
         'create /app v1',
@@ -80,7 +82,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       proves('CM-1', 'CM-2', 'CM-3', 'CM-4', 'CM-5', 'DT-01', 'ST-1', 'ST-2', 'ST-6', 'ST-7', 'ST-8', 'ST-9', 'ST-10');
     });
 
-    test('says which request was wrong', async () => {
+    test('prints an error for each failed request', async () => {
       const { printed, errors } = await shell(running.port, [
         'create /wrong v1',
         'create -e /wrong/lock x',
@@ -112,7 +114,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       proves('ER-14', 'ER-16', 'ER-17', 'ER-18', 'ER-19', 'ER-22', 'AL-14');
     });
 
-    test('sees the events of its watches', async () => {
+    test('prints watch events', async () => {
       const { printed, events } = await shell(running.port, [
         'create /watched v1',
         'get -w /watched',
@@ -126,7 +128,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
         'addWatch /watched',
         'create /watched/deep y',
         'set /watched/deep z',
-        // One more answer: the events before it have come.
+        // Events sent before this reply have arrived by the time it returns.
         'sync /watched',
       ]);
       expect(events).toEqual([
@@ -141,7 +143,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       proves('WM-2', 'WM-4', 'OP-10', 'OP-29');
     });
 
-    test('sets ACLs, deletes whole subtrees, and asks what else there is to ask', async () => {
+    test('sets ACLs, deletes subtrees, and runs getAllChildrenNumber, getEphemerals and whoami', async () => {
       const { printed, errors } = await shell(running.port, [
         'create /acl v1',
         'getAcl /acl',
@@ -173,7 +175,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       proves('AL-01', 'OP-07', 'OP-08', 'OP-26', 'OP-27', 'OP-30', 'ER-15');
     });
 
-    test('is told once that it has not logged in by SASL, for which the server is not set up', async () => {
+    test('reports AuthFailed once if it tries SASL on a server without SASL', async () => {
       const folder = mkdtempSync(join(tmpdir(), 'zoowalk-jaas-'));
       const file = join(folder, 'jaas.conf');
       const module = 'org.apache.zookeeper.server.auth.DigestLoginModule';
@@ -187,7 +189,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       rmSync(folder, { recursive: true });
     });
 
-    test('runs one command, and ends with 1 when it failed', async () => {
+    test('runs a single command and exits with 1 if it fails', async () => {
       expect(await runZkCliCommand(running, 'create', '/single', 'x')).toMatchObject({ exitCode: 0 });
       expect(await runZkCliCommand(running, 'get', '/single')).toMatchObject({
         exitCode: 0,
@@ -203,13 +205,13 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
 
 describeWithPeers([peers.cClient], "Apache's C client", () => {
   describeServerProcesses('cli_mt with', (server) => {
-    /** Types a line, and waits for the end of its answer. */
+    /** Sends a command and returns the output up to the given pattern. */
     async function ask(client: CClient, line: string, end: RegExp): Promise<string> {
       client.sendLine(line);
       return client.waitFor(end);
     }
 
-    test('creates, reads, sets, lists and deletes, and sees events', async () => {
+    test('creates, reads, sets, lists and deletes nodes, and receives watch events', async () => {
       await using running = await server.start();
       await using client = await openCClient(running.port);
       const created = /name = (.*)\n/;
@@ -220,7 +222,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
       expect(await ask(client, 'create2 +es /c/both-', /ephemeralOwner = .*\n/)).toMatch(
         /name = \/c\/both-0000000002\n[\s\S]*czxid=5\n[\s\S]*mzxid=5\n\tversion=0\taversion=0\n\tephemeralOwner = [1-9a-f]\w+\n/,
       );
-      // This client leaves a watch with each get and each ls.
+      // cli_mt sets a watch on every get and ls.
       expect(await ask(client, 'get /c', /ephemeralOwner.*\n/)).toMatch(
         /rc = 0\n value_len = 3\nnew\nStat:\n[\s\S]*czxid=2\n/,
       );
@@ -244,7 +246,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
       proves('OP-02', 'OP-03', 'OP-04', 'OP-05', 'OP-06', 'OP-10', 'OP-12', 'OP-15');
     });
 
-    test('its session, and what belongs to it, ends with its command', async () => {
+    test('closes its session after a single command, which deletes its ephemeral nodes', async () => {
       await using running = await server.start();
       expect((await runCClient(running.port, 'create +e /mine')).stderr).toContain('[/mine]: rc = 0\n\tname = /mine\n');
       expect((await runCClient(running.port, 'ls /')).stderr).toContain('/: rc = 0\n\tzookeeper\ntime');
@@ -263,7 +265,7 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
     );
   }
 
-  test('creates, reads, sets, lists and deletes', async () => {
+  test('creates, reads, sets, lists and deletes nodes', async () => {
     await using client = await openNodeClient(running.port);
     expect(await client.create('/node', 'v1')).toBe('/node');
     expect(await client.create('/node/n-', 'x', 'persistentSequential')).toBe('/node/n-0000000000');
@@ -289,7 +291,7 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
       await errorOf(client.remove('/node')),
       await errorOf(client.get('/none')),
     ]).toEqual(['BAD_VERSION', 'NODE_EXISTS', 'NO_NODE', 'NO_CHILDREN_FOR_EPHEMERALS', 'NOT_EMPTY', 'NO_NODE']);
-    // It looks for children one level deep only.
+    // removeRecursive descends only one level.
     await client.removeRecursive('/node');
     expect(await client.exists('/node')).toBeNull();
     expect(await client.mkdirp('/dirs/a/b')).toBe('/dirs/a/b');
@@ -297,7 +299,7 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
     proves('OP-02', 'OP-03', 'OP-04', 'OP-05', 'OP-06', 'OP-12', 'ER-14', 'ER-16', 'ER-17', 'ER-18', 'ER-19');
   });
 
-  test('sees the events of its watches, made by others', async () => {
+  test('receives watch events for its own changes and those of other sessions', async () => {
     await using client = await openNodeClient(running.port);
     using other = await openSession(running.port);
     const nextEvent = (watch: (watcher: (event: { toString(): string }) => void) => Promise<unknown>) => {
@@ -322,7 +324,7 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
     proves('WM-2');
   });
 
-  test('commits transactions, or sees why one was not', async () => {
+  test('commits a multi, and reports the error when one fails', async () => {
     await using client = await openNodeClient(running.port);
     await client.create('/txn', 'v1');
     await client.transaction((steps) =>
@@ -332,7 +334,7 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
     const refused = client.transaction((steps) =>
       steps.create('/txn/u', Buffer.from('1')).remove('/txn/t', 7).setData('/txn', Buffer.from('v2'), -1),
     );
-    // The first step that failed is what it throws; what it says of the steps before is -2.
+    // The client throws the error of the first failed operation. It reports -2 for the operations before that one.
     expect(await errorOf(refused)).toBe('BAD_VERSION');
     expect(await client.children('/txn')).toEqual(['t']);
     expect((await client.get('/txn')).data).toBe('v1');

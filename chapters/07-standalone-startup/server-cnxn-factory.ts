@@ -1,6 +1,6 @@
 /**
- * All connections of clients: accepts them, keeps to the limits, knows which one speaks for which session, and sends
- * what was written when a turn ends.
+ * Manages all client connections: accepts them, enforces the connection limits, maps each session to its connection,
+ * and flushes output at the end of each event loop turn.
  */
 
 import type {
@@ -21,13 +21,15 @@ import { type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { formatAddress, isWildcard } from '#runtime/network-error.js';
 
-/** By which ways clients come in. */
+/** The transports on which the server accepts clients. */
 export interface ClientNetworks {
   /** For `clientPort`. */
   readonly plain: Network;
   /** For `secureClientPort`. */
   readonly secure: Network;
-  /** Is told whether anybody serves, for those who want to know before they do anything for a client. */
+  /**
+   * Kept open while a server is serving, so that the transport can drop connections before the TLS handshake otherwise.
+   */
   readonly gate?: { isOpen: boolean };
 }
 
@@ -42,7 +44,7 @@ export class ServerCnxnFactory {
   private readonly cnxns = new Set<ServerCnxn>();
   private readonly countByHost = new Map<string, number>();
   private readonly bySession = new Map<SessionId, ServerCnxn>();
-  /** Of the requests of each session, which outlives its connections. */
+  /** Each session's request order, which outlives its connections. */
   private readonly sessionQueues = new WeakMap<Session, ServerCnxn['order']>();
   private readonly sessionless = new Map<ServerCnxn, Timer>();
   private readonly pausedCnxns = new Set<ServerCnxn>();
@@ -51,14 +53,14 @@ export class ServerCnxnFactory {
   private unflushed: ServerCnxn[] = [];
   private listener: Listener | null = null;
   private secureListener: Listener | null = null;
-  /** As it was asked for. */
+  /** The requested address, in which the port may be 0. */
   private address: Address | null = null;
   private isClosed = false;
   private pendingRebind: Promise<void> = Promise.resolve();
-  /** Who serves; nobody yet, or nobody any more. */
+  /** Null while no server is serving. */
   private server: CnxnServer | null = null;
 
-  /** @param networks Default: that of the world, for all */
+  /** @param networks defaults to the world's network for both ports */
   constructor(
     { clock, network, log }: Pick<World, 'clock' | 'network' | 'log'>,
     config: ServerConfig,
@@ -71,9 +73,11 @@ export class ServerCnxnFactory {
   }
 
   /**
-   * Takes the addresses of the configuration. Until `setZooKeeperServer`, whoever connects is turned away, and will try again.
-   * @returns where it listens, with the port that port 0 became; that for TLS if there is no other
-   * @throws {NetworkError} (as a rejection) when an address can't be used
+   * Binds the configured client ports. Until `setZooKeeperServer` is called, new connections are closed and clients
+   * retry.
+   *
+   * @returns the bound address of the plaintext port, or of the TLS port if there is no plaintext port
+   * @throws {NetworkError} (as a rejection) if an address cannot be bound
    */
   async open(): Promise<Address> {
     const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } = this.config;
@@ -97,30 +101,30 @@ export class ServerCnxnFactory {
   }
 
   /**
-   * Clients find this server elsewhere from now on. Those that are connected stay. Where the new address can't be used, it
-   * stays at the old one. Never fails; what went wrong is in the log.
+   * Moves the plaintext listener to a new address and keeps existing connections open. If the new address cannot be
+   * bound, the listener stays at the old one. Never rejects: errors are logged.
    */
   reconfigure({ host, port }: Address): Promise<void> {
     const to = { host: isWildcard(host) ? '' : host, port };
     this.pendingRebind = this.pendingRebind
       .then(() => this.rebind(to))
-      .catch((error) => this.log.error('this server has no address for clients any more: restart it', error));
+      .catch((error) => this.log.error('cannot bind any client address; restart this server', error));
     return this.pendingRebind;
   }
 
-  /** @throws {NetworkError} (as a rejection) the old address can't be used any more either */
+  /** @throws {NetworkError} (as a rejection) if neither the new nor the old address can be bound */
   private async rebind(to: Address): Promise<void> {
     const { address: from, listener } = this;
     if (listener === null || from === null || this.isClosed || formatAddress(from) === formatAddress(to)) return;
     await listener.close();
     try {
       await this.listen(to);
-      this.log.info(`clients are served at ${formatAddress(to)} from now on`);
+      this.log.info(`client address changed to ${formatAddress(to)}`);
     } catch (error) {
-      this.log.error(`clients can't be served at ${formatAddress(to)}; it stays ${formatAddress(from)}`, error);
+      this.log.error(`cannot bind client address ${formatAddress(to)}; keeping ${formatAddress(from)}`, error);
       await this.listen(from);
     }
-    // Meanwhile the server may have ended.
+    // The factory may have been closed while binding.
     if (this.isClosed) await this.listener?.close();
   }
 
@@ -128,18 +132,18 @@ export class ServerCnxnFactory {
     return this.listener?.address.port ?? NO_PORT;
   }
 
-  /** For clients with TLS. */
+  /** The TLS port. */
   get securePort(): number {
     return this.secureListener?.address.port ?? NO_PORT;
   }
 
-  /** Whoever connects is served by this server from now on. Connections to the one before are closed. */
+  /** Routes new connections to this server, and closes all connections to the previous one. */
   setZooKeeperServer(server: CnxnServer): void {
     this.closeConnections();
     this.setServer(server);
   }
 
-  /** Whoever connects is turned away, and will try again. */
+  /** Closes all connections and rejects new ones. Clients will retry. */
   stopServing(): void {
     this.closeConnections();
     this.setServer(null);
@@ -150,7 +154,6 @@ export class ServerCnxnFactory {
     if (this.networks.gate) this.networks.gate.isOpen = server !== null;
   }
 
-  /** Who serves at present. */
   get currentServer(): CnxnServer | null {
     return this.server;
   }
@@ -175,23 +178,24 @@ export class ServerCnxnFactory {
     return [...this.cnxns];
   }
 
-  /** The connection speaks for the session from now on; one that did before is closed. */
+  /** Attaches a session to a connection, and closes the session's previous connection. */
   addSession(session: Session, cnxn: ServerCnxn): void {
     this.cancelSessionlessTimer(cnxn);
     this.closeSession(session.id);
     this.bySession.set(session.id, cnxn);
-    // What came over an earlier connection may be under way: a client that asks what became of it must not be too early.
+    // Requests from an earlier connection may still be in flight. Sharing the queue keeps FIFO client order, so a read
+    // that checks their outcome waits for them.
     cnxn.order = this.sessionQueues.get(session) ?? cnxn.order;
     this.sessionQueues.set(session, cnxn.order);
   }
 
-  /** Closes the connection that speaks for a session, if there is one. */
+  /** Closes the session's connection, if it has one. */
   closeSession(id: SessionId): void {
     this.bySession.get(id)?.close();
     this.bySession.delete(id);
   }
 
-  /** The connection is gone. */
+  /** Unregisters a closed connection. */
   remove(cnxn: ServerCnxn): void {
     if (!this.cnxns.delete(cnxn)) return;
     this.pausedCnxns.delete(cnxn);
@@ -204,7 +208,7 @@ export class ServerCnxnFactory {
     if (id !== undefined && this.bySession.get(id) === cnxn) this.bySession.delete(id);
   }
 
-  /** This one has something to send when the turn ends. */
+  /** Marks a connection as having output for the next `flush`. */
   scheduleFlush(cnxn: ServerCnxn): void {
     if (this.unflushed.at(-1) !== cnxn) this.unflushed.push(cnxn);
   }
@@ -220,7 +224,7 @@ export class ServerCnxnFactory {
     this.pausedCnxns.add(cnxn);
   }
 
-  /** The server has caught up with some of its work. */
+  /** Resumes the paused connections that are ready. Called when the server completes a batch. */
   resumePaused(): void {
     if (this.pausedCnxns.size === 0) return;
     const onPaused = [...this.pausedCnxns];
@@ -240,11 +244,11 @@ export class ServerCnxnFactory {
     const hostCount = this.countByHost.get(host) ?? 0;
     const { maxClientCnxns, maxCnxns } = this.config;
     const exceededLimit =
-      (isLimitReached(maxClientCnxns, hostCount) && `maxClientCnxns=${maxClientCnxns} from this address`) ||
-      (isLimitReached(maxCnxns, this.cnxns.size) && `maxCnxns=${maxCnxns} in all`);
+      (isLimitReached(maxClientCnxns, hostCount) && `maxClientCnxns=${maxClientCnxns} for this address`) ||
+      (isLimitReached(maxCnxns, this.cnxns.size) && `maxCnxns=${maxCnxns} for this server`);
     if (exceededLimit) {
       this.log.warn(
-        `refusing a connection from ${formatAddress(connection.remote)}: there are ${exceededLimit} already`,
+        `rejecting connection from ${formatAddress(connection.remote)}: too many connections (${exceededLimit})`,
       );
       this.server.stats.connectionsRejected++;
       connection.destroy();
@@ -255,7 +259,7 @@ export class ServerCnxnFactory {
     this.startSessionlessTimer(cnxn);
   }
 
-  /** For one that has no session yet, or none any more. */
+  /** Limits how long a connection stays open before it has a session, or while it is closing. */
   startSessionlessTimer(cnxn: ServerCnxn): void {
     if (this.sessionless.has(cnxn)) return;
     const { sessionlessConnectionTimeoutMs } = this.config;

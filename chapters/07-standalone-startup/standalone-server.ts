@@ -1,5 +1,5 @@
 /**
- * A server that is alone: owns its port and its data, and decides by itself.
+ * A standalone server. It owns its client ports and its database, and commits transactions without replication.
  *
  *     prep → sync → final
  *
@@ -22,20 +22,20 @@ import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
 import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error.js';
 
-/** Its number, as it goes into the ids of sessions. */
+/** The server ID, which is encoded in session IDs. */
 const SERVER_ID = 1n;
 
 const MAX_CONNECTIONS_FOR_BLOCKING_SYNC = 4;
 
 export interface ServerOptions {
-  /** The four-letter words that it answers. Default: none. */
+  /** The four-letter words that the server supports. Default: none. */
   readonly words?: FourLetterWords;
-  /** Default: that of the world, which has no TLS. */
+  /** Default: the world's network, without TLS. */
   readonly clientNetworks?: ClientNetworks;
 }
 
 export class StandaloneServer {
-  /** Settles when the server had to stop itself: its disk failed, or it found itself wrong. */
+  /** Resolves when the server has shut itself down after a disk failure or an internal error. */
   readonly failed: Promise<Error>;
   private readonly world: World;
   private readonly config: ServerConfig;
@@ -43,9 +43,9 @@ export class StandaloneServer {
   private readonly cnxns: ServerCnxnFactory;
   private database: Database | null = null;
   private zkServer: ZooKeeperServer | null = null;
-  /** The part of its chain that writes the log. */
+  /** The request processor that writes the transaction log. */
   private syncProcessor: SyncRequestProcessor<Request> | null = null;
-  /** Settles when other data have taken the place of these. */
+  /** Settles when the restore in progress, if any, has finished. */
   private pendingRestore: Promise<void> = Promise.resolve();
   private stopping: Promise<void> | null = null;
   private reportFailure!: (error: Error) => void;
@@ -60,25 +60,27 @@ export class StandaloneServer {
     });
   }
 
-  /** Who serves the clients; null before the data are read. */
+  /** Null until the database is loaded. */
   get server(): ZooKeeperServer | null {
     return this.zkServer;
   }
 
-  /** Where clients with TLS connect; `NO_PORT`: nowhere. */
+  /** The TLS port, or `NO_PORT` if there is none. */
   get securePort(): number {
     return this.cnxns.securePort;
   }
 
   /**
-   * Takes its address, reads the data, then serves.
-   * @returns where it listens
+   * Binds the client ports, loads the database and starts serving.
+   *
+   * @returns the bound address
    * @throws {DiskError | RecoveryError | TxnLogError | NetworkError} (as a rejection)
    */
   async start(): Promise<Address> {
     const { world, config, cnxns } = this;
     try {
-      // First: a second server with this configuration, started by mistake, must not get to the data of the first.
+      // Bind first, so that a second server accidentally started with the same configuration fails before it touches
+      // the data.
       const address = await cnxns.open();
       const database = await openDatabase(world, { ...config, maxElementBytes: maxElementBytes(config) });
       this.database = database;
@@ -110,15 +112,16 @@ export class StandaloneServer {
   }
 
   /**
-   * Puts a snapshot in the place of all data. Clients are disconnected, and connect again: to their sessions, if those are in
-   * the snapshot.
-   * @param snapshot in the folder of the snapshots, under any name
-   * @returns the transaction from which on others are counted
-   * @throws {RecoveryError} (as a rejection) it is damaged: nothing has changed
+   * Replaces the database with a snapshot. Clients are disconnected, and can resume their sessions if the snapshot
+   * contains them.
+   *
+   * @param snapshot a file in the snapshot directory, with any name
+   * @returns the last zxid of the restored database
+   * @throws {RecoveryError} (as a rejection) if the snapshot is corrupt, in which case nothing changes
    */
   async restore(snapshot: SnapshotFileName): Promise<Zxid> {
     const { database, zkServer, syncProcessor, cnxns } = this;
-    if (database === null || zkServer === null || this.stopping) throw new Error('the server does not run');
+    if (database === null || zkServer === null || this.stopping) throw new Error('the server is not running');
     const data = database.readReplacement(snapshot);
     zkServer.stop();
     syncProcessor?.stop();
@@ -134,7 +137,7 @@ export class StandaloneServer {
     return data.tree.lastProcessedZxid;
   }
 
-  /** Closes connections and files. What was acknowledged is on the disk already. */
+  /** Closes all connections and files. Every acknowledged write is already durable. */
   stop(): Promise<void> {
     this.stopping ??= this.close();
     return this.stopping;
@@ -151,8 +154,8 @@ export class StandaloneServer {
   private fail(error: unknown): void {
     if (this.stopping) return;
     const cause = error instanceof Error ? error : new Error(String(error));
-    this.world.log.error('stopping: nothing can be acknowledged any more', cause);
-    // Closing files may fail as well; the first failure is the one to tell of.
+    this.world.log.error('shutting down after a fatal error', cause);
+    // Closing the files may fail too. Report the original error either way.
     const report = (): void => this.reportFailure(cause);
     this.stop().then(report, report);
   }
@@ -193,9 +196,9 @@ export class StandaloneServer {
   }
 }
 
-/** Its client did not wait for the answer to another one. */
+/** Whether the client has more than one request in flight. */
 const isPipelined = ({ requester }: Request): boolean => requester !== null && requester.order.length > 1;
 
-/** Where one client comes or goes, others do, if there are more than a few. */
+/** With many connections, sessions tend to open and close in bursts, which benefit from group commit. */
 const isSessionOperation = ({ operation }: Request): boolean =>
   operation === createSession || operation === closeSession;

@@ -167,7 +167,7 @@ describe('the server fails to start', () => {
       { 'ssl.enabledProtocols': 'TLSv1.1' },
       /^config\.ssl\.enabledProtocols is "TLSv1\.1", but must be TLSv1\.2, TLSv1\.3 or both/,
     ],
-    [{ 'ssl.crl': true }, /^config\.ssl\.crl is set, but this server can’t ask whether a certificate was revoked/],
+    [{ 'ssl.crl': true }, /^config\.ssl\.crl is set, but this server does not support certificate revocation checks/],
   ])('with %j, and reports the reason', async (config, message) => {
     const failure = await start({ 'ssl.keyStore.password': SECRET, ...config }).then(
       () => new Error('expected the server to fail, but it started'),

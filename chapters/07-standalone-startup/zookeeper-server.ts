@@ -1,7 +1,7 @@
 /**
- * The server of the clients: leads what they ask for from their connections to the chain of processors, and the answers
- * back. Where its connections, its data and its chain come from is the business of whoever makes it: a server that is
- * alone (standalone-server.ts), a leader, a follower.
+ * The client-facing server. It passes requests from connections to the request processor chain, and replies back. Its
+ * connections, database and chain are supplied by its owner: a standalone server (standalone-server.ts), a leader or a
+ * follower.
  *
  *     connection → frames → session → throttle → chain → reply
  *
@@ -44,29 +44,29 @@ import { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
 import { formatAddress } from '#runtime/network-error.js';
 
-/** Of one connection: an ACL for `auth` names them all, and each request is compared with all. */
+/** Per connection. An `auth` ACL expands to all of them, and every permission check scans them. */
 const MAX_IDENTITIES = 64;
-/** Of all of them together: they go to the leader with each write. */
+/** The total length of a connection's identities, which are forwarded to the leader with every write. */
 const MAX_IDENTITIES_CHARACTERS = 0x1_0000;
-/** Of what a stranger calls a scheme, in the log. */
+/** Scheme names come from unauthenticated clients, so they are truncated in the log. */
 const MAX_LOGGED_SCHEME_LENGTH = 100;
 
 const areWithinLimits = (identities: Identities): boolean =>
   identities.length <= MAX_IDENTITIES &&
   identities.reduce((sum, { id }) => sum + (id?.length ?? 0), 0) <= MAX_IDENTITIES_CHARACTERS;
 
-/** What a server is given. It closes none of it. */
+/** The caller owns these resources; the server does not close them. */
 export interface ServerDependencies {
   readonly world: World;
   readonly config: ServerConfig;
   readonly cnxns: ServerCnxnFactory;
   readonly database: Database;
-  /** Of a member of an ensemble, its number there. */
+  /** The server's ID (`myid` in an ensemble). */
   readonly serverId: bigint;
-  /** The four-letter words that it answers. */
+  /** The four-letter words that the server supports. */
   readonly words: FourLetterWords;
   readonly createChain: (owner: ChainOwner) => RequestChain;
-  /** Called when nothing can be acknowledged any more. */
+  /** Called on a fatal error, after which no write can be acknowledged. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -113,9 +113,9 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     );
   }
 
-  // --------------------------------------------------------------------------------------- life cycle
+  // ---------------------------------------------------------------------------------------- lifecycle
 
-  /** Whoever connects is served from now on. @throws what the chain says when it can't begin */
+  /** Starts serving clients. Throws if the request processor chain cannot start. */
   start(): void {
     this.tree.listener = this.watches;
     this.chain.start();
@@ -123,7 +123,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.cnxns.setZooKeeperServer(this);
   }
 
-  /** Nobody is answered any more. Their connections are closed by whoever serves at this port next, or closes it. */
+  /** Stops processing requests. Connections stay open until the factory is closed or given another server. */
   stop(): void {
     this.isStopped = true;
     this.tree.listener = null;
@@ -131,7 +131,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.throttler.stop();
   }
 
-  /** Nothing can be acknowledged any more. */
+  /** Reports a fatal error to the owner. */
   fail(error: unknown): void {
     if (!this.isStopped) this.dependencies.onFailure(error);
   }
@@ -159,15 +159,17 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     else this.reopenSession(cnxn, decision.session, decision.timeoutMs);
   }
 
-  /** A server that is cut off can't say whether a session of the ensemble is open. It can of those that no other one knows. */
+  /**
+   * A partitioned server cannot validate a global session, only a local one. It also cannot serve a read-write client.
+   */
   private requiresQuorum({ readOnly, sessionId }: ConnectRequest): boolean {
     return this.isReadOnly && (!readOnly || this.database.sessionTimeoutsMs.has(sessionId));
   }
 
   private rejectConnection(cnxn: ServerCnxn, { lastZxidSeen }: ConnectRequest, rejection: RejectionReason): void {
-    const reason = rejection === 'server is read-only' ? 'is read-only' : `has only reached 0x${hex(this.lastZxid)}`;
+    const reason = rejection === 'server is read-only' ? 'is read-only' : `is only at zxid 0x${hex(this.lastZxid)}`;
     this.log.warn(
-      `refusing a client that has seen zxid 0x${hex(lastZxidSeen)}: this server ${reason}; the client has to try another server`,
+      `refusing a client that has seen zxid 0x${hex(lastZxidSeen)}: this server ${reason}; the client must try another server`,
     );
     cnxn.close();
   }
@@ -197,7 +199,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.cnxns.closeSession(id);
   }
 
-  /** @returns false when the client has proved nothing */
+  /** @returns false if authentication failed */
   authenticate(cnxn: ServerCnxn, { scheme, auth }: AuthPacket): boolean | Promise<boolean> {
     const applyAuthResult = (proved: AuthResult): boolean => {
       const isAuthenticated = proved !== null && areWithinLimits([...cnxn.identities, ...proved]);
@@ -205,7 +207,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       else
         this.recordAuthFailure(
           cnxn,
-          `could not prove who it is by the scheme "${scheme?.slice(0, MAX_LOGGED_SCHEME_LENGTH)}"`,
+          `failed authentication with scheme "${scheme?.slice(0, MAX_LOGGED_SCHEME_LENGTH)}"`,
         );
       return isAuthenticated;
     };
@@ -217,7 +219,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     cnxn.saslLogin ??= new SaslLogin(this.config, this.world.random);
     const saslResult = cnxn.saslLogin.next(token);
     cnxn.addIdentities(saslResult.authenticatedIds);
-    if (saslResult.failure) this.recordAuthFailure(cnxn, `could not log in by SASL: ${saslResult.failure.message}`);
+    if (saslResult.failure) this.recordAuthFailure(cnxn, `failed SASL authentication: ${saslResult.failure.message}`);
     return saslResult;
   }
 
@@ -311,7 +313,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     return this.inProcess.count > globalOutstandingLimit || this.throttler.queueLength > globalOutstandingLimit;
   }
 
-  /** @returns false when a request of so many bytes is one too many */
+  /** @returns false if a request of this size would exceed `largeRequestMaxBytes` */
   checkRequestSize(frameBytes: number): boolean {
     if (!this.isLarge(frameBytes)) return true;
     if (this.inProcess.largeBytes + frameBytes <= this.config.largeRequestMaxBytes) return true;
@@ -401,15 +403,15 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     return this.dependencies.database;
   }
 
-  /** As the last transaction left it; not to be changed. */
+  /** The tree as of the last applied transaction. Callers must not modify it. */
   get tree(): DataTree {
     return this.database.tree;
   }
 }
 
-/** Beyond `jute.maxbuffer`, for what a server may add to a request when it stores it. */
+/** Headroom above `jute.maxbuffer` for the fields that a server adds when it stores a request. */
 const MIN_EXTRA_BYTES = 1024;
 
-/** The longest string or buffer that is believed. */
+/** The maximum length of a string or buffer accepted during deserialization. */
 export const maxElementBytes = (config: ServerConfig): number =>
   config.juteMaxBufferBytes + Math.max(config.juteMaxBufferExtraBytes, MIN_EXTRA_BYTES);

@@ -1,6 +1,4 @@
-/**
- * How a session begins, goes on and ends, as bytes on a bare connection, on our server and on Apache's.
- */
+/** Tests session creation, resumption and expiry at the wire level, against both our server and Apache's. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
@@ -15,7 +13,7 @@ const nobodys = sessionId(0x1234n);
 describeServers('the handshake', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '1000' } });
 
-  test('a new session: 45 bytes there, 37 back', async () => {
+  test('a new session takes a 45-byte request and a 37-byte response', async () => {
     using connection = await connectRaw(running.port);
     connection.send(
       Buffer.from(
@@ -33,7 +31,7 @@ describeServers('the handshake', (server) => {
     proves('HS-1', 'HS-2', 'JR-06', 'JR-07');
   });
 
-  test('a client without the readOnly byte is answered without it', async () => {
+  test('a request without the readOnly byte gets a response without it', async () => {
     using connection = await connectRaw(running.port);
     connection.send(
       Buffer.from(
@@ -57,31 +55,31 @@ describeServers('the handshake', (server) => {
     { asked: -5, agreed: 2000 },
   ];
   for (const { asked, agreed } of timeouts) {
-    test(`a time-out of ${asked} ms becomes ${agreed} ms: 2 to 20 ticks of 1000 ms`, async () => {
+    test(`a requested timeout of ${asked} ms is negotiated to ${agreed} ms (2 to 20 ticks of 1000 ms)`, async () => {
       using session = await openSession(running.port, { timeoutMs: asked });
       expect(session.timeoutMs).toBe(agreed);
       proves('HS-5', 'SE-08');
     });
   }
 
-  test('session ids count up, and carry the id of the server in their top byte', async () => {
+  test('session IDs are consecutive and have the server ID in their top byte', async () => {
     using first = await openSession(running.port);
     using second = await openSession(running.port);
     expect(second.id).toBe(first.id + 1n);
-    // A standalone server is number 1 for this.
+    // A standalone server uses server ID 1.
     expect(first.id >> 56n).toBe(1n);
-    // It begins with a time in the bits above these sixteen, which count the few sessions of these tests.
+    // The low 16 bits count sessions, and these tests create only a few. The start time is in the bits above.
     expect(first.id & 0xffffn).toBeLessThan(100n);
     proves('SE-01', 'SE-02');
   });
 
-  test('the password follows from the session id', async () => {
+  test('the password is derived from the session ID', async () => {
     using session = await openSession(running.port);
     expect(session.password.toString('hex')).toBe(passwordOf(session.id).toString('hex'));
     proves('SE-06');
   });
 
-  test('a client that has seen a later transaction is sent away without a word', async () => {
+  test('a client that has seen a later zxid is disconnected without a response', async () => {
     using connection = await connectRaw(running.port);
     await expect(handshake(connection, { lastZxidSeen: zxid(1_000_000_000n) })).rejects.toThrow(
       'closed the connection; 0 bytes',
@@ -89,17 +87,17 @@ describeServers('the handshake', (server) => {
     proves('HS-4');
   });
 
-  test('a frame that is too short for a ConnectRequest ends the connection', async () => {
+  test('a frame that is too short for a ConnectRequest closes the connection', async () => {
     using connection = await connectRaw(running.port);
     connection.send(Buffer.alloc(3));
     expect(await connection.receiveRemaining()).toHaveLength(0);
   });
 });
 
-describeServers('going on with a session', (server) => {
+describeServers('resuming a session', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '1000' } });
 
-  test('id and password give the session back, on a new connection', async () => {
+  test('the ID and password resume a session on a new connection', async () => {
     using before = await openSession(running.port, { timeoutMs: 15_000 });
     await createNode(before, '/kept', { flags: 1 });
     before.connection.destroy();
@@ -115,25 +113,25 @@ describeServers('going on with a session', (server) => {
     proves('SE-07');
   });
 
-  test('the new connection may ask for another time-out', async () => {
+  test('the new connection can negotiate a different timeout', async () => {
     using before = await openSession(running.port, { timeoutMs: 15_000 });
     using after = await openSession(running.port, { timeoutMs: 4000, sessionId: before.id, password: before.password });
     expect(after.timeoutMs).toBe(4000);
     proves('SE-08');
   });
 
-  test('who does not know the password does not end the connection of who does', async () => {
+  test("a wrong password does not disconnect the session's owner", async () => {
     using session = await openSession(running.port);
     using connection = await connectRaw(running.port);
     const answer = await handshake(connection, { sessionId: session.id, password: Buffer.alloc(16, 7) });
     expect(answer.timeOut).toBe(0);
-    // Apache's server looks at the password only after that.
+    // Apache's server closes the existing connection before it checks the password.
     if (server.name === 'zoowalk') expect((await session.call('ping', null)).err).toBe(0);
     else await session.connection.closed;
     proves('HS-6');
   });
 
-  test('the earlier connection of the session is closed', async () => {
+  test("the session's previous connection is closed", async () => {
     using before = await openSession(running.port);
     using after = await openSession(running.port, { sessionId: before.id, password: before.password });
     await before.connection.closed;
@@ -145,10 +143,10 @@ describeServers('going on with a session', (server) => {
     { what: 'a wrong password', claim: (id) => ({ sessionId: id, password: Buffer.alloc(16, 7) }) },
     { what: 'a password of 16 zeros', claim: (id) => ({ sessionId: id, password: Buffer.alloc(16) }) },
     { what: 'a password that is too short', claim: (id) => ({ sessionId: id, password: Buffer.alloc(3) }) },
-    { what: 'a session that nobody has', claim: () => ({ sessionId: nobodys, password: passwordOf(nobodys) }) },
+    { what: 'an unknown session', claim: () => ({ sessionId: nobodys, password: passwordOf(nobodys) }) },
   ];
   for (const { what, claim } of claims) {
-    test(`${what}: the answer says expired, then the connection ends`, async () => {
+    test(`${what}: the server reports the session as expired and closes the connection`, async () => {
       using session = await openSession(running.port);
       using connection = await connectRaw(running.port);
       const response = await handshake(connection, claim(session.id));
@@ -160,12 +158,12 @@ describeServers('going on with a session', (server) => {
   }
 });
 
-describeServers('the end of a session', (server) => {
+describeServers('closing and expiring a session', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '100', maxSessionTimeout: '40000' } });
   /** Long enough that a busy machine finishes a test's setup before the session expires. */
   const SHORT = { timeoutMs: 3000 };
 
-  test('what was asked for before closeSession is done and answered before it', async () => {
+  test('requests sent before closeSession are executed and answered first', async () => {
     using session = await openSession(running.port);
     session.send('create', createRequest('/asked-for-before'));
     session.send('exists', { path: '/asked-for-before', watch: false });
@@ -177,7 +175,7 @@ describeServers('the end of a session', (server) => {
     proves('PR-05');
   });
 
-  test('closeSession is answered, then the connection ends, and the ephemeral nodes are gone', async () => {
+  test('closeSession is answered, closes the connection and deletes the ephemeral nodes', async () => {
     using watching = await openSession(running.port);
     using closing = await openSession(running.port);
     await createNode(closing, '/mine', { flags: 1 });
@@ -189,7 +187,7 @@ describeServers('the end of a session', (server) => {
     proves('CS-1', 'OP-32', 'FR-03');
   });
 
-  test('a closed session can not be gone on with', async () => {
+  test('a closed session cannot be resumed', async () => {
     using closing = await openSession(running.port);
     await closing.close();
     using connection = await connectRaw(running.port);
@@ -197,7 +195,7 @@ describeServers('the end of a session', (server) => {
     proves('HS-3', 'SE-11');
   });
 
-  test('a session that says nothing expires: its connection ends, its ephemeral nodes go, their watchers hear of it', async () => {
+  test('an idle session expires, which closes its connection, deletes its ephemeral nodes and triggers their watches', async () => {
     using watching = await openSession(running.port);
     using silent = await openSession(running.port, SHORT);
     await createNode(silent, '/silent', { flags: 1 });
@@ -210,7 +208,7 @@ describeServers('the end of a session', (server) => {
     proves('SE-04', 'SE-11', 'HS-3', 'WM-3');
   });
 
-  test('a session whose connection broke expires too', async () => {
+  test('a disconnected session expires', async () => {
     using watching = await openSession(running.port);
     using broken = await openSession(running.port, SHORT);
     await createNode(broken, '/broken', { flags: 1 });
@@ -221,11 +219,11 @@ describeServers('the end of a session', (server) => {
     proves('SE-04');
   });
 
-  test('pings and other requests keep a session alive beyond its time-out', async () => {
+  test('pings keep a session alive beyond its timeout', async () => {
     using other = await openSession(running.port, SHORT);
     using pinging = await openSession(running.port, SHORT);
     await createNode(pinging, '/alive', { flags: 1 });
-    // The other session falls silent and expires: more than a time-out has gone by when its connection ends.
+    // The idle session serves as the clock: when its connection closes, a full timeout has elapsed.
     const timer = keepAlive(() => pinging.send('ping', null));
     await other.connection.closed.finally(() => clearInterval(timer));
     expect((await pinging.connection.receive()).readInt32BE(0)).toBe(-2);
@@ -233,12 +231,12 @@ describeServers('the end of a session', (server) => {
   });
 });
 
-/** Calls it every 50 ms: what keeps a session alive while a test waits for something to happen. */
+/** Pings every 50 ms to keep a session alive while a test waits. */
 function keepAlive(ping: () => void): NodeJS.Timeout {
   return setInterval(ping, 50);
 }
 
-/** The sixteen bytes that Java's Random gives when it starts with the session id and a constant that all servers know. */
+/** The first 16 bytes from Java's Random, seeded with the session ID xor a constant that all servers share. */
 function passwordOf(id: SessionId): Buffer {
   const mask = (1n << 48n) - 1n;
   let seed = (BigInt.asUintN(64, id ^ 0xb3415c00n) ^ 0x5deece66dn) & mask;

@@ -4,7 +4,7 @@ import { ConnectionThrottle, type ConnectionThrottleSettings } from '#09-session
 import { proves } from '#testing/harness/proves.js';
 
 let nowMs: number;
-/** What comes next from the random source: 0 to 1. */
+/** The next value from the random source: 0 to 1. */
 let drawn: number;
 const clock = { monotonicMs: () => nowMs } as Clock;
 const random: Random = { integer: (below) => Math.floor(drawn * below) };
@@ -34,19 +34,19 @@ function throttleWith(settings: Partial<ConnectionThrottleSettings>): Connection
   );
 }
 
-/** @returns how many of so many clients are let in */
+/** Sends `count` connect requests and returns how many are admitted. */
 function clients(throttle: ConnectionThrottle, count: number, isNew = true, isLocal = false): number {
   let letIn = 0;
   for (let i = 0; i < count; i++) if (throttle.checkLimit(isNew, isLocal)) letIn++;
   return letIn;
 }
 
-test('without tokens there is no throttle', () => {
+test('a capacity of 0 disables the throttle', () => {
   expect(clients(throttleWith({}), 10_000)).toBe(10_000);
 });
 
 describe('a bucket of 10 tokens', () => {
-  test('lets in 10 clients, then as many as new tokens come', () => {
+  test('admits 10 clients, then admits at the refill rate', () => {
     const throttle = throttleWith({
       connectionThrottleTokens: 10,
       connectionThrottleFillTimeMs: 100,
@@ -64,7 +64,7 @@ describe('a bucket of 10 tokens', () => {
     proves('CT-01');
   });
 
-  test('costs more for a new session than for one that is taken up again, if that is asked for', () => {
+  test('charges more for a new session than for a resumed one if weights are enabled', () => {
     const weighted = { connectionThrottleTokens: 10, connectionThrottleWeightEnabled: true };
     expect(clients(throttleWith(weighted), 100)).toBe(10);
     expect(clients(throttleWith(weighted), 100, false)).toBe(15);
@@ -73,12 +73,12 @@ describe('a bucket of 10 tokens', () => {
     const throttle = throttleWith(tokens);
     expect(clients(throttle, 100)).toBe(10);
     nowMs += 20;
-    // 2 times 1 token for every 10 ms, times 3.
+    // Two refill intervals of 1 token each, scaled by the global weight of 3, add 6 tokens.
     expect([clients(throttle, 100, false), throttle.deficit]).toEqual([3, 30]);
     proves('CT-01');
   });
 
-  test('never costs less than a local session would', () => {
+  test('never charges less than the local session weight', () => {
     const throttle = throttleWith({
       connectionThrottleTokens: 10,
       connectionThrottleWeightEnabled: true,
@@ -89,7 +89,7 @@ describe('a bucket of 10 tokens', () => {
   });
 });
 
-describe('turning away at random', () => {
+describe('random drops', () => {
   const settings = {
     connectionThrottleTokens: 4,
     connectionThrottleFillTimeMs: 1000,
@@ -98,7 +98,7 @@ describe('turning away at random', () => {
     connectionThrottleDropDecrease: 0.1,
   };
 
-  test('becomes likelier each time the bucket is empty, at most once in a freeze time', () => {
+  test('become more likely while the bucket is empty, at most once per freeze time', () => {
     const throttle = throttleWith(settings);
     clients(throttle, 4);
     for (const chance of [0.3, 0.6, 0.9, 1, 1]) {
@@ -109,7 +109,7 @@ describe('turning away at random', () => {
     proves('CT-01');
   });
 
-  test('becomes less likely while the bucket is full enough', () => {
+  test('become less likely while the bucket is full enough', () => {
     const throttle = throttleWith({ ...settings, connectionThrottleDecreaseRatio: 0.5 });
     clients(throttle, 4);
     nowMs += 11;
@@ -122,7 +122,7 @@ describe('turning away at random', () => {
     }
   });
 
-  test('hits those whom the dice hit, tokens or not', () => {
+  test('reject a client even when tokens are available', () => {
     const throttle = throttleWith(settings);
     clients(throttle, 4);
     nowMs += 11;

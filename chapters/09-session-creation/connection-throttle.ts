@@ -1,28 +1,29 @@
 /**
- * When a server comes back, thousands of clients want their sessions at once, and a new session is a transaction. This
- * throttle lets only so many through, and the others are cut off and try again, here or at another server.
+ * Rate-limits connect requests. When a server restarts, thousands of clients connect at once, and each new session is a
+ * transaction. Clients over the limit are disconnected and retry, here or on another server.
  *
- * It is a bucket of tokens: each client takes some, new ones come in at a steady rate, and who finds none is turned away.
- * With `connection_throttle_freeze_time` a part of the clients is turned away at random before the bucket is empty. How
- * many follows from how it went: more each time the bucket is found empty, fewer when there is enough in it ("BLUE").
+ * The throttle is a token bucket: each request consumes tokens, the bucket refills at a constant rate, and a request
+ * that finds too few is rejected. With `connection_throttle_freeze_time`, some requests are also dropped at random
+ * before the bucket is empty. As in the BLUE queue management algorithm, the drop probability rises when the bucket is
+ * empty and falls when it is full enough.
  *
  * @apache server.BlueThrottle
  */
 import type { Clock, Random } from '#00-introduction/world.js';
 
 export interface ConnectionThrottleSettings {
-  /** How many tokens the bucket holds; 0: there is no throttle. */
+  /** The bucket's capacity. 0 disables the throttle. */
   readonly connectionThrottleTokens: number;
-  /** How many come in (`fillCount`) every so many milliseconds (`fillTimeMs`). */
+  /** The bucket gains `connectionThrottleFillCount` tokens per this interval. */
   readonly connectionThrottleFillTimeMs: number;
   readonly connectionThrottleFillCount: number;
-  /** How often the chance to be turned away at random changes, in milliseconds; -1: nobody is. */
+  /** The minimum interval between adjustments of the drop probability. -1 disables random drops. */
   readonly connectionThrottleFreezeTimeMs: number;
   readonly connectionThrottleDropIncrease: number;
   readonly connectionThrottleDropDecrease: number;
-  /** The part of the tokens that may be missing while the chance becomes smaller: 0 to 1. */
+  /** The drop probability decreases while at most this fraction of the tokens is missing: 0 to 1. */
   readonly connectionThrottleDecreaseRatio: number;
-  /** Whether a new session costs more than one that is taken up again; both cost one token otherwise. */
+  /** Whether a request costs its session weight below, instead of one token. */
   readonly connectionThrottleWeightEnabled: boolean;
   readonly connectionThrottleGlobalSessionWeight: number;
   readonly connectionThrottleRenewSessionWeight: number;
@@ -57,7 +58,7 @@ export class ConnectionThrottle {
     this.localWeight = localWeight;
     this.globalWeight = isWeighted ? Math.max(settings.connectionThrottleGlobalSessionWeight, localWeight) : 1;
     this.renewWeight = isWeighted ? Math.max(settings.connectionThrottleRenewSessionWeight, localWeight) : 1;
-    // What is set is meant for new sessions.
+    // The configured counts are in units of new global sessions.
     this.maxTokens = settings.connectionThrottleTokens * this.globalWeight;
     this.fillCount = settings.connectionThrottleFillCount * this.globalWeight;
     this.tokens = this.maxTokens;
@@ -66,8 +67,10 @@ export class ConnectionThrottle {
   }
 
   /**
-   * @param isNew whether the client asks for a new session, or for one that it has had
-   * @param isLocal whether other servers are not to know a new one
+   * Consumes tokens for a connect request, and returns whether to admit it.
+   *
+   * @param isNew whether the client requests a new session rather than resuming one
+   * @param isLocal whether a new session would be local to this server
    */
   checkLimit(isNew: boolean, isLocal = false): boolean {
     if (this.maxTokens === 0) return true;
@@ -81,12 +84,12 @@ export class ConnectionThrottle {
     return true;
   }
 
-  /** How many tokens are missing. */
+  /** The number of tokens missing from a full bucket. */
   get deficit(): number {
     return this.maxTokens - this.tokens;
   }
 
-  /** How likely a client is turned away at random: 0 to 1. */
+  /** The probability of dropping a request at random. */
   get dropProbability(): number {
     return this.probability;
   }

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulated runs that it describes. */
 import type { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { sessionId } from '#06-network-protocol/ids.js';
@@ -34,7 +34,7 @@ async function lead(zoo: SimulatedServer, worker: ZooKeeper): Promise<void> {
 
 const hasLeader = ({ server }: SimulatedServer): boolean => server?.tree.get('/payout/leader') !== undefined;
 
-/** Packets of this kind that were sent after a moment, in their order. */
+/** Returns the matching packets sent after `afterMs`, in order. */
 function packets(zoo: SimulatedServer, what: RegExp, afterMs = 0): PacketEntry[] {
   const { entries } = zoo.transcript;
   return entries
@@ -44,7 +44,7 @@ function packets(zoo: SimulatedServer, what: RegExp, afterMs = 0): PacketEntry[]
 
 const HANDSHAKE = /^connect(ed)? /;
 
-/** `w1` leads, and at 10 000 ms its connection breaks: nothing gets through for a while. */
+/** Makes `w1` the leader, then partitions it from the server at 10,000 ms for the given duration. */
 async function cableIsPulled(forMs: number): Promise<{ zoo: SimulatedServer; w1: ZooKeeper }> {
   const zoo = await start();
   const w1 = await zoo.settle(zoo.connect('w1', ASKED));
@@ -71,7 +71,7 @@ test('a session outlives its connection', async () => {
   says(`The newest zxid was 0x${zoo.server?.lastZxid.toString(16)} before it and after it`);
 });
 
-test('how long a connection may be broken', async () => {
+test('how long a partition a session survives', async () => {
   const rows: string[][] = [];
   const lengths = ['0.1 s', '2 s', '5 s', '7 s', '9 s'];
   for (const length of lengths) {
@@ -85,7 +85,7 @@ test('how long a connection may be broken', async () => {
   expect(kept).toEqual(lengths.slice(0, Number(answer) + 1));
 });
 
-/** Server, time and count. */
+/** Formats a session ID as server ID, timestamp and counter. */
 function partsOf(id: bigint): string {
   return BigInt.asUintN(64, id)
     .toString(16)
@@ -93,7 +93,7 @@ function partsOf(id: bigint): string {
     .replace(/^(..)(.*)(....)$/, '$1 $2 $3');
 }
 
-test('numbers over starts: two sessions, a restart, and a clock that is set back by an hour', async () => {
+test('session IDs across a restart and a clock set back by an hour', async () => {
   const zoo = await start();
   const given: string[] = [];
   const connect = async (name: string): Promise<void> => {
@@ -115,7 +115,7 @@ test('numbers over starts: two sessions, a restart, and a clock that is set back
   says(`was made at …${given[2]?.slice(10, 13)},`);
 });
 
-test('passwords', () => {
+test('session passwords', () => {
   const rows = TEXT.table('| number | password |');
   const passwordOf = (parts = ''): string =>
     sessionPassword(sessionId(BigInt(`0x${parts.replaceAll(' ', '')}`))).toString('hex');
@@ -123,7 +123,7 @@ test('passwords', () => {
   expect(rows[0]?.[1]).toBe(rows[2]?.[1]);
 });
 
-test('what is asked for, and what is granted', async () => {
+test('requested and negotiated timeouts', async () => {
   const zoo = await start();
   const rows = TEXT.table('| asked for | granted |').map((row) => row.map((cell) => Number(cell.replace(' ', ''))));
   for (const [sessionTimeoutMs = 0, granted] of rows) {
@@ -133,7 +133,7 @@ test('what is asked for, and what is granted', async () => {
   }
 });
 
-test('a disk that takes 50 ms: a new session waits for it, one that is resumed does not', async () => {
+test('a new session waits for a 50 ms fsync, and a resumed one does not', async () => {
   const zoo = await start();
   const w1 = await zoo.settle(zoo.connect('w1', ASKED));
   zoo.machine.disk.faults.syncMs = [50, 50];
@@ -147,7 +147,7 @@ test('a disk that takes 50 ms: a new session waits for it, one that is resumed d
   says(`\`w1\`, which came back, after ${msBetween(cameBack, answeredAgain)} ms`);
 });
 
-test('a hundred clients: what it costs when they come, and when they come back', async () => {
+test('the cost of 100 clients connecting and reconnecting', async () => {
   const costs: string[][] = [];
   for (const network of [IDEAL_NETWORK, DEFAULT_NETWORK]) {
     const zoo = await start(SEED, network);
@@ -171,7 +171,7 @@ test('a hundred clients: what it costs when they come, and when they come back',
   expect(rows.map(([, ...cells]) => cells)).toEqual(costs);
 });
 
-test('two clients with one session take it from each other', async () => {
+test('two clients that share a session keep disconnecting each other', async () => {
   const zoo = await start();
   const w1 = await zoo.settle(zoo.connect('w1', ASKED));
   await lead(zoo, w1);
@@ -185,7 +185,7 @@ test('two clients with one session take it from each other', async () => {
   expect(hasLeader(zoo)).toBe(true);
 });
 
-test('a server on an old copy of its data', async () => {
+test('a server started on stale data rejects a client that has seen a later zxid', async () => {
   const zoo = await start();
   const w1 = await zoo.settle(zoo.connect('w1', { sessionTimeoutMs: 30_000 }));
   await zoo.settle(w1.create('/payout'));
@@ -223,7 +223,7 @@ test('a server on an old copy of its data', async () => {
   expect([w1.state, w2.state, hasLeader(zoo)]).toEqual(['SyncConnected', 'SyncConnected', true]);
 });
 
-test('a session that is being closed is not given back', async () => {
+test('a closing session cannot be resumed', async () => {
   const zoo = await start();
   const w1 = await zoo.settle(zoo.connect('w1', ASKED));
   zoo.machine.disk.faults.syncMs = [50, 50];
@@ -240,7 +240,7 @@ test('a session that is being closed is not given back', async () => {
   says(`At ${times[1]} ms the session is still in the table`);
 });
 
-test('two hundred clients at once, with and without a bucket of tokens', async () => {
+test('200 simultaneous clients, with and without the connection throttle', async () => {
   const allAreIn = async (connectionThrottleTokens: number): Promise<SimulatedServer> => {
     const filling = { connectionThrottleFillTimeMs: 20, connectionThrottleFillCount: 1 };
     const zoo = await start(SEED, IDEAL_NETWORK, { connectionThrottleTokens, ...filling });

@@ -18,48 +18,48 @@ import {
 } from '#09-session-creation/session-handshake.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** As a signed 64-bit number. */
+/** Reinterprets the bits as a signed 64-bit integer. */
 const signed = (unsigned: bigint): bigint => BigInt.asIntN(64, unsigned);
 
-describe('the first session of a server', () => {
-  // As Java computes ((ms << 24) >>> 8) | (server << 56).
+describe('firstSessionId', () => {
+  // The expected values are Java's ((ms << 24) >>> 8) | (server << 56).
   test.each([
     [1_767_225_600_000, 1, 0x019b76daa8000000n],
     [0xff_ffff_ffff, 3, 0x03ffffffffff0000n],
     [0x1ff_ffff_ffff, 3, 0x03ffffffffff0000n],
     [5, 255, 0xff00000000050000n],
     [-1, 2, 0x02ffffffffff0000n],
-  ])('started at %i ms, server %i', (startMs, serverId, expected) => {
+  ])('matches Java for a start at %i ms on server %i', (startMs, serverId, expected) => {
     expect(firstSessionId(startMs, serverId)).toBe(signed(expected));
     proves('SE-01');
   });
 
-  test('started within a millisecond', () => {
+  test('ignores fractions of a millisecond', () => {
     expect(firstSessionId(1000.999, 1)).toBe(firstSessionId(1000, 1));
   });
 
-  test('has no number that means something else', () => {
+  test('skips the reserved IDs', () => {
     expect(firstSessionId(0, 128)).toBe(CONTAINER_OWNER + 1n);
     expect(firstSessionId(0, 0)).toBe(NO_SESSION + 1n);
     proves('SE-01');
   });
 });
 
-describe('the sessions after it', () => {
-  test('count up', () => {
+describe('subsequent session IDs', () => {
+  test('are consecutive', () => {
     const first = firstSessionId(1_767_225_600_000, 1);
     expect(nextSessionId(first)).toBe(first + 1n);
     proves('SE-01');
   });
 
-  test('begin again where the numbers of the server end, past those that mean something else', () => {
+  test("wrap around within the server's range and skip the reserved IDs", () => {
     expect(nextSessionId(sessionId(0x01ff_ffff_ffff_ffffn))).toBe(0x0100_0000_0000_0000n);
     expect(nextSessionId(sessionId(signed(0x80ff_ffff_ffff_ffffn)))).toBe(CONTAINER_OWNER + 1n);
     expect(nextSessionId(sessionId(0x00ff_ffff_ffff_ffffn))).toBe(1n);
     expect(nextSessionId(sessionId(-1n))).toBe(signed(0xff00_0000_0000_0000n));
   });
 
-  test('are different, have 64 bits, and keep the id of the server', () => {
+  test('are unique, fit in 64 bits and keep the server ID', () => {
     const startMs = fc.oneof(fc.nat(0xff_ffff_ffff), fc.constantFrom(0, 0xff_ffff_ffff));
     fc.assert(
       fc.property(startMs, fc.integer({ min: 0, max: 255 }), fc.nat(100), (start, serverId, count) => {
@@ -76,42 +76,42 @@ describe('the sessions after it', () => {
     proves('SE-01');
   });
 
-  test('of a server that starts again are others, unless it made 65536 in each millisecond', () => {
+  test('do not collide after a restart unless the server created 65536 sessions per millisecond', () => {
     const first = firstSessionId(1_767_225_600_000, 1);
     expect(firstSessionId(1_767_225_600_001, 1) - first).toBe(65_536n);
   });
 });
 
-describe('the first session after a start', () => {
+describe('the first session ID after a start', () => {
   const SERVER_ID = 1;
   const nothing = { sessionTimeoutsMs: new Map(), lastSessions: new Map(), lastTimeMs: 0 };
   const nowMs = 1_767_225_600_000;
   const first = firstSessionId(nowMs, SERVER_ID);
   const open = (...ids: bigint[]): Map<SessionId, number> => new Map(ids.map((id) => [sessionId(id), 5000]));
 
-  test('has the time of the start', () => {
+  test('is based on the start time', () => {
     expect(firstSessionIdAfter(nothing, nowMs, SERVER_ID)).toBe(first);
   });
 
-  test('has a later time than the data, when the clock was set back', () => {
+  test('is later than the latest transaction if the clock was set back', () => {
     const history = { ...nothing, lastTimeMs: nowMs + 5000 };
     expect(firstSessionIdAfter(history, nowMs, SERVER_ID)).toBe(firstSessionId(nowMs + 5001, SERVER_ID));
     expect(firstSessionIdAfter({ ...nothing, lastTimeMs: nowMs - 1 }, nowMs, SERVER_ID)).toBe(first);
   });
 
-  test('comes after those that are open', () => {
+  test('is higher than the IDs of open sessions', () => {
     const history = { ...nothing, sessionTimeoutsMs: open(first + 7n, first + 9n, first - 3n) };
     expect(firstSessionIdAfter(history, nowMs, SERVER_ID)).toBe(first + 10n);
   });
 
-  test('comes after the last one, though that is closed', () => {
+  test('is higher than the last logged ID, even if that session is closed', () => {
     const history = { ...nothing, lastSessions: new Map([[SERVER_ID, first]]) };
     expect(firstSessionIdAfter(history, nowMs, SERVER_ID)).toBe(first + 1n);
     const both = { ...history, sessionTimeoutsMs: open(first + 2n) };
     expect(firstSessionIdAfter(both, nowMs, SERVER_ID)).toBe(first + 3n);
   });
 
-  test('is not moved by those of other servers', () => {
+  test('ignores the IDs of other servers', () => {
     const foreign = (7n << 56n) | 5n;
     const lastSessions = new Map([[7, sessionId(foreign)]]);
     expect(firstSessionIdAfter({ ...nothing, lastSessions, sessionTimeoutsMs: open(foreign) }, nowMs, SERVER_ID)).toBe(
@@ -123,8 +123,8 @@ describe('the first session after a start', () => {
 
 const anyId = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map(sessionId);
 
-describe('the password of a session', () => {
-  // What OpenJDK 17 gives for new Random(id ^ 0xB3415C00L).nextBytes(new byte[16]).
+describe('a session password', () => {
+  // The expected values are from OpenJDK 17: new Random(id ^ 0xB3415C00L).nextBytes(new byte[16]).
   test.each([
     [1n, '054cc74a37327db215e702e20c73f005'],
     [0x1000012345670000n, '4be494d27cc739baa123244a251a7415'],
@@ -132,12 +132,12 @@ describe('the password of a session', () => {
     [-1n, '20f62cb5648dc2d771471c8a2486a9ee'],
     [0x7fffffffffffffffn, '20f62cb5648dc2d771471c8a2486a9ee'],
     [0xb3415c00n, '60b420bb3851d9d47acb933dbe70399b'],
-  ])('%i is what Java computes', (id, hex) => {
+  ])('matches Java for session %i', (id, hex) => {
     expect(sessionPassword(sessionId(id)).toString('hex')).toBe(hex);
     proves('SE-06');
   });
 
-  test('is known to who has it', () => {
+  test('is accepted if correct', () => {
     fc.assert(
       fc.property(anyId, (id) => {
         fc.pre(id !== NO_SESSION);
@@ -146,7 +146,7 @@ describe('the password of a session', () => {
     );
   });
 
-  test('is no other: not one bit of it may be wrong, and none may be missing or too many', () => {
+  test('is rejected if any bit is flipped or the length is wrong', () => {
     const id = sessionId(0x1000012345670000n);
     const right = sessionPassword(id);
     for (let bit = 0; bit < 128; bit++) {
@@ -161,13 +161,13 @@ describe('the password of a session', () => {
     proves('SE-07');
   });
 
-  test('does not exist for session 0', () => {
+  test('is never valid for session 0', () => {
     expect(isSessionPassword(NO_SESSION, sessionPassword(NO_SESSION))).toBe(false);
     proves('SE-07');
   });
 });
 
-describe('the decision', () => {
+describe('decideHandshake', () => {
   const known = { id: sessionId(0x1000012345670000n), isClosing: false };
   const closing = { id: sessionId(0x1000012345670001n), isClosing: true };
   const server: HandshakeServer<typeof known> = {
@@ -187,7 +187,7 @@ describe('the decision', () => {
   };
   const returning = (id: SessionId): ConnectRequest => ({ ...newcomer, sessionId: id, passwd: sessionPassword(id) });
 
-  test('a client without a session gets one', () => {
+  test('a client without a session gets a new one', () => {
     expect(decideHandshake(newcomer, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
     expect(decideHandshake({ ...newcomer, passwd: null }, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
   });
@@ -199,18 +199,18 @@ describe('the decision', () => {
     [40_000, 40_000],
     [40_001, 40_000],
     [2_147_483_647, 40_000],
-  ])('who asks for %i ms gets %i', (askedMs, timeoutMs) => {
+  ])('a requested timeout of %i ms is negotiated to %i ms', (askedMs, timeoutMs) => {
     expect(negotiatedTimeoutMs(askedMs, server)).toBe(timeoutMs);
     expect(decideHandshake({ ...newcomer, timeOut: askedMs }, server)).toEqual({ kind: 'new', timeoutMs });
     proves('HS-5', 'SE-08');
   });
 
-  test('who knows the password gets the session back, with the time-out of today', () => {
+  test('the correct password resumes the session with a renegotiated timeout', () => {
     const request = { ...returning(known.id), timeOut: 1 };
     expect(decideHandshake(request, server)).toEqual({ kind: 'resumed', session: known, timeoutMs: 4000 });
   });
 
-  test('a session that is unknown or closing, or whose password is wrong, is over', () => {
+  test('an unknown or closing session, or a wrong password, is reported as expired', () => {
     const unknown = sessionId(known.id + 5n);
     const wrong = { ...returning(known.id), passwd: sessionPassword(closing.id) };
     for (const request of [returning(unknown), returning(closing.id), wrong, { ...wrong, passwd: null }]) {
@@ -219,7 +219,7 @@ describe('the decision', () => {
     proves('SE-07');
   });
 
-  test('who has seen more than the server is sent elsewhere, whatever else it brings', () => {
+  test('a client that has seen a later zxid is sent elsewhere, regardless of its session', () => {
     const behind = { kind: 'ask elsewhere', because: 'server is behind' };
     for (const request of [newcomer, returning(known.id), returning(closing.id), returning(sessionId(5n))]) {
       expect(decideHandshake({ ...request, lastZxidSeen: zxid(0x11n) }, server)).toEqual(behind);
@@ -228,7 +228,7 @@ describe('the decision', () => {
     proves('HS-4');
   });
 
-  test('a server that is read-only takes who is content with that, and gives back no session', () => {
+  test('a read-only server accepts only new sessions of clients that allow read-only mode', () => {
     const readOnly = { ...server, isReadOnly: true };
     const elsewhere = { kind: 'ask elsewhere', because: 'server is read-only' };
     expect(decideHandshake(newcomer, readOnly)).toEqual(elsewhere);
@@ -240,10 +240,10 @@ describe('the decision', () => {
   });
 });
 
-describe('the answer', () => {
+describe('connectResponse', () => {
   const session = { id: sessionId(0x1000012345670000n), timeoutMs: 6000 };
 
-  test('says number, password and time-out of the session', () => {
+  test("contains the session's ID, password and timeout", () => {
     expect(connectResponse(session, false)).toEqual({
       protocolVersion: 0,
       timeOut: 6000,
@@ -254,7 +254,7 @@ describe('the answer', () => {
     expect(connectResponse(session, true).readOnly).toBe(true);
   });
 
-  test('is all zeros when the session is over', () => {
+  test('is all zeros for an expired session', () => {
     const over = { protocolVersion: 0, timeOut: 0, sessionId: NO_SESSION, passwd: Buffer.alloc(16), readOnly: false };
     expect(connectResponse(null, false)).toEqual(over);
     expect(connectResponse(null, true)).toEqual({ ...over, readOnly: true });

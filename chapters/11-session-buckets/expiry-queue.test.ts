@@ -5,18 +5,18 @@ import { proves } from '#testing/harness/proves.js';
 
 const INTERVAL_MS = 100;
 
-/** Everything whose time has come. */
+/** Polls all due buckets. */
 function pollAll<E>(queue: ExpiryQueue<E>, nowMs: number): E[] {
   const due: E[] = [];
   while (queue.waitMs(nowMs) === 0) due.push(...queue.poll(nowMs));
   return due;
 }
 
-/** The buckets, as text. */
+/** Formats each bucket as `time: elements`. */
 const buckets = (queue: ExpiryQueue<string>): string[] =>
   queue.entries().map(([timeMs, elements]) => `${timeMs}: ${[...elements].join(' ')}`);
 
-describe('the bucket of an element', () => {
+describe("an element's bucket", () => {
   test.each([
     [0, 0, 100],
     [0, 99, 100],
@@ -25,14 +25,17 @@ describe('the bucket of an element', () => {
     [50, 149.9, 200],
     [1234, 766, 2100],
     [1234, 0, 1300],
-  ])('at %d ms, for %d ms, is %d: the end of the interval in which it expires', (nowMs, timeoutMs, bucketMs) => {
-    const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
-    queue.update('a', timeoutMs, nowMs);
-    expect(buckets(queue)).toEqual([`${bucketMs}: a`]);
-    proves('SE-03');
-  });
+  ])(
+    'at %d ms with a timeout of %d ms is %d, the end of the interval that contains its deadline',
+    (nowMs, timeoutMs, bucketMs) => {
+      const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
+      queue.update('a', timeoutMs, nowMs);
+      expect(buckets(queue)).toEqual([`${bucketMs}: a`]);
+      proves('SE-03');
+    },
+  );
 
-  test('is one that will be looked into, also at the very moment when another one was taken out', () => {
+  test('is still polled if the element is added at the instant the previous bucket was polled', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 1000);
     queue.update('a', 0, 1000);
     expect(pollAll(queue, 1100)).toEqual(['a']);
@@ -43,7 +46,7 @@ describe('the bucket of an element', () => {
 });
 
 describe('updating an element', () => {
-  test('moves it, to a later bucket or an earlier one', () => {
+  test('moves it to a later or an earlier bucket', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     queue.update('a', 150, 0);
     queue.update('b', 150, 0);
@@ -63,7 +66,7 @@ describe('updating an element', () => {
     expect(buckets(queue)).toHaveLength(1);
   });
 
-  test('after it expired puts it in anew', () => {
+  test('adds it again after it has expired', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     queue.update('a', 50, 0);
     expect(pollAll(queue, 100)).toEqual(['a']);
@@ -74,7 +77,7 @@ describe('updating an element', () => {
 });
 
 describe('removing an element', () => {
-  test('takes it out; twice, or one that never was, is harmless', () => {
+  test('prevents its expiry, and is a no-op if it is not in the queue', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     queue.update('a', 50, 0);
     queue.update('b', 50, 0);
@@ -85,7 +88,7 @@ describe('removing an element', () => {
     expect([queue.size, buckets(queue)]).toEqual([0, []]);
   });
 
-  test('of the last one in a bucket takes the bucket too', () => {
+  test('deletes its bucket if that becomes empty', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     queue.update('a', 50, 0);
     queue.remove('a');
@@ -94,7 +97,7 @@ describe('removing an element', () => {
 });
 
 describe('polling', () => {
-  test('gives a bucket as a whole, in the order in which its elements came, and one bucket at a time', () => {
+  test('returns one whole bucket at a time, in insertion order', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     for (const name of ['a', 'b', 'c']) queue.update(name, 50, 0);
     queue.update('d', 150, 0);
@@ -105,14 +108,14 @@ describe('polling', () => {
     expect(queue.poll(350)).toEqual([]);
   });
 
-  test('a clock that jumped over many buckets finds them all', () => {
+  test('finds every bucket after a large clock jump', () => {
     const queue = new ExpiryQueue<number>(INTERVAL_MS, 0);
     for (let i = 0; i < 1000; i++) queue.update(i, 10 * i, 0);
     expect(pollAll(queue, 1_000_000)).toEqual(Array.from({ length: 1000 }, (_, i) => i));
     expect(queue.waitMs(1_000_000)).toBe(100);
   });
 
-  test('what is updated or removed while a batch is handled does not come with it', () => {
+  test('reflects updates and removals made while the previous bucket is being handled', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     queue.update('a', 50, 0);
     queue.update('b', 150, 0);
@@ -125,7 +128,7 @@ describe('polling', () => {
     expect(buckets(queue)).toEqual(['600: a']);
   });
 
-  test('the time to wait is what is left of the interval', () => {
+  test('waitMs is the time left in the current interval', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 1030);
     expect(queue.waitMs(1030)).toBe(70);
     expect(queue.waitMs(1099.5)).toBe(0.5);
@@ -135,13 +138,13 @@ describe('polling', () => {
   });
 });
 
-describe('expiring all that is due', () => {
+describe('expireDue', () => {
   function queueOf(...names: string[]): ExpiryQueue<string> {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     for (const [i, name] of names.entries()) queue.update(name, 60 * i, 0);
     return queue;
   }
-  /** Who is told of, in order. */
+  /** Returns the reported elements, in order. */
   function expire(queue: ExpiryQueue<string>, nowMs: number, expired: (name: string) => void = () => {}): string[] {
     const told: string[] = [];
     queue.expireDue(nowMs, (name) => {
@@ -151,14 +154,14 @@ describe('expiring all that is due', () => {
     return told;
   }
 
-  test('tells of each once, earliest first, and of nothing else', () => {
+  test('reports each due element once, earliest first, and no others', () => {
     const queue = queueOf('a', 'b', 'c', 'd', 'e');
     expect(expire(queue, 99)).toEqual([]);
     expect(expire(queue, 250)).toEqual(['a', 'b', 'c', 'd']);
     expect([expire(queue, 250), queue.size]).toEqual([[], 1]);
   });
 
-  test('does not let those of the same bucket live on', () => {
+  test('does not let update renew an element of the expiring bucket', () => {
     const queue = queueOf('a', 'b');
     const told = expire(queue, 100, (name) => {
       if (name === 'a') expect(queue.update('b', 500, 100)).toBe(false);
@@ -166,7 +169,7 @@ describe('expiring all that is due', () => {
     expect([told, queue.size]).toEqual([['a', 'b'], 0]);
   });
 
-  test('lets those of later buckets, and those that were told of, be put in again', () => {
+  test('lets update renew elements of later buckets and re-add reported ones', () => {
     const queue = queueOf('a', 'b', 'c');
     const told = expire(queue, 300, (name) => {
       if (name === 'a') expect([queue.update('a', 500, 300), queue.update('c', 500, 300)]).toEqual([true, true]);
@@ -175,7 +178,7 @@ describe('expiring all that is due', () => {
     expect(buckets(queue)).toEqual(['900: a c']);
   });
 
-  test('does not tell of those that are removed before their turn', () => {
+  test('does not report elements that are removed before their turn', () => {
     const queue = queueOf('a', 'b', 'c');
     expect(expire(queue, 300, () => ['b', 'c'].map((name) => queue.remove(name)))).toEqual(['a']);
     expect(queue.update('b', 50, 300)).toBe(true);
@@ -195,7 +198,7 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   fc.record({ does: fc.constant('wait' as const), forMs: fc.nat(700), polls: fc.boolean() }),
 );
 
-test('whatever is done, an element expires when the interval is over in which its time came: not before, not later', () => {
+test('for any sequence of operations, an element expires exactly at the end of the interval that contains its deadline', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 250 }), fc.nat(1000), fc.array(action), (intervalMs, startMs, actions) => {
       const queue = new ExpiryQueue<number>(intervalMs, startMs);

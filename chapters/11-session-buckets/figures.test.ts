@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the queue and the runs that it tells of. */
+/** Checks the figures in this chapter's text against the expiry queue and the simulated runs that it describes. */
 import { describe, expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
@@ -15,7 +15,7 @@ const TICK_MS = 2000;
 const TIMEOUT_MS = 6000;
 const CUT_AT_MS = 10_000;
 
-/** As the text writes them: 8021, but 10 021. */
+/** Formats a number as the text does: 8021, but 10 021. */
 function spaced(value: number): string {
   const digits = String(Math.round(value));
   return digits.length < 5 ? digits : digits.replace(/\d{3}$/, ' $&');
@@ -35,7 +35,7 @@ describe('the queue', () => {
     expect(TEXT.table(`| time | ${times.join(' | ')} |`)).toEqual([['bucket', ...buckets]]);
   });
 
-  test('three workers are touched, and expire', () => {
+  test('three workers are touched and then expire', () => {
     const queue = new ExpiryQueue<string>(TICK_MS, 500);
     const rows = TEXT.table('| call | buckets |');
     const touched = rows.map(([call = '']) => {
@@ -60,7 +60,7 @@ describe('the queue', () => {
     says(`touched last at 4000, so it lived for ${silenceMs} ms in silence, ${silenceMs - TIMEOUT_MS} more`);
   });
 
-  test('the shortest and the longest silence', () => {
+  test('the minimum and maximum idle time before expiry', () => {
     const rows = TEXT.table('| tick | time-out | shortest silence | longest |');
     const counted = rows.map(([tick, timeout]) => {
       const queue = new ExpiryQueue<string>(Number(tick), 0);
@@ -77,7 +77,7 @@ describe('the queue', () => {
 
   type Counts = Record<'touches' | 'moves' | 'buckets', number>;
 
-  /** Clients that touch their sessions for a minute, at regular intervals, one after the other. */
+  /** Simulates one minute in which the clients touch their sessions in turn, at regular intervals. */
   function busyMinute(clients: number, everyMs: number, timeoutMs: number): Counts {
     const queue = new ExpiryQueue<number>(TICK_MS, 0);
     const dueMs = new Map<number, number>();
@@ -94,7 +94,7 @@ describe('the queue', () => {
     return counts;
   }
 
-  test('how many touches move a session', () => {
+  test('how many touches move a session to another bucket', () => {
     const busy = busyMinute(1, 1, TIMEOUT_MS);
     const idle = busyMinute(10_000, 10_000, 30_000);
     says(`touches its session ${spaced(busy.touches)} times and is moved ${busy.moves} times`);
@@ -102,7 +102,7 @@ describe('the queue', () => {
     says(`never more than ${idle.buckets} buckets exist.`);
   });
 
-  test('a clock that has jumped', () => {
+  test('polling after a clock jump', () => {
     const queue = new ExpiryQueue<string>(TICK_MS, 0);
     for (const [name, dueMs] of Object.entries({ w1: 8000, w2: 10_000, w3: 24_000 })) queue.update(name, dueMs - 1, 0);
     const nowMs = 13_000;
@@ -114,14 +114,14 @@ describe('the queue', () => {
   });
 });
 
-describe('runs', () => {
+describe('simulated runs', () => {
   async function startedServer(): Promise<SimulatedServer> {
     const zoo = new SimulatedServer({ seed: SEED, network: IDEAL_NETWORK, config: { tickTimeMs: TICK_MS } });
     await zoo.settle(zoo.start());
     return zoo;
   }
 
-  /** Three workers, of whom `w1` leads, as in the panel; at this time. */
+  /** Sets up three workers with `w1` as leader, as in the chapter's simulation, and runs until the given time. */
   async function payoutAt(atMs: number): Promise<{ zoo: SimulatedServer; workers: ZooKeeper[] }> {
     const zoo = await startedServer();
     const connecting = ['w1', 'w2', 'w3'].map((name) => zoo.connect(name, { sessionTimeoutMs: TIMEOUT_MS }));
@@ -133,12 +133,12 @@ describe('runs', () => {
     return { zoo, workers };
   }
 
-  /** When there was first something like this in the transcript. */
+  /** Returns the time of the first matching transcript entry. */
   function timeOf(what: RegExp, { transcript }: SimulatedServer): number {
     return transcript.entries.find(({ text }) => what.test(text))?.atMs ?? Number.NaN;
   }
 
-  /** Runs until `/payout/leader` is gone. @returns when that is */
+  /** Runs until `/payout/leader` is deleted, and returns the time. */
   async function untilDeleted(zoo: SimulatedServer): Promise<number> {
     const isThere = (): boolean => zoo.server?.tree.get('/payout/leader') !== undefined;
     expect(isThere()).toBe(true);
@@ -146,11 +146,11 @@ describe('runs', () => {
     return zoo.simulation.nowMs;
   }
 
-  test('a leader is cut off', async () => {
+  test('the leader is partitioned from the server', async () => {
     const { zoo } = await ScenarioRun.of(sessionExpiresTakesEphemerals, { seed: SEED });
-    const disconnected = Math.round(timeOf(/not a word from the server/, zoo));
-    const due = Math.round(timeOf(/expired: nothing came/, zoo));
-    const expired = Math.round(timeOf(/expired: no server was reached/, zoo));
+    const disconnected = Math.round(timeOf(/no data from the server/, zoo));
+    const due = Math.round(timeOf(/expired: timeout of/, zoo));
+    const expired = Math.round(timeOf(/expired: could not reach any server/, zoo));
     const diagram = [
       `  Note over w1,server: ${timeOf(/^nothing gets through/, zoo)} ms, the network between them is cut`,
       `  Note over w1: ${disconnected} ms, Disconnected`,
@@ -166,7 +166,7 @@ describe('runs', () => {
     says(`is late, here by ${expired - due} ms.`);
   });
 
-  test('how long nobody is in charge', async () => {
+  test('how long the workers have no leader', async () => {
     const rows: string[][] = [];
     for (const offMs of [10_000, 10_250, 11_000, 12_000]) {
       const { zoo } = await payoutAt(offMs);
@@ -180,7 +180,7 @@ describe('runs', () => {
     expect(TEXT.table(header)).toEqual(rows);
   });
 
-  test('the sessions of one bucket cost one sync', async () => {
+  test('expiring one bucket of sessions costs one fsync', async () => {
     const zoo = await startedServer();
     const clients = Array.from({ length: 50 }, () => zoo.connect('w1', { sessionTimeoutMs: TIMEOUT_MS }));
     await zoo.settle(Promise.all(clients));
@@ -193,12 +193,12 @@ describe('runs', () => {
     });
     await zoo.simulation.runFor(10_000);
     const zxids = (zoo.server?.lastZxid ?? 0n) - before;
-    const bucketMs = Math.round(timeOf(/expired: nothing came/, zoo));
+    const bucketMs = Math.round(timeOf(/expired: timeout of/, zoo));
     says(`a machine with ${clients.length} clients crashed, all of them in the bucket ${bucketMs}`);
     says(`made ${zxids} transactions with ${zxids} zxids, and ${syncs} sync.`);
   });
 
-  test('a server that was frozen', async () => {
+  test('sessions during a server pause', async () => {
     const frozenFor = async (forMs: number, state: string): Promise<SimulatedServer> => {
       const { zoo, workers } = await payoutAt(CUT_AT_MS);
       zoo.machine.freeze(forMs);
@@ -208,11 +208,11 @@ describe('runs', () => {
     };
     await frozenFor(5000, 'SyncConnected');
     const zoo = await frozenFor(7000, 'Expired');
-    const firstMs = timeOf(/expired: no server was reached/, zoo);
+    const firstMs = timeOf(/expired: could not reach any server/, zoo);
     says(`for 7 s, the first of them gave its session up ${spaced(CUT_AT_MS + 7000 - firstMs)} ms before it went on.`);
   });
 
-  test('a restart gives each session its whole time-out', async () => {
+  test('a restart gives each session its full timeout again', async () => {
     const { zoo } = await payoutAt(CUT_AT_MS);
     for (const name of ['w1', 'w2', 'w3']) zoo.simulation.machine(name).crash();
     zoo.kill();
@@ -227,7 +227,7 @@ describe('runs', () => {
     expect(TEXT.answerTo('w1 leads. All workers crash')).toBe(`About ${seconds} seconds after the start`);
   });
 
-  test('the power goes before the transaction is written', async () => {
+  test('power is lost before the closeSession transaction is written', async () => {
     const { zoo } = await payoutAt(CUT_AT_MS);
     zoo.simulation.machine('w1').crash();
     const stopWatching = zoo.simulation.onEvent((event) => {
@@ -238,6 +238,6 @@ describe('runs', () => {
     await zoo.settle(zoo.restart());
     says(`the server was back at ${spaced(zoo.simulation.nowMs)} ms.`);
     says(`it went at ${spaced(await untilDeleted(zoo))} ms,`);
-    says(`The log line of ${spaced(timeOf(/expired: nothing came/, zoo))} ms was no promise.`);
+    says(`The log line of ${spaced(timeOf(/expired: timeout of/, zoo))} ms was no promise.`);
   });
 });

@@ -10,9 +10,8 @@ const FIRST_ID = sessionId(0x0100_0000_0000_0000n);
 
 let simulation: Simulation;
 let tracker: SessionTracker;
-/** Who expired, and when. */
 let expired: { session: Session; atMs: number }[];
-/** What else happens when a session expires. */
+/** An extra hook that a test can run on each expiry. */
 let whenExpired: (session: Session) => void;
 
 beforeEach(() => {
@@ -39,8 +38,8 @@ function errorOf(run: () => unknown): ErrorCode | null {
   }
 }
 
-describe('a session that nobody touches', () => {
-  test('expires within a tick after its time-out, and not before it', async () => {
+describe('an idle session', () => {
+  test('expires within one tick after its timeout, and never earlier', async () => {
     for (const timeoutMs of [4000, 4001, 5999, 6000]) add(timeoutMs);
     await simulation.runFor(20_000);
     expect(expired.map(({ session, atMs }) => [session.timeoutMs, Math.round(atMs)])).toEqual([
@@ -53,7 +52,7 @@ describe('a session that nobody touches', () => {
     proves('SE-03');
   });
 
-  test('is closing from then on, and known until it is removed', async () => {
+  test('is marked as closing on expiry, and stays tracked until it is removed', async () => {
     const session = add(4000);
     whenExpired = ({ isClosing }) => expect(isClosing).toBe(true);
     await simulation.runFor(6001);
@@ -62,13 +61,13 @@ describe('a session that nobody touches', () => {
     expect([tracker.get(session.id), tracker.count]).toEqual([undefined, 0]);
   });
 
-  test('expires once, however long its closing takes', async () => {
+  test('expires only once, however long it stays in the closing state', async () => {
     const session = add(4000);
     await simulation.runFor(60_000);
     expect(expiredSessions()).toEqual([session]);
   });
 
-  test('expires with all others of its bucket, when the machine was frozen over many buckets', async () => {
+  test('expires in bucket order after a pause that spans many buckets', async () => {
     const sessions = [add(4000), add(9000), add(4000), add(60_000)];
     simulation.machine('server').freeze(30_000);
     await simulation.runFor(30_001);
@@ -76,8 +75,8 @@ describe('a session that nobody touches', () => {
   });
 });
 
-describe('touching', () => {
-  test('keeps a session alive, from then on for its whole time-out', async () => {
+describe('touch', () => {
+  test('extends a session by its full timeout', async () => {
     const session = add(4000);
     for (let i = 0; i < 10; i++) {
       await simulation.runFor(3900);
@@ -91,7 +90,7 @@ describe('touching', () => {
     expect(expired[0]?.atMs).toBeLessThanOrEqual(lastTouchMs + 4000 + TICK_MS);
   });
 
-  test('with another time-out takes that one, be it shorter', async () => {
+  test('applies a changed timeout, even a shorter one', async () => {
     const session = add(30_000);
     session.timeoutMs = 4000;
     tracker.touch(session);
@@ -99,7 +98,7 @@ describe('touching', () => {
     expect(expiredSessions()).toEqual([session]);
   });
 
-  test('does not call back one that is closing, whoever closes it', async () => {
+  test('does not revive a session that was closed or has expired', async () => {
     const asked = add(4000);
     tracker.setClosing(asked.id);
     expect(tracker.touch(asked)).toBe(false);
@@ -110,7 +109,7 @@ describe('touching', () => {
     expect(expiredSessions()).toEqual([silent]);
   });
 
-  test('does not bring back one that was removed, or another of the same number', async () => {
+  test('ignores a removed session, even if its ID is tracked again', async () => {
     const gone = add(4000);
     tracker.remove(gone.id);
     expect(tracker.touch(gone)).toBe(false);
@@ -122,8 +121,8 @@ describe('touching', () => {
   });
 });
 
-describe('tracking a session that is known', () => {
-  test('gives it the new time-out', async () => {
+describe('tracking an already tracked session', () => {
+  test('updates its timeout', async () => {
     const session = add(4000);
     expect(tracker.track(session.id, 30_000)).toBe(session);
     expect(tracker.count).toBe(1);
@@ -133,7 +132,7 @@ describe('tracking a session that is known', () => {
     expect(expiredSessions()).toEqual([session]);
   });
 
-  test('does not call it back when it is closing', async () => {
+  test('does not revive it if it is closing', async () => {
     const session = add(4000);
     tracker.setClosing(session.id);
     expect(tracker.track(session.id, 4000).isClosing).toBe(true);
@@ -143,7 +142,7 @@ describe('tracking a session that is known', () => {
 });
 
 describe('closing a session', () => {
-  test('keeps it from expiring too', async () => {
+  test('prevents it from also expiring', async () => {
     const session = add(4000);
     tracker.setClosing(session.id);
     await simulation.runFor(60_000);
@@ -151,13 +150,13 @@ describe('closing a session', () => {
     expect([...tracker.all()]).toEqual([session]);
   });
 
-  test('that nobody knows is harmless', () => {
+  test('is a no-op if the session is unknown', () => {
     tracker.setClosing(sessionId(5n));
     tracker.remove(sessionId(5n));
     expect(tracker.count).toBe(0);
   });
 
-  test('the check says that it has expired, as it does for one that nobody knows', () => {
+  test('makes check throw SessionExpired, as for an unknown session', () => {
     const session = add(4000);
     expect(errorOf(() => tracker.check(session.id))).toBeNull();
     tracker.setClosing(session.id);
@@ -168,8 +167,8 @@ describe('closing a session', () => {
   });
 });
 
-describe('whoever hears that a session has expired', () => {
-  test('cannot touch those that expire with it', async () => {
+describe('the expiry callback', () => {
+  test('cannot touch other sessions of the same bucket', async () => {
     const sessions = [add(4000), add(4000)];
     whenExpired = () => {
       for (const session of sessions) expect(tracker.touch(session)).toBe(false);
@@ -178,7 +177,7 @@ describe('whoever hears that a session has expired', () => {
     expect(expiredSessions()).toEqual(sessions);
   });
 
-  test('may remove those that expire with it: they are not told any more', async () => {
+  test('can remove other sessions of the same bucket, which are then not reported', async () => {
     const first = add(4000);
     const second = add(4000);
     whenExpired = () => tracker.remove(second.id);
@@ -186,7 +185,7 @@ describe('whoever hears that a session has expired', () => {
     expect(expiredSessions()).toEqual([first]);
   });
 
-  test('may make new ones', async () => {
+  test('can create sessions', async () => {
     add(4000);
     whenExpired = () => {
       if (expired.length < 3) add(4000);
@@ -195,7 +194,7 @@ describe('whoever hears that a session has expired', () => {
     expect(expired.map(({ atMs }) => Math.round(atMs))).toEqual([6000, 12_000, 18_000]);
   });
 
-  test('may stop it, for good', async () => {
+  test('can stop the tracker, which then reports nothing more', async () => {
     const first = add(4000);
     add(4000);
     add(9000);
@@ -205,7 +204,7 @@ describe('whoever hears that a session has expired', () => {
   });
 });
 
-test('a tracker that is stopped expires nothing, until it is started again', async () => {
+test('a stopped tracker expires nothing until it is restarted', async () => {
   const session = add(4000);
   tracker.stop();
   await simulation.runUntilIdle();
@@ -216,14 +215,14 @@ test('a tracker that is stopped expires nothing, until it is started again', asy
   expect(expiredSessions()).toEqual([session]);
 });
 
-test('each new number is another, and not known yet', () => {
+test('newId returns unique IDs without tracking them', () => {
   const ids = Array.from({ length: 100 }, () => tracker.newId());
   expect(ids[0]).toBe(FIRST_ID);
   expect(new Set(ids).size).toBe(100);
   for (const id of ids) expect(tracker.get(id)).toBeUndefined();
 });
 
-test('the buckets tell who expires when', async () => {
+test('buckets lists the sessions by expiry time', async () => {
   await simulation.runFor(1000);
   const [first, second, third] = [add(4000), add(4000), add(8000)];
   expect(tracker.buckets()).toEqual([

@@ -1,7 +1,7 @@
 /**
- * Which sessions there are, and which of them have been silent for too long. Every request and every ping of a client
- * touches its session; a session that nobody touches expires. The tracker only says so: what then happens to its
- * ephemeral nodes is a transaction, made by the request processors.
+ * Tracks the open sessions and detects the ones that time out. Every request and ping touches its session, and a
+ * session that is not touched within its timeout expires. The tracker only reports the expiry. The request processors
+ * then close the session and delete its ephemeral nodes in a transaction.
  *
  * @apache server.SessionTrackerImpl
  */
@@ -14,9 +14,12 @@ import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 export interface Session {
   readonly id: SessionId;
   timeoutMs: number;
-  /** It expired, or asked to be closed: nothing more is done for it. */
+  /** The session has expired or its client has closed it. No further requests are served for it. */
   isClosing: boolean;
-  /** The server that its client speaks to, by its id; null: not known yet. What comes by way of another one is refused. */
+  /**
+   * The ID of the server that the client is connected to, or null if not known yet. Requests through other servers are
+   * rejected.
+   */
   owner: bigint | null;
 }
 
@@ -32,8 +35,8 @@ export class SessionTracker {
 
   /**
    * @param tickTimeMs the width of a bucket
-   * @param firstId the number of the first session made here
-   * @param onExpired called for each session that was silent for too long; it is marked closing before
+   * @param firstId the first session ID to issue
+   * @param onExpired called for each session that times out, after it is marked as closing
    * @param horizonMs the time up to which the activity of all clients is known; later deadlines wait. Default: now
    */
   constructor(
@@ -60,14 +63,17 @@ export class SessionTracker {
     this.timer = null;
   }
 
-  /** A number that no session has had. */
+  /** Allocates an unused session ID. */
   newId(): SessionId {
     const id = this.nextId;
     this.nextId = nextSessionId(id);
     return id;
   }
 
-  /** Starts to watch over a session, new or loaded from disk. One that is known keeps its state, with the new time-out. */
+  /**
+   * Starts tracking a session, new or loaded from disk. If it is already tracked, this updates its timeout and touches
+   * it.
+   */
   track(id: SessionId, timeoutMs: number): Session {
     let session = this.sessions.get(id);
     if (session) {
@@ -80,13 +86,17 @@ export class SessionTracker {
     return session;
   }
 
-  /** Watches over a session that another tracker has watched over so far. */
+  /** Takes over a session from another tracker. */
   adopt(session: Session): void {
     this.sessions.set(session.id, session);
     this.touch(session);
   }
 
-  /** The session lives. @returns false when it can't be called back: it is closing, or expires at this moment */
+  /**
+   * Restarts the session's timeout.
+   *
+   * @returns false if the session is not tracked, is closing, or is in the bucket that is expiring right now
+   */
   touch(session: Session): boolean {
     if (session.isClosing || this.sessions.get(session.id) !== session) return false;
     return this.queue.update(session, session.timeoutMs, this.clock.monotonicMs());
@@ -96,7 +106,7 @@ export class SessionTracker {
     return this.sessions.get(id);
   }
 
-  /** @throws {KeeperException} SessionExpired: there is no such session, or it is closing */
+  /** @throws {KeeperException} SessionExpired if the session is unknown or closing */
   check(id: SessionId): void {
     const session = this.sessions.get(id);
     if (session === undefined || session.isClosing) throw KeeperException.of(ErrorCode.SessionExpired);
@@ -109,7 +119,6 @@ export class SessionTracker {
     this.queue.remove(session);
   }
 
-  /** The session is over. */
   remove(id: SessionId): void {
     const session = this.sessions.get(id);
     if (!session) return;
@@ -121,19 +130,19 @@ export class SessionTracker {
     return this.sessions.size;
   }
 
-  /** All sessions, also those that are closing but whose closing is not durable yet: they belong in a snapshot. */
+  /** All sessions, including closing ones: they belong in a snapshot until their closeSession is durable. */
   all(): IterableIterator<Session> {
     return this.sessions.values();
   }
 
-  /** Bucket times in monotonic milliseconds, and the sessions that expire then: for people. */
+  /** Each bucket's due time on the monotonic clock and its sessions, for diagnostics. */
   buckets(): [number, ReadonlySet<Session>][] {
     return this.queue.entries();
   }
 
   private scheduleNextExpiry(minWaitMs = 0): void {
     const waitMs = Math.max(minWaitMs, this.queue.waitMs(this.clock.monotonicMs()));
-    // First comes what has arrived: when the whole server stood still, its clients' pings wait to be read.
+    // Process pending input first: after a process pause, the clients' pings are still waiting in the socket buffers.
     const expireAfterPendingReads = (nowMs: number): void => {
       if (!this.isRunning) return;
       const horizonMs = Math.min(nowMs, this.horizonMs(nowMs));

@@ -1,6 +1,6 @@
 /**
- * One node as it will be when a transaction is done that was decided, and is not in the tree yet. It has all that the next
- * request may ask about the node, and all that goes into the node's digest.
+ * The state that a node will have after a transaction that is prepared but not yet applied. It holds everything needed
+ * to validate later requests and to compute the node's digest.
  *
  * @apache server.ZooKeeperServer.ChangeRecord
  */
@@ -10,24 +10,28 @@ import type { DataTree } from '#01-data-model/data-tree.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
-/** A node as it will be after the transaction `zxid`. */
+/** A node's state after the transaction `zxid`. */
 export interface ChangeRecord extends StatPersisted {
   readonly zxid: Zxid;
   readonly path: string;
-  /** False: the transaction deletes it. */
+  /** False if the transaction deletes the node. */
   exists: boolean;
   data: Buffer | null;
   childCount: number;
   acl: ACL[] | null;
-  /** What the node adds to the digest of the tree; 0 until the transaction is decided. */
+  /** The node's contribution to the tree digest. 0 until the transaction is fully prepared. */
   digest: number;
-  /** What the record was made from, until the transaction is decided; null for a new node. */
+  /**
+   * The record that this one was derived from, or null for a new node. Cleared once the transaction is fully prepared.
+   */
   previous: ChangeRecord | null;
-  /** False: a later record of the same transaction says more of the node. Known when the transaction is decided. */
+  /**
+   * False if a later record of the same transaction supersedes this one. Valid once the transaction is fully prepared.
+   */
   isLast: boolean;
 }
 
-/** The record of a node that the transaction `zxid` creates. */
+/** Creates the record for a node that the transaction `zxid` creates. */
 export const newRecord = (
   zxid: Zxid,
   timeMs: number,
@@ -37,11 +41,11 @@ export const newRecord = (
   ephemeralOwner: SessionId,
 ): ChangeRecord => createRecord(zxid, path, data, newStat(zxid, timeMs, ephemeralOwner), 0, acl, null);
 
-/** The record of the next transaction that touches a node, to be changed by whoever makes it. */
+/** Copies a record for the next transaction that touches the node. The caller then modifies the copy. */
 export const nextRecord = (record: Readonly<ChangeRecord>, zxid: Zxid): ChangeRecord =>
   createRecord(zxid, record.path, record.data, record, record.childCount, record.acl, record);
 
-/** A node as it is: no transaction under way touches it. */
+/** Creates a record from the node's current state, for a node without outstanding changes. */
 export function recordFromTree(tree: DataTree, node: DataNode): Readonly<ChangeRecord> {
   const record = createRecord(
     tree.lastProcessedZxid,
@@ -56,7 +60,7 @@ export function recordFromTree(tree: DataTree, node: DataNode): Readonly<ChangeR
   return record;
 }
 
-/** Written out, since this is done for every write: to spread another object takes several times as long. */
+/** Lists the fields explicitly because this runs for every write, and an object spread is several times slower. */
 function createRecord(
   zxid: Zxid,
   path: string,

@@ -1,4 +1,4 @@
-/** Nodes that a server deletes on its own, on our server and on Apache's. */
+/** Tests the automatic deletion of container and TTL nodes, against both our server and Apache's. */
 import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -9,10 +9,10 @@ import { proves } from '#testing/harness/proves.js';
 
 const NodeCreated = 1;
 const NodeDeleted = 2;
-/** The mode of addWatch. */
+/** The addWatch mode. */
 const PERSISTENT = 0;
 
-describeServers('containers and time to live', (server) => {
+describeServers('container and TTL nodes', (server) => {
   const running = useSharedServer(server, {
     properties: { 'zookeeper.extendedTypesEnabled': 'true', 'znode.container.checkIntervalMs': '50' },
   });
@@ -24,10 +24,10 @@ describeServers('containers and time to live', (server) => {
     ttl,
   });
   const createTtl = (session: RawSession, path: string, ttl: number) => session.ok('createTTL', ttlRequest(path, ttl));
-  /** Set before the node is there: one that lives for a millisecond may be gone before the next request. */
+  /** Call this before creating the node: with a TTL of 1 ms, it may be deleted before the next request. */
   const watchAlways = (session: RawSession, path: string) => session.ok('addWatch', { path, mode: PERSISTENT });
 
-  test('a container goes after its last child', async () => {
+  test('a container is deleted after its last child', async () => {
     using session = await openSession(running.port, { timeoutMs: 40_000 });
     await createContainer(session, '/left');
     await createNode(session, '/left/child');
@@ -37,18 +37,18 @@ describeServers('containers and time to live', (server) => {
     proves('DT-12', 'DT-13', 'OP-20', 'CH-2');
   });
 
-  test('a node whose time has come goes; what stands beside it stays', async () => {
+  test('an expired TTL node is deleted, and ineligible container and TTL nodes are kept', async () => {
     using session = await openSession(running.port, { timeoutMs: 40_000 });
     await createContainer(session, '/never-used');
     await createContainer(session, '/in-use');
     await createNode(session, '/in-use/child');
     await createTtl(session, '/long', 1_000_000);
-    // In one transaction, so that the server can't look in between.
+    // Use one transaction, so that no scan sees the parent without its child.
     await session.ok('multi', [
       { type: OpCode.createTTL, record: ttlRequest('/parent', 1) },
       { type: OpCode.create, record: createRequest('/parent/child') },
     ]);
-    // Two that go one after the other: the server has looked at all the others in between.
+    // Two consecutive deletions prove that a full scan has run in between.
     for (const path of ['/first', '/second']) {
       await watchAlways(session, path);
       await createTtl(session, path, 1);
@@ -64,7 +64,7 @@ describeServers('containers and time to live', (server) => {
     proves('DT-12', 'DT-14', 'EO-1');
   });
 
-  test('a node that was deleted in time can be made again', async () => {
+  test('a node can be created again after its TTL has expired', async () => {
     using session = await openSession(running.port, { timeoutMs: 40_000 });
     await watchAlways(session, '/again');
     await createTtl(session, '/again', 1);

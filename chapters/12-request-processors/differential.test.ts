@@ -1,7 +1,7 @@
 /**
- * The same random requests go to Apache's server and to ours, and all that comes back is compared: replies, stats,
- * events and their order, and the tree that is left. `npm run diff` does the same for as long as one likes, with seeds of
- * its own; what is compared, and what is not, stands in `chapters/testing/differential/`.
+ * A differential test: sends the same random requests to Apache's server and ours, and compares the replies, stats,
+ * watch events, their order and the final tree. `npm run diff` does the same for any duration with other seeds.
+ * `chapters/testing/differential/` defines what is compared.
  */
 import { expect, test } from 'vitest';
 import { startServer } from '#commands/server/start-server.node.js';
@@ -20,11 +20,11 @@ import { apacheVersion, peers } from '#testing/peers/peers.node.js';
 
 const SEQUENCES = 60;
 const STEPS = 150;
-/** Each takes some tenths of a second. */
+/** The number of sequences with a session expiry, each of which takes a few hundred milliseconds. */
 const WITH_EXPIRATIONS = 6;
 
 describeWithPeers([peers.apacheServer], 'random requests', () => {
-  test(`${SEQUENCES} sequences of ${STEPS} steps show the same on both servers`, async (context) => {
+  test(`${SEQUENCES} sequences of ${STEPS} steps give the same results on both servers`, async (context) => {
     const properties = differentialProperties;
     await using apache = await startApacheServer({ config: differentialConfig, properties });
     await using zoowalk = await startServer({ config: { ...differentialConfig, ...properties }, quiet: true });
@@ -41,7 +41,7 @@ describeWithPeers([peers.apacheServer], 'random requests', () => {
       if (about !== 'other numbers and bytes') expect(succeeded, about).toBeGreaterThan(0);
       if (mayFail(about)) expect(failed, about).toBeGreaterThan(0);
     }
-    // A difference that is not there any more has to be taken out.
+    // A known difference that does not occur must be removed from the list.
     for (const { factId } of knownDifferences) expect(runner.explained.get(factId) ?? 0, factId).toBeGreaterThan(0);
   });
 });

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulated runs that it describes. */
 import { expect, test } from 'vitest';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { hex, zxid } from '#06-network-protocol/ids.js';
@@ -22,7 +22,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-/** These lines, and no others, stand in a fence. */
+/** Formats a code block that contains exactly these lines. */
 const fence = (lines: readonly string[]): string => `\`\`\`text\n${lines.join('\n')}\n\`\`\``;
 
 async function start(...names: string[]): Promise<{ zoo: SimulatedServer; clients: ZooKeeper[] }> {
@@ -33,7 +33,7 @@ async function start(...names: string[]): Promise<{ zoo: SimulatedServer; client
   return { zoo, clients };
 }
 
-/** An answer as the text tells it. */
+/** Formats a request's outcome as the text does. */
 const told = (answer: Promise<unknown>): Promise<string> =>
   answer.then(
     (result) =>
@@ -47,7 +47,7 @@ const told = (answer: Promise<unknown>): Promise<string> =>
 
 const BEGIN = /^@\d+ {2}(0x\w+) {2}\d+ ms {2}session (0x\w+) {2}/;
 
-/** The transactions of the log as the text shows them; with the session by its client, when there are names. */
+/** Formats the logged transactions from zxid `first` on as the text does. Sessions are labeled if `names` has them. */
 function logged(zoo: SimulatedServer, first: string, names: Record<string, string> = {}): string[] {
   const files = toFileViews(zoo.machine.disk, '/data/version-2').filter(({ path }) => path.includes('/log.'));
   const lines = files.flatMap(({ lines }) => lines).filter((line) => BEGIN.test(line));
@@ -60,7 +60,7 @@ function logged(zoo: SimulatedServer, first: string, names: Record<string, strin
   return short.slice(short.findIndex((line) => line.startsWith(`${first}  `)));
 }
 
-test('seven requests in one write', async () => {
+test('seven pipelined requests', async () => {
   const { zoo, clients } = await start('w1');
   const [w1] = clients as [ZooKeeper];
   const config = '/payout/config';
@@ -88,7 +88,7 @@ test('seven requests in one write', async () => {
   expect(TEXT.prose).toContain(`must not give out ${errors[0]} a second time`);
 });
 
-test('the records of the seven requests', () => {
+test('the change records of the seven requests', () => {
   const state = newState();
   const session = state.openSessions[0] as (typeof state.openSessions)[0];
   const config = '/payout/config';
@@ -102,7 +102,7 @@ test('the records of the seven requests', () => {
   ask(setData, setDataRequest(config, 'x', 3));
   ask(create, createRequest(config));
   ask(setData, setDataRequest(config, 'x', 0));
-  // What nobody else has to know is looked at from here, since it is what the figure shows.
+  // The figure shows private state, so the test has to read it.
   const { records, newest } = state.changes as unknown as {
     records: ChangeRecord[];
     newest: Map<string, ChangeRecord>;
@@ -120,7 +120,7 @@ test('the records of the seven requests', () => {
   expect(state.tree.get(config)?.version).toBe(0);
 });
 
-test('a multi of which a step fails, and two requests behind it', async () => {
+test('a failed multi followed by two requests', async () => {
   const { zoo, clients } = await start('w1');
   const [w1] = clients as [ZooKeeper];
   const config = '/payout/config';
@@ -145,7 +145,7 @@ test('a multi of which a step fails, and two requests behind it', async () => {
   expect(TEXT.source).toContain(fence([multi.replaceAll(' | ', `\n${' '.repeat(19)}| `)]));
 });
 
-test('which nodes go with a session', async () => {
+test('which nodes closeSession deletes', async () => {
   const { zoo, clients } = await start('w1', 'w2');
   const [w1, w2] = clients as [ZooKeeper, ZooKeeper];
   const ephemeral = { mode: CreateMode.ephemeral };
@@ -165,7 +165,7 @@ test('which nodes go with a session', async () => {
   expect(zoo.nodes().flatMap(({ path }) => (path.startsWith('/payout/') ? [path] : []))).toEqual(['/payout/leader']);
 });
 
-test('who is told what of a node that is on its way to the disk', async () => {
+test('what each client sees while a create is being fsynced', async () => {
   const run = await ScenarioRun.of(notThereYet, { seed: 7 });
   expect(run.outcome).toBe('w1: created, w2: NodeExists, w3 saw none, then one');
   const at = (text: string): string => {
@@ -178,12 +178,12 @@ test('who is told what of a node that is on its way to the disk', async () => {
   );
 });
 
-test('what is left of it when the power fails', async () => {
+test('what each client sees if power is lost during that fsync', async () => {
   const run = await ScenarioRun.of(notThereYet, { seed: 7, choices: { power: 'fails' } });
   expect(run.outcome).toBe('w1: ConnectionLoss, w2: ConnectionLoss, w3 saw none, then none');
 });
 
-/** Each client adds five times to one number. @returns how many attempts failed */
+/** Has each client increment a counter five times, and returns the number of version conflicts. */
 async function failuresOf(count: number): Promise<number> {
   const { zoo, clients } = await start(...Array.from({ length: count }, (_, index) => `w${index}`));
   const [w0] = clients as [ZooKeeper];
@@ -202,7 +202,7 @@ async function failuresOf(count: number): Promise<number> {
   return failures;
 }
 
-test('clients that add to one node', async () => {
+test('version conflicts between clients that increment one counter', async () => {
   expect(TEXT.prose).toContain(
     `10 clients that each add 5 times to one node had ${await failuresOf(10)} attempts that failed beside the 50 that ` +
       `did not; 30 clients had ${await failuresOf(30)} beside 150.`,

@@ -33,7 +33,7 @@ let session: Session;
 let client: TestRequester;
 let final: FinalRequestProcessor;
 let prep: PrepRequestProcessor;
-/** Decided, and not done yet. */
+/** Prepared but not yet applied. */
 let underWay: Request[];
 let xid: number;
 
@@ -47,7 +47,7 @@ beforeEach(() => {
   prep = new PrepRequestProcessor(state, zxid(0n), { process: (request) => underWay.push(request) });
 });
 
-/** A request comes in, as a server takes it. */
+/** Submits a request the way the server does. */
 function send(operation: Operation, record: unknown, requester: TestRequester | null = client): void {
   const request = newRequest(session, operation, record, { requester, xid: ++xid });
   if (operation.kind === 'write') {
@@ -57,10 +57,10 @@ function send(operation: Operation, record: unknown, requester: TestRequester | 
   else requester.order.add(request);
 }
 
-/** The oldest write is durable. */
+/** Completes the oldest outstanding write, as if it had become durable. */
 function done(): void {
   const request = underWay.shift();
-  if (!request) throw new Error('no write is under way');
+  if (!request) throw new Error('there is no outstanding write');
   final.process(request);
 }
 
@@ -73,7 +73,7 @@ function ask(operation: Operation, record: unknown): Reply {
 const body = ({ body }: Reply): BinaryInputArchive => new BinaryInputArchive(body);
 
 describe('a write', () => {
-  test('is in the tree and answered once it is durable, with its zxid', () => {
+  test('is applied and answered with its zxid once it is durable', () => {
     send(create, createRequest('/a'));
     expect([state.tree.get('/a'), client.replies, state.changes.count]).toEqual([undefined, [], 2]);
     done();
@@ -84,13 +84,13 @@ describe('a write', () => {
     proves('FR-04');
   });
 
-  test('that failed is answered with its error, and the zxid that it took', () => {
+  test('that fails is answered with its error and the zxid that it consumed', () => {
     expect(ask(create, createRequest('/a/b'))).toMatchObject({ xid: 1, zxid: 1n, error: ErrorCode.NoNode });
     expect(client.replies[0]?.body.length).toBe(0);
     expect(ask(deleteNode, deleteRequest('/none'))).toMatchObject({ zxid: 2n, error: ErrorCode.NoNode });
   });
 
-  test('a multi that failed is answered with OK, and each step for itself', () => {
+  test('that is a failed multi is answered with OK and per-operation errors', () => {
     const steps: MultiStep[] = [
       { type: OpCode.create, record: createRequest('/a') },
       { type: OpCode.delete, record: deleteRequest('/none') },
@@ -107,7 +107,7 @@ describe('a write', () => {
     proves('MU-6');
   });
 
-  test('a multi tells the state of a node as it was after each step', () => {
+  test('that is a multi returns the stat as of each operation', () => {
     const steps: MultiStep[] = [
       { type: OpCode.create2, record: createRequest('/a') },
       { type: OpCode.setData, record: setDataRequest('/a', 'x') },
@@ -121,14 +121,14 @@ describe('a write', () => {
     ]);
   });
 
-  test('that the server asks of itself is answered to nobody', () => {
+  test('that originates in the server gets no reply', () => {
     send(create, createRequest('/a'), null);
     done();
     expect([client.replies, state.tree.get('/a') !== undefined]).toEqual([[], true]);
     expect(state.stats.latencies.count).toBe(0);
   });
 
-  test('wakes watches before it is answered', () => {
+  test('triggers watches before its reply is sent', () => {
     ask(create, createRequest('/a'));
     ask(getData, { path: '/a', watch: true });
     client.transcript.length = 0;
@@ -138,8 +138,8 @@ describe('a write', () => {
   });
 });
 
-describe('the replies of a client', () => {
-  test('come in the order of its requests, and a read sees the writes before it', () => {
+describe("a client's replies", () => {
+  test("are in request order, and a read sees the client's earlier writes", () => {
     ask(create, createRequest('/a'));
     send(setData, setDataRequest('/a', 'one'));
     send(getData, { path: '/a', watch: false });
@@ -156,7 +156,7 @@ describe('the replies of a client', () => {
     proves('FR-05');
   });
 
-  test('do not wait for another client’s writes', () => {
+  test("do not wait for another client's writes", () => {
     const other = new TestRequester();
     send(create, createRequest('/a'));
     send(exists, { path: '/a', watch: false }, other);
@@ -168,7 +168,7 @@ describe('the replies of a client', () => {
 });
 
 describe('a read', () => {
-  test('that fails has no body', () => {
+  test('that fails has no reply body', () => {
     const failing: ReadOperation<null> = {
       ...(ping as ReadOperation<null>),
       opcode: OpCode.getData,
@@ -179,14 +179,14 @@ describe('a read', () => {
     expect(ask(failing, null)).toMatchObject({ error: ErrorCode.NoAuth, zxid: 0n });
   });
 
-  test('of a session that is closing fails', () => {
+  test('fails if its session is closing', () => {
     state.sessions.setClosing(session.id);
     expect(ask(exists, { path: '/', watch: true }).error).toBe(ErrorCode.SessionExpired);
     expect(state.watches.data.watchCount).toBe(0);
     proves('SE-11', 'PR-05');
   });
 
-  test('that nobody waits for any more is left out, and sets no watch', () => {
+  test('is skipped and sets no watch if its connection has closed', () => {
     send(create, createRequest('/a'));
     send(getData, { path: '/a', watch: true });
     client.isClosed = true;
@@ -197,7 +197,7 @@ describe('a read', () => {
     proves('WM-9');
   });
 
-  test('for a fault of the program stops it', () => {
+  test('propagates an internal error instead of replying', () => {
     const broken: ReadOperation<null> = {
       ...(ping as ReadOperation<null>),
       writeReply() {
@@ -207,14 +207,14 @@ describe('a read', () => {
     expect(() => send(broken, null)).toThrow(TypeError);
   });
 
-  test('a ping is answered with its own xid', () => {
+  test('that is a ping is answered with the reserved ping xid', () => {
     expect(ask(ping, null).xid).toBe(-2);
     proves('XID-2');
   });
 });
 
 describe('sessions', () => {
-  test('the client hears of its session once that is durable', () => {
+  test('the handshake completes only once createSession is durable', () => {
     send(createSession, null);
     expect(client.transcript).toEqual([]);
     done();
@@ -222,7 +222,7 @@ describe('sessions', () => {
     proves('SE-09');
   });
 
-  test('what came before the end of a session is done before it, a read that waits for a write as well', () => {
+  test('requests before closeSession succeed, including a read queued behind a write', () => {
     send(create, createRequest('/a'));
     send(exists, { path: '/a', watch: false });
     send(closeSession, null);
@@ -232,7 +232,7 @@ describe('sessions', () => {
     proves('PR-05');
   });
 
-  test('a session that ends takes its nodes along; its client is answered, then the connection is closed', () => {
+  test('closeSession deletes the ephemeral nodes, replies, and then closes the connection', () => {
     ask(create2, createRequest('/a', { flags: CreateMode.ephemeral }));
     client.transcript.length = 0;
     send(closeSession, null);
@@ -244,7 +244,7 @@ describe('sessions', () => {
   });
 });
 
-test('how long requests took is counted, from their arrival to the moment when their replies leave', () => {
+test("latency is measured from a request's arrival until its reply is flushed", () => {
   expect(state.stats.latencies).toMatchObject({ count: 0, min: 0, max: 0, average: 0 });
   ask(create, createRequest('/a'));
   state.clock.nowMs = 1010;

@@ -1,6 +1,6 @@
 /**
- * The last processor: applies transactions that are durable, and answers. Watches are triggered by the change itself,
- * so whoever changes a node that he watches reads the event before the reply.
+ * The last request processor. It applies durable transactions to the tree, executes reads and sends replies. Watches
+ * fire as the change is applied, so a client that changes a node it watches receives the event before the reply.
  *
  * @apache server.FinalRequestProcessor
  */
@@ -16,21 +16,21 @@ import type { ServerState } from '#12-request-processors/server-state.js';
 export class FinalRequestProcessor implements RequestProcessor {
   private readonly state: ServerState;
   private readonly apply: (transaction: Transaction) => TxnResult;
-  /** One that had to wait. Its session may be closing now: that was asked for later. */
+  /** Skips the session check: if the session is closing now, the close was requested after this read. */
   private readonly processQueuedRead = (request: Request): void => this.executeRead(request, false);
 
-  /** @param apply does to the tree and the sessions what a transaction says */
+  /** @param apply applies a transaction to the tree and the sessions */
   constructor(state: ServerState, apply: (transaction: Transaction) => TxnResult) {
     this.state = state;
     this.apply = apply;
   }
 
-  /** A write, durable now. */
+  /** Applies and answers a write that is durable. */
   process(request: Request): void {
     this.completeWrite(request, request.txn === null ? null : this.apply(request.txn));
   }
 
-  /** What a request has waited for has happened. Reads of the same client that waited for it follow. */
+  /** Answers a completed write, then executes the same client's reads that were queued behind it. */
   completeWrite(request: Request, result: TxnResult | null): void {
     const { requester } = request;
     this.state.inProcess.onFinished(request);
@@ -42,13 +42,13 @@ export class FinalRequestProcessor implements RequestProcessor {
     requester.order.onWriteCompleted(request, this.processQueuedRead);
   }
 
-  /** A read that had to wait for more than the requests before it. */
+  /** Answers a sync that was waiting for the leader, then executes the reads queued behind it. */
   completeSync(request: Request): void {
     this.processQueuedRead(request);
     request.requester?.order.onWriteCompleted(request, this.processQueuedRead);
   }
 
-  /** A read that waits for nothing. */
+  /** Executes a read that has no request ahead of it. */
   processRead(request: Request): void {
     this.executeRead(request, request.session.isClosing);
   }
@@ -86,12 +86,12 @@ export class FinalRequestProcessor implements RequestProcessor {
       return;
     }
     if (result?.error === ErrorCode.SessionMoved) {
-      // Its client speaks to another server by now, and will never read this.
+      // The client has moved to another server and would never read the reply.
       requester.close();
       return;
     }
     const reply = requester.beginReply(request.xid);
-    // a multi tells its errors step by step
+    // A multi reports errors per operation, not in the reply header.
     const isError = result !== null && result.error !== ErrorCode.OK && result.type !== OpCode.multi;
     if (result && !isError) operation.writeReply(result, reply);
     requester.endReply(this.state.tree.lastProcessedZxid, isError ? result.error : ErrorCode.OK);

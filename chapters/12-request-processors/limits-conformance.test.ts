@@ -1,4 +1,7 @@
-/** Limits that an administrator sets, on our server and on Apache's: who is turned away, and that nothing is lost. */
+/**
+ * Tests the configurable limits against both our server and Apache's: what is rejected, and that no admitted request is
+ * lost.
+ */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { ConnectionClosedError, connectRaw, type RawConnection } from '#testing/clients/raw-connection.node.js';
@@ -7,7 +10,7 @@ import { createNode, createRequest, setDataRequest, statOf } from '#testing/clie
 import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** @returns null when the server closes the connection instead of answering */
+/** @returns null if the server closes the connection instead of responding */
 async function openedSession(port: number): Promise<RawConnection | null> {
   try {
     const connection = await connectRaw(port);
@@ -22,14 +25,14 @@ async function openedSession(port: number): Promise<RawConnection | null> {
 const hasCode = (error: unknown, code: string): boolean =>
   error instanceof Error && 'code' in error && error.code === code;
 
-/** Opens sessions until one is refused. @returns those that were opened; they stay open */
+/** Opens sessions until one is rejected, and returns the open connections. */
 async function untilRefused(port: number): Promise<RawConnection[]> {
   const open: RawConnection[] = [];
   for (;;) {
     const connection = await openedSession(port);
     if (connection === null) return open;
     open.push(connection);
-    if (open.length > 100) throw new Error('there is no limit');
+    if (open.length > 100) throw new Error('the server accepted more than 100 connections');
   }
 }
 
@@ -44,11 +47,11 @@ for (const [key, row] of [
   describeServers(`${key}=5`, (server) => {
     const running = useSharedServer(server, { config: { [key]: '5' } });
 
-    test('lets five in, closes the sixth without a word, and lets one in for one that goes', async () => {
+    test('accepts five connections, closes the sixth without a response, and accepts another after one closes', async () => {
       const open = await untilRefused(running.port);
       expect(open).toHaveLength(5);
       open.pop()?.destroy();
-      // The server hears of it a moment later.
+      // The server notices the disconnect asynchronously.
       for (;;) {
         const next = await openedSession(running.port);
         if (next !== null) {
@@ -67,7 +70,7 @@ describeServers('connection_throttle_tokens=4', (server) => {
   const config = { connection_throttle_tokens: '4', connection_throttle_fill_time: '100000000' };
   const running = useSharedServer(server, { config });
 
-  test('lets four sessions in, and closes the others without a word', async () => {
+  test('accepts four sessions and closes further connections without a response', async () => {
     const open = await untilRefused(running.port);
     expect(open).toHaveLength(4);
     for (let i = 0; i < 3; i++) expect(await openedSession(running.port)).toBeNull();
@@ -80,7 +83,7 @@ describeServers('largeRequestMaxBytes=5000 for requests above 1000 bytes', (serv
   const config = { largeRequestMaxBytes: '5000', largeRequestThreshold: '1000' };
   const running = useSharedServer(server, { config });
 
-  test('closes the connection of a request that is larger, and lets others have their turn again and again', async () => {
+  test('accepts a series of large requests within the limit, and closes the connection on one that exceeds it', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/n');
     for (let i = 1; i <= 5; i++) {
@@ -108,7 +111,7 @@ for (const { what, config, rows } of limits) {
   describeServers(what, (server) => {
     const running = useSharedServer(server, { config });
 
-    test('what several clients send without waiting is all done, in the order of each', async () => {
+    test('completes all pipelined requests of several clients in FIFO client order', async () => {
       const clients: RawSession[] = [];
       for (let i = 0; i < 4; i++) clients.push(await openSession(running.port));
       await createNode(clients[0] as RawSession, '/all');

@@ -44,14 +44,14 @@ function record(id: number, path: string, given: Partial<ChangeRecord> = {}): Ch
 
 const DONE: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
 
-/** One transaction with these records. */
+/** Prepares one transaction with these records. */
 const decide = (...records: ChangeRecord[]): TxnBody =>
   changes.decide(() => {
     for (const each of records) changes.add(each);
     return DONE;
   });
 
-/** A request that fails after it has added these records. @param meanwhile looks at them */
+/** Prepares a request that adds these records, calls `meanwhile`, and then fails. */
 const refuse = (records: ChangeRecord[], meanwhile = () => {}): TxnBody =>
   changes.decide(() => {
     for (const each of records) changes.add(each);
@@ -61,20 +61,20 @@ const refuse = (records: ChangeRecord[], meanwhile = () => {}): TxnBody =>
 
 const versionOf = (path: string): number | undefined => changes.find(path)?.version;
 
-describe('a node', () => {
-  test('is as the tree has it, as long as nothing is under way', () => {
+describe('find', () => {
+  test("returns the tree's state if there are no outstanding changes", () => {
     expect(changes.find('/zookeeper')).toMatchObject({ exists: true, childCount: 2, version: 0, zxid: 0n });
     expect(changes.find('/none')).toBeUndefined();
     expect(() => changes.require('/none')).toThrow(KeeperException);
   });
 
-  test('is as the newest transaction under way will have it', () => {
+  test('returns the state after the newest outstanding transaction', () => {
     decide(record(1, '/zookeeper'));
     decide(record(2, '/zookeeper'), record(2, '/new'));
     expect([versionOf('/zookeeper'), versionOf('/new')]).toEqual([2, 2]);
   });
 
-  test('that will be deleted is not there, until it will be created again', () => {
+  test('hides a node with an outstanding delete until it is re-created', () => {
     decide(record(1, '/zookeeper', { exists: false }));
     expect(changes.find('/zookeeper')).toBeUndefined();
     expect(() => changes.require('/zookeeper')).toThrow(KeeperException);
@@ -82,7 +82,7 @@ describe('a node', () => {
     expect(versionOf('/zookeeper')).toBe(2);
   });
 
-  test('is as the tree has it again, once all that was under way is in the tree', () => {
+  test("returns the tree's state again once all its records are applied", () => {
     decide(record(1, '/zookeeper'));
     decide(record(2, '/zookeeper'));
     changes.applied(zxid(1n));
@@ -92,7 +92,7 @@ describe('a node', () => {
   });
 });
 
-test('a node that is never without a transaction under way keeps none of its past', () => {
+test('a continuously written node does not retain its earlier records', () => {
   const tree = DataTree.fresh({ extendedTypes: false, digest: false });
   const changes = new OutstandingChanges(tree);
   for (let id = 1n; id <= 3n; id++) {
@@ -106,8 +106,8 @@ test('a node that is never without a transaction under way keeps none of its pas
   expect(changes.find('/zookeeper')?.previous).toBeNull();
 });
 
-describe('a request that is refused', () => {
-  test('leaves what was there before, be it several records at one path', () => {
+describe('a rejected request', () => {
+  test('is rolled back completely, even with several records for one path', () => {
     decide(record(1, '/a'), record(1, '/b'));
     const records = [
       ...[20, 21, 22].map((version) => record(2, '/a', { version })),
@@ -126,21 +126,21 @@ describe('a request that is refused', () => {
     proves('PR-04');
   });
 
-  test('before it has added anything, takes nothing of the others along', () => {
+  test('that added no records leaves earlier records intact', () => {
     decide(record(1, '/a'));
     refuse([]);
     refuse([]);
     expect(versionOf('/a')).toBe(1);
   });
 
-  test('is forgotten also where thousands of records went before', () => {
+  test('is rolled back after thousands of earlier records were applied', () => {
     for (let id = 1; id <= 5000; id++) decide(record(id, '/a'));
     changes.applied(zxid(4999n));
     refuse([record(5001, '/a')]);
     expect([versionOf('/a'), changes.count]).toEqual([5000, 1]);
   });
 
-  test('by a fault of the server is none: the fault goes on', () => {
+  test('is distinguished from an internal error, which propagates', () => {
     const fault = new Error('a fault');
     const fail = (): never => {
       throw fault;
@@ -165,12 +165,12 @@ describe('the steps of a multi', () => {
     return bodies;
   };
 
-  test('add their records one on top of the other', () => {
+  test('each build on the records of the previous steps', () => {
     expect(decideSteps(record(1, '/a'), record(1, '/a', { version: 7 }), record(1, '/b'))).toEqual([DONE, DONE, DONE]);
     expect([versionOf('/a'), versionOf('/b'), changes.count]).toEqual([7, 1, 3]);
   });
 
-  test('leave nothing when one fails, and none after it is looked at', () => {
+  test('are all rolled back if one fails, and later steps are not prepared', () => {
     decide(record(1, '/a'));
     const error = (err: ErrorCode) => ({ type: OpCode.error, record: { err } });
     const { NoNode, RuntimeInconsistency } = ErrorCode;
@@ -189,7 +189,7 @@ describe('the ephemeral nodes of a session', () => {
     tree.createNode(path, null, null, { ...stat, ephemeralOwner: owner, pzxid: zxid(1n) }, -1);
   };
 
-  test('are those in the tree and those under way', () => {
+  test('include those in the tree and outstanding creates', () => {
     create('/a');
     decide(record(1, '/b', mine), record(1, '/c', { ephemeralOwner: BOB }), record(1, '/d'));
     expect(changes.ephemerals(ALICE)).toEqual(['/a', '/b']);
@@ -197,14 +197,14 @@ describe('the ephemeral nodes of a session', () => {
     proves('PR-06');
   });
 
-  test('are not those that will be deleted', () => {
+  test('exclude those with an outstanding delete', () => {
     create('/a');
     decide(record(1, '/a', { ...mine, exists: false }), record(1, '/b', mine));
     decide(record(2, '/b', { ...mine, exists: false }));
     expect(changes.ephemerals(ALICE)).toEqual([]);
   });
 
-  test('are another session’s when that creates them again', () => {
+  test('change owner if another session re-creates them', () => {
     create('/a');
     decide(record(1, '/a', { ...mine, exists: false }));
     decide(record(2, '/a', { ephemeralOwner: BOB }));
@@ -214,12 +214,12 @@ describe('the ephemeral nodes of a session', () => {
     expect([changes.ephemerals(ALICE), changes.ephemerals(BOB)]).toEqual([['/a'], []]);
   });
 
-  test('are not those of a request that was refused', () => {
+  test('exclude those of a rejected request', () => {
     refuse([record(1, '/a', mine)]);
     expect(changes.ephemerals(ALICE)).toEqual([]);
   });
 
-  test('are those still under way, when others are in the tree already', () => {
+  test('are correct after the outstanding records have been applied', () => {
     decide(record(1, '/a', { ...mine, exists: false }));
     decide(record(2, '/b', mine));
     create('/b');
@@ -233,7 +233,7 @@ describe('the ephemeral nodes of a session', () => {
 interface Asked {
   readonly operation: Operation;
   readonly record: unknown;
-  /** Which of the sessions asks. */
+  /** The index of the requesting session. */
   readonly client: number;
 }
 
@@ -280,7 +280,7 @@ const anything: fc.Arbitrary<Asked> = fc.oneof(
   by(closeSession, fc.constant(null)),
 );
 
-/** A server whose transactions take as long to get into the tree as the test likes. */
+/** A server on which the test controls when prepared transactions are applied. */
 class SlowServer {
   readonly state = newState(3);
   private readonly underWay: Request[] = [];
@@ -289,7 +289,7 @@ class SlowServer {
     process: (request) => this.underWay.push(request),
   });
 
-  /** @returns what the transaction says */
+  /** Prepares a request and returns its transaction. */
   decide({ operation, record, client }: Asked) {
     const session = this.state.openSessions[client];
     if (!session) throw new Error('no such session');
@@ -303,7 +303,7 @@ class SlowServer {
   }
 }
 
-/** What a transaction says will come of it: OK, or the first error in it. */
+/** The result that applying a transaction should have: OK, or its first error. */
 function promised({ type, record }: TxnBody): number {
   if (type === OpCode.error) return record.err;
   if (type !== OpCode.multi) return ErrorCode.OK;
@@ -311,7 +311,7 @@ function promised({ type, record }: TxnBody): number {
   return errors.find((error) => error !== ErrorCode.OK) ?? ErrorCode.OK;
 }
 
-test('whatever is asked for, it is decided the same whether what came before is in the tree or under way, and can be done', () => {
+test('any request yields the same applicable transaction whether its predecessors are applied or outstanding', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(anything, fc.nat(2)), { maxLength: 40 }), (requests) => {
       const quick = new SlowServer();
@@ -320,9 +320,9 @@ test('whatever is asked for, it is decided the same whether what came before is 
       for (const [request, applied] of requests) {
         const { header, body, digest } = quick.decide(request);
         expect(slow.decide(request)).toEqual({ header, body, digest });
-        if (!header || !body) throw new Error('nothing was decided');
+        if (!header || !body) throw new Error('the request produced no transaction');
         expect(applyTxn(copy, header, body).error).toBe(promised(body));
-        // The copy computes the digest of each node itself.
+        // The copy computes each node's digest independently.
         expect(digest?.treeDigest ?? copy.digest?.value).toBe(copy.digest?.value);
         expect(digest === null).toBe(body.type === OpCode.error);
         quick.apply(1);

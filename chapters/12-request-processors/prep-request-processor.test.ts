@@ -35,7 +35,7 @@ beforeEach(() => {
   prep = new PrepRequestProcessor(state, LAST_ZXID, { process: (request) => passedOn.push(request) });
 });
 
-/** Nothing is applied: each request is decided on top of those before it. */
+/** Prepares a request without applying it, so that later requests see it as an outstanding change. */
 function decide(operation: Operation, record: unknown, by = session): TxnBody {
   const request = newRequest(by, operation, record, { xid: 9 });
   prep.process(request);
@@ -44,7 +44,7 @@ function decide(operation: Operation, record: unknown, by = session): TxnBody {
 
 const errorOf = (body: TxnBody): number | null => (body.type === OpCode.error ? body.record.err : null);
 
-/** The steps of a multi: their types, and what went wrong. */
+/** The type and error code of each step of a multi. */
 const stepsOf = (body: TxnBody): [number, number | null][] =>
   body.type === OpCode.multi ? body.record.steps.map((step) => [step.type, errorOf(step)]) : [];
 
@@ -58,8 +58,8 @@ const setDataStep = (path: string, version = -1): MultiStep => ({
   record: setDataRequest(path, 'x', version),
 });
 
-describe('each write', () => {
-  test('gets the next zxid and the time of the clock, also one that fails', () => {
+describe('a write', () => {
+  test('gets the next zxid and the current time, even if it fails', () => {
     decide(create, createRequest('/a'));
     state.clock.nowMs += 50;
     expect(errorOf(decide(deleteNode, deleteRequest('/none')))).toBe(ErrorCode.NoNode);
@@ -76,7 +76,7 @@ describe('each write', () => {
     proves('ST-11');
   });
 
-  test('that fails leaves nothing under way', () => {
+  test('that fails leaves no outstanding changes', () => {
     const failing: WriteOperation<null> = {
       ...closeSession,
       prepare(context) {
@@ -89,7 +89,7 @@ describe('each write', () => {
     expect(errorOf(decide(create, createRequest('/half')))).toBeNull();
   });
 
-  test('that fails for a fault of the program stops it', () => {
+  test('propagates an internal error and is not passed on', () => {
     const broken: WriteOperation<null> = {
       ...closeSession,
       prepare() {
@@ -100,7 +100,7 @@ describe('each write', () => {
     expect(passedOn).toEqual([]);
   });
 
-  test('sees what the one before will have done', () => {
+  test('sees the effects of earlier outstanding writes', () => {
     decide(create, createRequest('/a'));
     expect(errorOf(decide(create, createRequest('/a')))).toBe(ErrorCode.NodeExists);
     expect(decide(setData, setDataRequest('/a', 'x', 0))).toMatchObject({ record: { version: 1 } });
@@ -110,7 +110,7 @@ describe('each write', () => {
     expect(state.tree.get('/a')).toBeUndefined();
   });
 
-  test('is judged by the list that the one before will have set', () => {
+  test('is checked against the ACL set by an outstanding write', () => {
     decide(create, createRequest('/a'));
     const acl = [{ perms: 31 & ~2, id: { scheme: 'world', id: 'anyone' } }];
     expect(errorOf(decide(setAcl, { path: '/a', acl, version: 0 }))).toBeNull();
@@ -118,7 +118,7 @@ describe('each write', () => {
     proves('AL-16');
   });
 
-  test('counts on where its parent will be: numbers of sequential nodes, and children', () => {
+  test("uses the parent's outstanding sequence number and child count", () => {
     decide(create, createRequest('/q'));
     const flags = CreateMode.persistentSequential;
     for (const number of ['0', '1', '2']) {
@@ -133,7 +133,7 @@ describe('each write', () => {
 });
 
 describe('a multi', () => {
-  test('has one zxid, and each step sees those before it', () => {
+  test('has one zxid, and each step sees the earlier steps', () => {
     const body = decide(multi, [
       createStep('/a'),
       createStep('/a/b'),
@@ -148,7 +148,7 @@ describe('a multi', () => {
     proves('PR-04');
   });
 
-  test('that fails in the middle says where, and leaves all as it was', () => {
+  test('that fails partway identifies the failed step and is rolled back', () => {
     decide(create, createRequest('/a'));
     decide(setData, setDataRequest('/a', 'x'));
     const before = { ...state.changes.find('/a') };
@@ -177,7 +177,7 @@ describe('a multi', () => {
     proves('PR-04', 'MU-6', 'MU-7');
   });
 
-  test('that fails at once still takes its zxid', () => {
+  test('that fails at its first step still consumes a zxid', () => {
     const body = decide(multi, [deleteStep('/none'), createStep('/a')]);
     expect(stepsOf(body).map(([, error]) => error)).toEqual([ErrorCode.NoNode, ErrorCode.RuntimeInconsistency]);
     decide(create, createRequest('/a'));
@@ -185,14 +185,14 @@ describe('a multi', () => {
     proves('MU-7');
   });
 
-  test('without steps does nothing', () => {
+  test('without steps changes nothing', () => {
     expect(stepsOf(decide(multi, []))).toEqual([]);
     expect(state.changes.count).toBe(0);
   });
 });
 
 describe('a session', () => {
-  test('that is closing, or gone, can ask for nothing more', () => {
+  test('that is closing or removed has all requests rejected', () => {
     decide(closeSession, null);
     expect(errorOf(decide(create, createRequest('/a')))).toBe(ErrorCode.SessionExpired);
     state.sessions.remove(session.id);
@@ -201,7 +201,7 @@ describe('a session', () => {
     proves('SE-11');
   });
 
-  test('that ends takes its ephemeral nodes along, those under way too', () => {
+  test('that closes deletes its ephemeral nodes, including outstanding ones', () => {
     const flags = CreateMode.ephemeral;
     decide(create, createRequest('/a', { flags }));
     decide(create, createRequest('/p'));
@@ -216,7 +216,7 @@ describe('a session', () => {
     proves('PR-06');
   });
 
-  test('that ends without a list of its nodes has no digest behind it, which would be taken for the list', () => {
+  test('that closes without a path list logs no digest, which Apache would misread as the list', () => {
     decide(create, createRequest('/a', { flags: CreateMode.ephemeral }));
     decide(closeSession, null);
     state = { ...state, closeSessionTxnEnabled: false };
@@ -227,25 +227,25 @@ describe('a session', () => {
     expect(digests).toEqual(['digest', 'digest', null, 'digest']);
   });
 
-  test('that ends twice, since it asked for it and expired, has nothing left the second time', () => {
+  test('that is closed twice, by its client and by expiry, deletes nothing the second time', () => {
     decide(create, createRequest('/a', { flags: CreateMode.ephemeral }));
     decide(closeSession, null);
     expect(decide(closeSession, null)).toMatchObject({ record: { paths2Delete: [] } });
   });
 
-  test('that nobody knows can be ended: its nodes are still there', () => {
+  test('that is not tracked can be closed to delete its orphaned nodes', () => {
     const orphan: Session = { id: sessionId(99n), timeoutMs: 0, isClosing: true, owner: null };
     const stat = { czxid: zxid(1n), mzxid: zxid(1n), ctime: 0, mtime: 0, version: 0, cversion: 0, aversion: 0 };
     state.tree.createNode('/a', null, null, { ...stat, ephemeralOwner: orphan.id, pzxid: zxid(1n) }, -1);
     expect(decide(closeSession, null, orphan)).toMatchObject({ record: { paths2Delete: ['/a'] } });
   });
 
-  test('begins with its time-out', () => {
+  test('is created with its timeout in the transaction', () => {
     expect(decide(createSession, null)).toEqual({ type: OpCode.createSession, record: { timeOut: 4000 } });
   });
 });
 
-test('the server itself deletes containers without a session, and only what is empty and no other kind', () => {
+test('deleteContainer needs no session, and rejects non-empty containers and ordinary nodes', () => {
   const server: Session = { id: NO_SESSION, timeoutMs: 0, isClosing: false, owner: null };
   const flags = CreateMode.container;
   const createContainerStep = (path: string): MultiStep => ({
@@ -266,19 +266,19 @@ test('the server itself deletes containers without a session, and only what is e
   proves('DT-13');
 });
 
-describe('numbers', () => {
+describe('sequence numbers and versions', () => {
   test.each([
     [0, '0000000000'],
     [7, '0000000007'],
     [2_147_483_647, '2147483647'],
     [-1, '-000000001'],
     [-2_147_483_648, '-2147483648'],
-  ])('the number of the child after %i is written %s', (cversion, suffix) => {
+  ])('cversion %i gives the suffix %s', (cversion, suffix) => {
     expect(sequenceSuffix(cversion)).toBe(suffix);
     proves('DT-01');
   });
 
-  test('a version follows the one that is there, be it any that the client expects', () => {
+  test('nextVersion increments the version if the expected one matches or is -1', () => {
     expect([nextVersion(0, 0), nextVersion(6, -1), nextVersion(2_147_483_647, -1)]).toEqual([1, 7, -2_147_483_648]);
     expect(() => nextVersion(1, 0)).toThrow(KeeperException);
     expect(() => nextVersion(0, -2)).toThrow(KeeperException);

@@ -1,7 +1,7 @@
 /**
- * The first processor: decides what each write does. It alone gives out zxids, one after the other, so the order in
- * which requests come by here is the order of history. A write that fails still gets a number, and a transaction that
- * says so: in an ensemble every server has to know why nothing happened.
+ * The first request processor. It validates each write and turns it into a transaction. It is the only component that
+ * assigns zxids, so the order in which requests pass through it is the total order of writes. A write that fails still
+ * gets a zxid and an error transaction, because in an ensemble every server has to learn the outcome.
  *
  * @apache server.PrepRequestProcessor
  */
@@ -22,7 +22,7 @@ export class PrepRequestProcessor implements RequestProcessor {
   private readonly next: RequestProcessor;
   private lastZxid: Zxid;
 
-  /** @param lastZxid the last one that was given out, as the data on disk tell */
+  /** @param lastZxid the last zxid assigned, according to the recovered database */
   constructor(state: PrimaryState, lastZxid: Zxid, next: RequestProcessor) {
     this.state = state;
     this.lastZxid = lastZxid;
@@ -34,26 +34,26 @@ export class PrepRequestProcessor implements RequestProcessor {
     const timeMs = this.state.clock.wallMs();
     this.lastZxid = txnZxid;
     const body = this.state.changes.decide(() => this.prepare(request, txnZxid, timeMs));
-    // What failed says only that; a multi that failed is a transaction like others.
+    // An error transaction has no digest. A failed multi is an ordinary transaction and has one.
     const digest = body.type === OpCode.error ? null : this.state.changes.digestAfter(txnZxid);
     request.txn = {
       header: { clientId: request.session.id, cxid: request.xid, zxid: txnZxid, time: timeMs, type: body.type },
       body,
-      // Apache's server would take a digest for the list that is missing here, and not start on such a log.
+      // Apache's server would misread a digest as closeSession's missing path list, and fail to start on this log.
       digest: body.record === null ? null : digest,
     };
     this.next.process(request);
   }
 
-  /** @throws {KeeperException} the request fails */
+  /** @throws {KeeperException} if the request is rejected */
   private prepare(request: Request, txnZxid: Zxid, timeMs: number): TxnBody {
     const { state } = this;
     const operation = request.operation as WriteOperation;
     const { session, identities } = request;
-    // The end of a session is asked for when it is closing already, and from wherever its client was heard last.
+    // closeSession skips these checks: the session may already be closing, and the request may come through any server.
     if (operation.session !== 'ends') {
       if (session.isClosing) throw KeeperException.of(ErrorCode.SessionExpired);
-      // A new leader does not know yet which server each client speaks to.
+      // A new leader does not know yet which server each client is connected to.
       session.owner ??= request.owner;
       if (session.owner !== request.owner) throw KeeperException.of(ErrorCode.SessionMoved);
     }

@@ -1,10 +1,10 @@
 /**
- * The chain of a server that decides what writes do: one that is alone, or leads. It alone counts the time of sessions, and
- * deletes what has outlived its purpose.
+ * The request processor chain of a primary: a standalone server or a leader. Only the primary prepares transactions,
+ * expires global sessions, and deletes empty containers and expired TTL nodes.
  *
  *     prep → next → final
  *
- * What comes next depends on the role: the log of this server, or those of a quorum.
+ * `next` depends on the role: it writes to the local log, or replicates to a quorum.
  *
  * @apache server.ZooKeeperServer#setupRequestProcessors
  */
@@ -42,20 +42,20 @@ export interface PrimaryChainDependencies {
   readonly log: Log;
   readonly settings: PrimarySettings;
   readonly database: Database;
-  /** The number after which transactions are counted on. */
+  /** New transactions get the zxids after this one. */
   readonly lastZxid: Zxid;
   readonly owner: ChainOwner;
-  /** What the role has to say of itself. */
+  /** Returns role-specific statistics. */
   readonly report?: () => RoleReport;
-  /** Calls back when nothing was ever acknowledged that this server does not know. Default: that is always so. */
+  /** Calls back once this server is known to have every acknowledged write. Default: it always has. */
   readonly readBarrier?: (callback: () => void) => void;
   /** The time up to which the activity of all clients is known. Default: now, since they all connect to this server. */
   readonly expiryHorizonMs?: (nowMs: number) => number;
-  /** Decides who is to be in the ensemble. Default: nobody may change that. */
+  /** Validates a membership change. Default: reconfiguration is disabled. */
   readonly reconfigure?: PrimaryState['reconfigure'];
-  /** Makes what writes pass through before the first processor. Default: nothing. */
+  /** Creates a processor that writes pass through before `prep`. Default: none. */
   readonly beforePrep?: (prep: RequestProcessor) => RequestProcessor;
-  /** Makes what is between the first processor and the last one. */
+  /** Creates the processors between `prep` and `final`. */
   readonly next: (final: RequestProcessor) => RequestProcessor;
 }
 
@@ -104,7 +104,10 @@ export class PrimaryChain implements RequestChain {
     return this.dependencies.report?.();
   }
 
-  /** @throws {RecoveryError} some nodes have a time to live, which this server would take for a session that is gone */
+  /**
+   * @throws {RecoveryError} if TTL nodes exist but are disabled, so that they would be deleted as orphaned ephemeral
+   * nodes
+   */
   start(): void {
     this.sessions.start();
     this.containers.start();
@@ -152,7 +155,7 @@ export class PrimaryChain implements RequestChain {
     callback(true);
   }
 
-  /** The client of a session speaks to another server now, which has asked whether it is open. */
+  /** The session's client has reconnected to another server, which is revalidating the session. */
   onSessionMoved(session: Session, timeoutMs: number, to: bigint): void {
     this.setOwner(session, timeoutMs, to);
     this.dependencies.owner.closeSessionConnection(session.id);
@@ -173,22 +176,22 @@ export class PrimaryChain implements RequestChain {
   }
 
   private expire(session: Session): void {
-    this.dependencies.log.info(
-      `session 0x${hex(session.id)} expired: nothing came for more than ${session.timeoutMs} ms`,
-    );
+    this.dependencies.log.info(`session 0x${hex(session.id)} expired: timeout of ${session.timeoutMs} ms exceeded`);
     this.state.stats.sessionsExpired++;
     this.expiredSessions.add(session);
     this.dependencies.owner.closeSessionConnection(session.id);
   }
 
-  /** A session may have ended while its last ephemeral node was being made: in Apache's data such nodes exist. */
+  /** Apache's data can contain ephemeral nodes without a session, if the session closed while one was being created. */
   private closeOrphanedSessions(): void {
     const { tree } = this.dependencies.database;
     const orphaned = [...tree.ephemeralOwners()].filter((id) => !this.sessions.get(id));
     const ttl = orphaned.find(looksLikeTtl);
     if (ttl !== undefined) {
       const [path] = tree.ephemerals(ttl);
-      throw new RecoveryError(`${path} has a time to live: set extendedTypesEnabled=true, or it would be deleted now`);
+      throw new RecoveryError(
+        `${path} is a TTL node: set extendedTypesEnabled=true, or it would be deleted as an orphaned ephemeral node`,
+      );
     }
     for (const id of orphaned) this.submitCloseSession({ id, timeoutMs: 0, isClosing: true, owner: null });
   }
@@ -212,7 +215,7 @@ export class PrimaryChain implements RequestChain {
 
   private submitDeleteContainer(path: string): void {
     const { log, serverId } = this.dependencies;
-    log.info(`deleting ${path}, which is a container that was left by its last child, or has outlived its time`);
+    log.info(`deleting ${path}, an empty container or expired TTL node`);
     const internalSession: Session = { id: NO_SESSION, timeoutMs: 0, isClosing: false, owner: serverId };
     this.submitInternal(internalSession, deleteContainer, { path });
   }
@@ -234,7 +237,7 @@ export class PrimaryChain implements RequestChain {
   }
 }
 
-/** The tree has it now: what was noted when it was decided has done its work. */
+/** Releases a transaction's change records, and its session if it closed one, after it is applied to the tree. */
 export function onTxnApplied({ sessions, changes }: PrimaryState, { header, body }: Transaction): void {
   if (body.type === OpCode.closeSession) sessions.remove(header.clientId);
   changes.transferDigests(header.zxid);

@@ -1,6 +1,6 @@
 /**
- * The chain of a server that has lost the others: it answers what it knows, which may be out of date, and refuses the rest.
- * Its sessions are known to itself only (`LocalSessions`).
+ * The request processor chain of a server that has lost its quorum. It serves possibly stale reads and rejects
+ * everything else. All its sessions are local (`LocalSessions`).
  *
  * @apache server.quorum.ReadOnlyRequestProcessor
  */
@@ -19,12 +19,12 @@ export class ReadOnlyChain implements RequestChain {
   readonly sessions: RequestChain['sessions'];
   private readonly final: FinalRequestProcessor;
 
-  /** @param sessionCount how many sessions of the ensemble are open, as far as this server knows */
+  /** @param sessionCount the number of open global sessions, as last known to this server */
   constructor(owner: ChainOwner, report: RoleReport, sessionCount: number) {
     this.report = report;
     this.sessions = { buckets: () => [], count: sessionCount };
     this.final = new FinalRequestProcessor(owner.state, () => {
-      throw new Error('a server that can only be read from applies nothing');
+      throw new Error('a read-only server cannot apply transactions');
     });
   }
 
@@ -32,9 +32,9 @@ export class ReadOnlyChain implements RequestChain {
     this.final.processRead(request.awaitsCommit ? toRejectedRequest(request, ErrorCode.NotReadOnly) : request);
   }
 
-  /** Of the ensemble, none is begun or given back here. */
+  /** Global sessions can be neither created nor resumed without a quorum. */
   newSession(): never {
-    throw new Error('a server that is cut off begins no session of the ensemble');
+    throw new Error('a read-only server cannot create a global session');
   }
 
   findSession(): undefined {}

@@ -1,7 +1,7 @@
 /**
- * The way of requests through a server. Which processors there are, and who decides, depends on the role: a server that
- * is alone decides and stores, a leader asks the others besides, a follower asks the leader. The server that speaks to the
- * clients (chapter 07) is handed a chain, and knows no more of the role than this.
+ * The interface to a server's chain of request processors. The processors depend on the role: a standalone server
+ * prepares and logs writes, a leader also replicates them, and a follower forwards them to the leader. The
+ * client-facing server (chapter 07) knows the role only through this interface.
  */
 
 import type { SessionId } from '#06-network-protocol/ids.js';
@@ -11,67 +11,71 @@ import type { ServerState } from '#12-request-processors/server-state.js';
 import type { Summary } from '#runtime/summary.js';
 
 export interface RequestChain {
-  /** The role, as four-letter words name it. */
+  /** The role, as reported by the four-letter words. */
   readonly mode: 'standalone' | 'leader' | 'follower' | 'observer' | 'read-only';
-  /** What the role has to say of itself to those who look after the server; asked for each time. */
+  /** Role-specific statistics for monitoring, computed on each access. */
   readonly report?: RoleReport | undefined;
-  /** It passes on what its clients want to write, and needs it as they have sent it. */
+  /** Whether writes are forwarded to the leader, which needs the undecoded request. */
   readonly forwardsWrites: boolean;
-  /** Others may know more than this server: a sync has to wait for them. */
+  /** Whether other servers may be ahead of this one, so that a sync has to wait. */
   readonly isReplicated: boolean;
-  /** Those whose time this server counts, for people to look at. */
+  /** The sessions whose timeouts this server tracks, for monitoring. */
   readonly sessions: Pick<SessionTracker, 'buckets' | 'count'>;
-  /** Those that no other server knows, where there may be such. */
+  /** The sessions that exist only on this server, if local sessions are enabled. */
   readonly localSessions?: Pick<SessionTracker, 'count'>;
 
   start(): void;
-  /** Nothing is done any more, and nobody is told of anything. */
+  /** Stops all processing. No further replies or callbacks follow. */
   stop(): void;
 
-  /** A request of a client, in its turn. The answer goes to its requester. */
+  /** Submits a client request, in arrival order. The reply goes to its requester. */
   submit(request: Request): void;
 
-  /** A session that no client has had. A request that creates it follows. */
+  /** Allocates a new session. The caller then submits the createSession request. */
   newSession(timeoutMs: number): Session;
-  /** A session that only this server has known becomes one that all know. */
+  /** Upgrades a local session to a global one. */
   upgradeSession?(session: Session): void;
-  /** A session that a client wants back. @returns undefined: it is over. Where others decide, they say so in `resume` */
+  /**
+   * Looks up a session that a client wants to resume. If the leader has to validate it, that happens in `resume`.
+   *
+   * @returns undefined if the session has expired
+   */
   findSession(id: SessionId): Session | undefined;
-  /** The client of a session is back, and speaks to this server now. @param callback is told whether the session is open */
+  /** Reattaches a session to this server. The callback receives whether the session is still open. */
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void;
-  /** The client of a session lives. */
+  /** Restarts the session's timeout. */
   touch(session: Session): void;
-  /** Something was done: what had to wait for that may go on. */
+  /** Called after each batch completes, so that deferred work can continue. */
   onBatchDone(): void;
 }
 
-/** What was measured many times, by the name that Apache's server has for it. */
+/** A summary metric, under the name that Apache's server uses. */
 export interface NamedSummary {
   readonly name: string;
-  /** Of which server it is, where there is one for each. */
+  /** Identifies the server, for metrics that are kept per server. */
   readonly key?: string;
   readonly summary: Summary;
 }
 
-/** What a role adds to the answers, so that no word needs to know the roles. */
+/** What a role adds to the output of monitoring commands, so that the commands do not depend on roles. */
 export interface RoleReport {
-  /** How it is now, for `mntr`: names, without the `zk_` before them, and values. */
+  /** Current values for `mntr`, by name without the `zk_` prefix. */
   readonly metrics?: ReadonlyMap<string, string | number>;
-  /** What has happened so far. */
+  /** Cumulative counts. */
   readonly counters?: readonly (readonly [name: string, count: number])[];
   readonly summaries?: readonly NamedSummary[];
   /** Lines at the end of `srvr` and `stat`. */
   readonly statistics?: readonly string[];
   /** Lines at the end of `conf`. */
   readonly configuration?: readonly string[];
-  /** Those that learn from this server, and are in step with it. */
+  /** The synchronized observers that replicate from this server. */
   readonly observers?: readonly LearnerStats[];
 }
 
-/** Another server, as the one sees it from which it learns. */
+/** Statistics of a learner, as seen by the server that it replicates from. */
 export interface LearnerStats {
   readonly id: bigint | null;
-  /** By the clock on the wall. */
+  /** Wall-clock time. */
   readonly establishedMs: number;
   readonly channel: { readonly remoteText: string; readonly packetsSent: number; readonly unsentBytes: number };
   readonly packetsReceived: number;
@@ -80,13 +84,13 @@ export interface LearnerStats {
   resetStats(): void;
 }
 
-/** The server around a chain, as the chain sees it. */
+/** The server as seen by its chain. */
 export interface ChainOwner {
   readonly state: ServerState;
-  /** The session is over, or its client speaks to another server: its connection is of no more use. */
+  /** Closes a session's connection because the session has ended or moved to another server. */
   closeSessionConnection(id: SessionId): void;
-  /** The requests of a batch were answered. */
+  /** Called after the requests of a batch have been answered. */
   onBatchDone(): void;
-  /** The server can't go on. */
+  /** Reports a fatal error. */
   fail(error: unknown): void;
 }

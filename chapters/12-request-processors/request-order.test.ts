@@ -10,15 +10,15 @@ interface Item {
 const read = (name: string): Item => ({ name, awaitsCommit: false });
 const write = (name: string): Item => ({ name, awaitsCommit: true });
 
-/** The reads that are answered when this write is done. */
+/** Completes a write and returns the names of the reads that it releases. */
 function complete(order: RequestOrder<Item>, done: Item): string[] {
   const answered: string[] = [];
   order.onWriteCompleted(done, (item) => answered.push(item.name));
   return answered;
 }
 
-describe('the requests of a connection', () => {
-  test('a write takes the reads behind it along, up to the next write', () => {
+describe('RequestOrder', () => {
+  test('a completed write releases the reads behind it, up to the next write', () => {
     const order = new RequestOrder<Item>();
     const [first, second] = [write('w1'), write('w2')];
     for (const item of [first, read('r1'), read('r2'), second, read('r3')]) order.add(item);
@@ -29,7 +29,7 @@ describe('the requests of a connection', () => {
     expect([order.length, order.isIdle]).toEqual([0, true]);
   });
 
-  test('a write that is done before its turn is a fault of the program', () => {
+  test('completing a write out of order violates an invariant', () => {
     const order = new RequestOrder<Item>();
     const [first, second] = [write('w1'), write('w2')];
     order.add(first);
@@ -41,7 +41,7 @@ describe('the requests of a connection', () => {
     expect(() => complete(order, second)).toThrow(InvariantViolation);
   });
 
-  test('who is answered may ask for more: that waits behind the rest', () => {
+  test('a request added from the callback is queued behind the remaining ones', () => {
     const order = new RequestOrder<Item>();
     const [first, second] = [write('w1'), write('w2')];
     for (const item of [first, read('r1'), read('r2')]) order.add(item);
@@ -54,7 +54,7 @@ describe('the requests of a connection', () => {
     expect(complete(order, second)).toEqual([]);
   });
 
-  test('leave in the order in which they came, however many are under way', () => {
+  test('requests complete in arrival order, however many are outstanding', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom('read', 'write', 'complete')),

@@ -1,9 +1,8 @@
 /**
- * Keeps the replies of one session in the order of its requests. A write takes a while (it must be durable); a read
- * could be answered at once, but not before the writes that the same client sent before it. Other clients' writes are
- * no reason to wait.
+ * Enforces FIFO client order for one session. A write is answered only once it is durable. A read could be answered
+ * immediately, but must wait for the same client's earlier writes. It never waits for other clients' writes.
  *
- * Invariants: requests leave in the order in which they came; at the head of the queue is always a write.
+ * Invariants: requests complete in arrival order; the head of the queue is always a request that awaits a commit.
  *
  * @apache server.quorum.CommitProcessor
  */
@@ -11,7 +10,6 @@
 import { invariant } from '#00-introduction/invariant.js';
 import { Fifo } from '#runtime/fifo.js';
 
-/** All that matters here about a request. */
 interface OrderedRequest {
   readonly awaitsCommit: boolean;
 }
@@ -19,7 +17,7 @@ interface OrderedRequest {
 export class RequestOrder<R extends OrderedRequest> {
   private readonly queue = new Fifo<R>();
 
-  /** Nothing is under way: a read may be answered at once. */
+  /** Whether no request is outstanding, so that a read can be answered immediately. */
   get isIdle(): boolean {
     return this.queue.length === 0;
   }
@@ -28,14 +26,15 @@ export class RequestOrder<R extends OrderedRequest> {
     return this.queue.length;
   }
 
-  /** A request that has to wait, or a write whose fate is not known yet. */
+  /** Queues an uncommitted write, or a read that has to wait behind one. */
   add(request: R): void {
     this.queue.push(request);
   }
 
   /**
-   * The write at the head is done and answered.
-   * @param processRead called for each read that waited for just this write
+   * Removes the write at the head, which has been answered.
+   *
+   * @param processRead called for each read that was waiting only for this write
    */
   onWriteCompleted(write: R, processRead: (read: R) => void): void {
     invariant('writes-complete-in-order', this.queue.peek() === write);

@@ -22,9 +22,9 @@ const DEFAULTS: ThrottleSettings = {
 let state: ReturnType<typeof newState>;
 let session: Session;
 let throttler: RequestThrottler;
-/** What was let in and is not done. */
+/** Admitted requests that have not finished. */
 let inside: Request[];
-/** The xids of all that was let in. */
+/** The xids of all admitted requests. */
 let letIn: number[];
 let alice: TestRequester;
 let bob: TestRequester;
@@ -66,7 +66,7 @@ function send(requester: TestRequester | null = alice, operation: Operation = de
   return request;
 }
 
-/** The oldest that was let in is done. */
+/** Finishes the oldest admitted request. */
 function done(): void {
   const request = inside.shift();
   if (request) state.inProcess.onFinished(request);
@@ -74,7 +74,7 @@ function done(): void {
 }
 
 describe('a limit of 2 requests', () => {
-  test('lets in as many, and the others in their order as these are done', () => {
+  test('admits two, and the rest in order as those finish', () => {
     for (const requester of [alice, bob, alice, bob, bob]) send(requester);
     expect([letIn, throttler.queueLength, alice.throttledCount, bob.throttledCount]).toEqual([[1, 2], 3, 1, 2]);
     done();
@@ -85,7 +85,7 @@ describe('a limit of 2 requests', () => {
     proves('PR-01', 'CH-1');
   });
 
-  test('does not count what the server asks of itself, but that waits in the row too', () => {
+  test('does not count internal requests, but queues them in order', () => {
     for (const requester of [null, alice, null, alice, alice, null]) send(requester);
     expect(letIn).toEqual([1, 2, 3, 4]);
     done();
@@ -96,7 +96,7 @@ describe('a limit of 2 requests', () => {
     expect(letIn).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
-  test('lets nobody past those who wait', () => {
+  test('does not let a new request overtake queued ones', () => {
     for (let i = 0; i < 3; i++) send();
     inside.splice(0);
     state.inProcess.count = 0;
@@ -104,7 +104,7 @@ describe('a limit of 2 requests', () => {
     expect(letIn).toEqual([1, 2, 3, 4]);
   });
 
-  test('holds for thousands', () => {
+  test('holds for thousands of requests', () => {
     for (let i = 0; i < 5000; i++) send(i % 2 === 0 ? alice : bob);
     for (let i = 0; i < 5000; i++) {
       expect(inside.length).toBeLessThanOrEqual(2);
@@ -114,14 +114,14 @@ describe('a limit of 2 requests', () => {
   });
 });
 
-test('without a limit nothing waits', () => {
+test('without a limit, no request is queued', () => {
   start({ requestThrottleMaxRequests: 0 });
   for (let i = 0; i < 100; i++) send();
   expect([letIn.length, throttler.queueLength]).toEqual([100, 0]);
 });
 
-describe('a request that nobody waits for', () => {
-  test('is dropped when its connection is gone, with those after it, and their connection is closed', () => {
+describe('a stale request', () => {
+  test('is dropped with the later requests of its connection, and the connection is closed', () => {
     for (const requester of [alice, alice, bob, alice, bob]) send(requester);
     bob.isClosed = true;
     done();
@@ -131,7 +131,7 @@ describe('a request that nobody waits for', () => {
     proves('PR-01');
   });
 
-  test('is looked for while others are under way', () => {
+  test('is detected periodically while the throttler is stalled', () => {
     for (const requester of [alice, alice, bob]) send(requester);
     bob.isClosed = true;
     state.clock.advance(99);
@@ -140,7 +140,7 @@ describe('a request that nobody waits for', () => {
     expect(throttler.queueLength).toBe(0);
   });
 
-  test('is dropped for having waited for longer than its session lives, if that is asked for', () => {
+  test('is dropped after its session timeout if the latency check is enabled', () => {
     for (const staleness of [false, true]) {
       start({ requestStaleLatencyCheck: staleness });
       for (const requester of [alice, alice, bob]) send(requester);
@@ -150,7 +150,7 @@ describe('a request that nobody waits for', () => {
     }
   });
 
-  test('is let in all the same, if that is asked for', () => {
+  test('is admitted if dropping or the connection check is disabled', () => {
     start({ requestThrottleDropStale: false });
     for (const requester of [alice, alice, bob]) send(requester);
     bob.isClosed = true;
@@ -163,7 +163,7 @@ describe('a request that nobody waits for', () => {
     expect(letIn).toHaveLength(3);
   });
 
-  test('is none of these when it ends a session', () => {
+  test('is never dropped if it is a closeSession', () => {
     for (const requester of [alice, alice]) send(requester);
     send(bob, closeSession);
     bob.isClosed = true;
@@ -171,7 +171,7 @@ describe('a request that nobody waits for', () => {
     expect(letIn).toEqual([1, 2, 3]);
   });
 
-  test('gives the room of a large one back', () => {
+  test('releases its share of the large-request limit when dropped', () => {
     for (const requester of [alice, alice, bob]) send(requester);
     const large = { ...newRequest(session, deleteNode, null, { requester: bob }), largeBytes: 500 };
     state.inProcess.largeBytes += 500;
@@ -182,10 +182,10 @@ describe('a request that nobody waits for', () => {
   });
 });
 
-describe('a request that has waited for too long', () => {
+describe("a request that exceeds the throttler's wait time", () => {
   beforeEach(() => start({ throttledOpWaitTimeMs: 50 }));
 
-  test('is answered with ThrottledOp in its turn, and not done', () => {
+  test('is not executed, and fails with ThrottledOp in request order', () => {
     for (let i = 0; i < 4; i++) send();
     state.clock.advance(50);
     done();
@@ -198,7 +198,7 @@ describe('a request that has waited for too long', () => {
     proves('PR-01', 'ER-32');
   });
 
-  test('is done all the same when it is a ping, or begins or ends a session', () => {
+  test('is still executed if it is a ping or closeSession', () => {
     for (const operation of [deleteNode, deleteNode, ping, closeSession, exists] as Operation[]) send(alice, operation);
     state.clock.advance(51);
     for (let i = 0; i < 3; i++) done();
@@ -208,7 +208,7 @@ describe('a request that has waited for too long', () => {
   });
 });
 
-test('nothing is done after the end', () => {
+test('a stopped throttler admits nothing', () => {
   for (let i = 0; i < 3; i++) send();
   throttler.stop();
   done();

@@ -1,12 +1,12 @@
 /**
- * The door before the first processor. `globalOutstandingLimit` stops reading from connections, but every connection may
- * have one request under way; with forty thousand of them that is too much for some servers. Where
- * `request_throttle_max_requests` is set, no more requests than that are let in at a time, and the others wait here, in
- * the order in which they came.
+ * Admission control in front of the request processors. `globalOutstandingLimit` stops reading from connections, but
+ * each connection may still have one request outstanding, which with 40,000 connections can overload a server. If
+ * `request_throttle_max_requests` is set, at most that many requests are in process at once, and the rest wait here in
+ * arrival order.
  *
- * Nobody needs the answer to a request whose connection is gone: it is dropped instead of being let in. If one request of
- * a connection is dropped, so are all that come after it, and the connection is closed: a client must not see its second
- * request done without its first.
+ * A stale request, such as one whose connection has closed, is dropped instead of admitted. All later requests of that
+ * connection are then dropped too, and the connection is closed: a client's second request must not execute without its
+ * first.
  *
  * @apache server.RequestThrottler
  */
@@ -21,17 +21,17 @@ import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import { Fifo } from '#runtime/fifo.js';
 
 export interface ThrottleSettings {
-  /** How many requests may be in process; 0: any number, and nothing waits here. */
+  /** The maximum number of requests in process, or 0 for no limit. */
   readonly requestThrottleMaxRequests: number;
-  /** How long it waits at most before it looks again whether what waits is still wanted. */
+  /** The maximum interval between checks of the queue for stale requests. */
   readonly requestThrottleStallTimeMs: number;
-  /** Whether requests that nobody waits for any more are dropped. */
+  /** Whether to drop stale requests. */
   readonly requestThrottleDropStale: boolean;
-  /** Whether those are such whose connection is closed. */
+  /** Whether a request is stale once its connection is closed. */
   readonly requestStaleConnectionCheck: boolean;
-  /** Whether those are such that have waited for longer than the time-out of their session. */
+  /** Whether a request is stale once it has waited longer than its session timeout. */
   readonly requestStaleLatencyCheck: boolean;
-  /** A request that has waited for longer is answered with ThrottledOp instead of being done; 0: none is. */
+  /** A request that waits longer fails with ThrottledOp. 0 disables this. */
   readonly throttledOpWaitTimeMs: number;
 }
 
@@ -39,7 +39,7 @@ export interface ThrottlerDependencies {
   readonly clock: Clock;
   readonly stats: ServerStats;
   readonly inProcess: RequestsInProcess;
-  /** Where a request goes that is let in. */
+  /** Passes an admitted request to the request processors. */
   admit(request: Request): void;
 }
 
@@ -48,7 +48,7 @@ export class RequestThrottler {
   private readonly settings: ThrottleSettings;
   private queue = new Fifo<Request>();
   private timer: Timer | null = null;
-  /** One of their requests was dropped. */
+  /** Connections that have had a request dropped. */
   private readonly invalid = new WeakSet<Requester>();
 
   constructor(dependencies: ThrottlerDependencies, settings: ThrottleSettings) {
@@ -56,7 +56,6 @@ export class RequestThrottler {
     this.settings = settings;
   }
 
-  /** How many requests wait. */
   get queueLength(): number {
     return this.queue.length;
   }
@@ -71,13 +70,13 @@ export class RequestThrottler {
     this.wake();
   }
 
-  /** There may be room again. */
+  /** Admits queued requests while there is capacity. */
   wake(): void {
     while (this.queueLength > 0 && this.admitOrDrop(this.queue.peek() as Request)) this.queue.shift();
     if (this.queueLength > 0) this.scheduleRetry();
   }
 
-  /** What waits is not done any more. */
+  /** Discards the queued requests. */
   stop(): void {
     this.timer?.cancel();
     this.timer = null;
@@ -89,7 +88,7 @@ export class RequestThrottler {
     return max === 0 || this.dependencies.inProcess.count < max;
   }
 
-  /** @returns false when it has to wait on */
+  /** @returns false if the request has to keep waiting */
   private admitOrDrop(request: Request): boolean {
     const { requester } = request;
     const { stats, inProcess, clock } = this.dependencies;
@@ -118,7 +117,8 @@ export class RequestThrottler {
   private isStale(request: Request): boolean {
     const { requester, session, operation, receivedMs } = request;
     const { requestThrottleDropStale, requestStaleConnectionCheck, requestStaleLatencyCheck } = this.settings;
-    // The end of a session is wanted by all who wait for its nodes to go.
+    // closeSession is never stale, because other clients may be waiting for the session's ephemeral nodes to be
+    // deleted.
     const endsSession = operation.kind === 'write' && operation.session === 'ends';
     if (!requestThrottleDropStale || requester === null || endsSession) return false;
     if (requestStaleConnectionCheck && requester.isClosed) return true;
@@ -133,7 +133,7 @@ export class RequestThrottler {
   }
 }
 
-/** It is answered in its turn, and does nothing. */
+/** Replaces a timed-out request, so that the error is sent in FIFO client order. */
 const throttledOp: ReadOperation<null> = {
   kind: 'read',
   opcode: OpCode.error,

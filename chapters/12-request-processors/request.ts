@@ -1,6 +1,4 @@
-/**
- * A request on its way through the processors, and what the processors know of whoever sent it.
- */
+/** A request as it passes through the request processors, and their view of the client that sent it. */
 
 import type { Buffer } from 'node:buffer';
 import type { Watcher } from '#02-watch/watch-manager.js';
@@ -13,58 +11,58 @@ import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { Operation } from '#12-request-processors/operations/operation.js';
 import type { RequestOrder } from '#12-request-processors/request-order.js';
 
-/** Where a request came from and its reply goes: a client's connection. */
+/** The client connection that sent a request and receives its reply. */
 export interface Requester extends Watcher {
   readonly order: RequestOrder<Request>;
-  /** The connection is closed: nobody reads an answer, and no watch may be set. */
+  /** Once the connection is closed, replies are discarded and no watch may be set. */
   readonly isClosed: boolean;
-  /** How many of its requests wait before the first processor. */
+  /** The number of its requests in the throttler queue. */
   throttledCount: number;
 
-  /** Begins a reply. Its body, if any, goes into the archive; then comes `endReply`. */
+  /** Starts a reply. The caller writes the body, if any, to the archive and then calls `endReply`. */
   beginReply(xid: number): BinaryOutputArchive;
-  /** Ends the reply that was begun. With an error, what was written as its body is dropped. */
+  /** Finishes the current reply. On an error, any body already written is discarded. */
   endReply(zxid: Zxid, error: ErrorCode): void;
 
-  /** The reply to a request was written, when this was the last transaction: for those who look after the server. */
+  /** Records monitoring statistics after a reply is written. `lastZxid` is the server's last zxid at that time. */
   onReplied(request: Request, lastZxid: Zxid): void;
 
-  /** The session that was asked for is durable. */
+  /** Completes the handshake once the new session is durable. */
   finishSessionInit(session: Session): void;
-  /** Sends what is written, then closes. */
+  /** Sends the pending replies, then closes the connection. */
   closeAfterReplies(): void;
-  /** Closes at once, without an answer. */
+  /** Closes the connection immediately and discards unsent replies. */
   close(): void;
 }
 
 export interface Request {
-  /** Null for what the server asks of itself, such as closing an expired session. */
+  /** Null for an internal request, such as closing an expired session. */
   readonly requester: Requester | null;
   readonly session: Session;
-  /** What the client had proved to be when it asked. */
+  /** The client's authenticated identities when the request arrived. */
   readonly identities: Identities;
   readonly xid: number;
   readonly operation: Operation;
-  /** The decoded body, of the type that the operation's `decode` gives. */
+  /** The body, as returned by the operation's `decode`. */
   readonly record: unknown;
-  /** The server that the client speaks to, by its id: in an ensemble, a session belongs to one of them at a time. */
+  /** The ID of the server that the client is connected to. In an ensemble, one server owns a session at a time. */
   readonly owner: bigint;
-  /** The request as the client has sent it, on a server that leaves the decision to another one; null elsewhere. */
+  /** The undecoded request, on a server that forwards it to the leader. Otherwise null. */
   readonly raw: RawRequest | null;
-  /** When it was read, in monotonic milliseconds. */
+  /** When the request was read, on the monotonic clock. */
   readonly receivedMs: number;
-  /** The length of its frame, if that makes it a large one; 0 otherwise. */
+  /** The frame length if this is a large request, otherwise 0. */
   readonly largeBytes: number;
   /** Its share of the connection's reply budget, released when it is answered. */
   readonly reservation?: Reservation | null;
 
-  /** Its answer has to wait for something else than the requests before it: a write for its transaction. */
+  /** Whether the reply waits for more than the earlier requests: a write for its commit, or a sync for the leader. */
   readonly awaitsCommit: boolean;
-  /** Set by the first processor, for writes: what will be done, or that it failed. */
+  /** A write's transaction, which may be an error transaction. Set by PrepRequestProcessor. */
   txn: Transaction | null;
 }
 
-/** What a server asks of itself: nobody waits for an answer. */
+/** Creates a request that originates in the server and gets no reply. */
 export function createInternalRequest(
   fields: Pick<Request, 'owner' | 'receivedMs' | 'session' | 'operation' | 'record'>,
 ): Request {

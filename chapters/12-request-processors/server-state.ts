@@ -1,4 +1,4 @@
-/** What a server knows, as far as requests read and change it. */
+/** The server state that requests read and modify. */
 import type { Clock } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { TreeWatches } from '#02-watch/watch-manager.js';
@@ -18,26 +18,28 @@ export interface ServerState {
   readonly access: AccessControl;
   readonly stats: ServerStats;
   readonly inProcess: RequestsInProcess;
-  /** Not there unless the server keeps one. */
+  /** Present only if audit logging is enabled. */
   readonly audit?: AuditLog | undefined;
 }
 
-/** What a server knows besides that decides what writes do: one that is alone, or leads. */
+/** The additional state of a primary (a standalone server or a leader), which prepares transactions. */
 export interface PrimaryState extends ServerState {
   readonly sessions: SessionTracker;
-  /** What transactions that are under way will have changed. */
+  /** The effects of transactions that are prepared but not yet applied. */
   readonly changes: OutstandingChanges;
-  /** Whether the transaction that ends a session names the nodes that go with it (`closeSessionTxn.enabled`). */
+  /** Whether a closeSession transaction lists the ephemeral nodes that it deletes (`closeSessionTxn.enabled`). */
   readonly closeSessionTxnEnabled: boolean;
   /**
-   * Whether there may be so much more at a path; always, unless `enforceQuota` is set.
+   * Checks a change in node count and bytes against the quota for a path. Does nothing unless `enforceQuota` is set.
+   *
    * @throws {KeeperException} QuotaExceeded
    */
   checkQuota(path: string, countDiff: number, bytesDiff: number): void;
   /**
-   * Decides who is to be in the ensemble. Not there where no client may change that.
-   * @param zxid of the transaction that changes it
-   * @throws {KeeperException} it can't be as the client wants it
+   * Validates a membership change and computes the new configuration. Absent if reconfiguration is disabled.
+   *
+   * @param zxid the zxid of the reconfig transaction
+   * @throws {KeeperException} if the requested change is rejected
    */
   readonly reconfigure?: ((request: ReconfigRequest, zxid: Zxid) => NextConfiguration) | undefined;
 }
@@ -45,8 +47,9 @@ export interface PrimaryState extends ServerState {
 export interface NextConfiguration {
   readonly text: string;
   /**
-   * From now on this server counts on it. The transaction has to follow.
-   * @throws {KeeperException} it can't be kept
+   * Makes this the server's proposed configuration. The reconfig transaction must follow.
+   *
+   * @throws {KeeperException} if the configuration cannot be stored
    */
   propose(): void;
 }

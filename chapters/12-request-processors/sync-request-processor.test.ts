@@ -11,12 +11,12 @@ import {
 import { ManualClock, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** A log whose disk works when the test says so. */
+/** A log on which the test decides when each asynchronous commit completes. */
 class TestLog implements DurableLog<Request> {
   readonly appended: number[] = [];
-  /** The commits that wait for the disk. */
+  /** The asynchronous commits started so far. */
   readonly commits: { succeed: () => Promise<void>; fail: (error: Error) => Promise<void> }[] = [];
-  /** How many commits stopped the server. */
+  /** The number of blocking commits. */
   commitsNow = 0;
   failure: Error | null = null;
   whenCommittingNow: () => void = () => {};
@@ -41,10 +41,10 @@ class TestLog implements DurableLog<Request> {
     if (this.failure) throw this.failure;
   }
 
-  /** The commit that is under way. */
+  /** The most recent asynchronous commit. */
   get current() {
     const current = this.commits.at(-1);
-    if (!current) throw new Error('no commit is under way');
+    if (!current) throw new Error('no commit has been started');
     return current;
   }
 }
@@ -54,11 +54,11 @@ const NO_LIMITS = { maxBatchSize: 0, flushDelayMs: 0, maxWriteQueuePollTimeMs: 0
 let clock: ManualClock;
 let log: TestLog;
 let processor: SyncRequestProcessor<Request>;
-/** What went on, in order: zxids, and `batch` where one ends. */
+/** The zxids passed to the next processor, with `batch` marking the end of each batch. */
 let passedOn: (number | 'batch')[];
 let failures: unknown[];
 let reads: number;
-/** Clients don't wait for one answer before they ask for the next. */
+/** Whether clients send requests without waiting for earlier replies. */
 let isPipelining: boolean;
 let whenPassedOn: (request: Request) => void;
 let lastZxid: number;
@@ -92,7 +92,7 @@ function start(settings: BatchSettings): void {
 
 const [session] = newState().openSessions;
 
-/** Writes arrive. */
+/** Submits `count` writes. */
 function send(count = 1): void {
   for (let i = 0; i < count; i++) {
     const request = newRequest(session as NonNullable<typeof session>, deleteNode, null);
@@ -103,13 +103,13 @@ function send(count = 1): void {
   }
 }
 
-/** From now on the server answers others while the disk works. */
+/** Simulates a read, which switches the processor to asynchronous fsync. */
 function serveReaders(): void {
   reads++;
 }
 
-describe('while nobody reads', () => {
-  test('the writes of a turn are synced at its end, all at once, and go on', () => {
+describe('without concurrent reads', () => {
+  test('the writes of one turn share a blocking fsync at its end and are then passed on', () => {
     send(3);
     expect([log.appended, log.commitsNow, passedOn]).toEqual([[], 0, []]);
     clock.endTurn();
@@ -120,13 +120,13 @@ describe('while nobody reads', () => {
     expect(passedOn).toEqual([1, 2, 3, 'batch', 4, 'batch']);
   });
 
-  test('nothing comes at the end of a turn without writes', () => {
+  test('a turn without writes schedules no flush', () => {
     send(1);
     expect([clock.endTurn(), clock.endTurn()]).toEqual([1, 0]);
     expect(log.commitsNow).toBe(1);
   });
 
-  test('a large batch is synced beside other work', async () => {
+  test('a large batch is fsynced asynchronously', async () => {
     send(100);
     clock.endTurn();
     expect([log.commitsNow, log.commits.length, passedOn]).toEqual([0, 1, []]);
@@ -134,14 +134,14 @@ describe('while nobody reads', () => {
     expect(passedOn).toHaveLength(101);
   });
 
-  test('writes of clients that do not wait for answers are synced beside other work', () => {
+  test('pipelined writes are fsynced asynchronously', () => {
     isPipelining = true;
     send(2);
     clock.endTurn();
     expect([log.commitsNow, log.commits.length]).toEqual([0, 1]);
   });
 
-  test('a slow disk is left to itself for a while', () => {
+  test('a slow fsync makes the next one asynchronous', () => {
     log.whenCommittingNow = () => {
       clock.nowMs += 5;
     };
@@ -152,7 +152,7 @@ describe('while nobody reads', () => {
     expect([log.commitsNow, log.commits.length]).toEqual([1, 1]);
   });
 
-  test('who is answered may send more: that is for the next turn', () => {
+  test('a write submitted while a batch is being answered is flushed in the next turn', () => {
     whenPassedOn = ({ txn }) => {
       if (txn?.header.zxid === 1n) send(1);
     };
@@ -164,10 +164,10 @@ describe('while nobody reads', () => {
   });
 });
 
-describe('while others read', () => {
+describe('with concurrent reads', () => {
   beforeEach(serveReaders);
 
-  test('nothing goes on before it is on the disk', async () => {
+  test('no request is passed on before it is durable', async () => {
     send(2);
     clock.endTurn();
     await Promise.resolve();
@@ -176,7 +176,7 @@ describe('while others read', () => {
     expect(passedOn).toEqual([1, 2, 'batch']);
   });
 
-  test('what comes while the disk is busy shares the next sync', async () => {
+  test('writes that arrive during an fsync share the next one', async () => {
     send(1);
     clock.endTurn();
     send(2);
@@ -192,7 +192,7 @@ describe('while others read', () => {
     expect(log.commits).toHaveLength(2);
   });
 
-  test('the disk works on the next batch while one is answered', async () => {
+  test('the next fsync starts before the previous batch is answered', async () => {
     send(1);
     clock.endTurn();
     send(1);
@@ -204,7 +204,7 @@ describe('while others read', () => {
     expect(commitsWhenAnswered).toBe(2);
   });
 
-  test('and no more, after some batches the server stops for the disk again', async () => {
+  test('blocking fsync resumes some batches after the last read', async () => {
     let batches = 0;
     while (log.commitsNow === 0) {
       send(1);
@@ -216,7 +216,7 @@ describe('while others read', () => {
     expect(passedOn.filter((each) => each !== 'batch')).toEqual(Array.from({ length: batches }, (_, i) => i + 1));
   });
 
-  test('the order stays when the way of syncing changes', async () => {
+  test('order is preserved across switches between blocking and asynchronous fsync', async () => {
     const sent = 2000;
     for (let turn = 0; lastZxid < sent; turn++) {
       send(1 + (turn % 3) * 20);
@@ -233,10 +233,10 @@ describe('while others read', () => {
   });
 });
 
-describe('a limit of 2 writes in a batch', () => {
+describe('with maxBatchSize=2', () => {
   beforeEach(() => start({ ...NO_LIMITS, maxBatchSize: 2 }));
 
-  test('leaves the others to the next syncs', () => {
+  test('excess writes go into later batches', () => {
     send(5);
     for (const synced of [2, 4, 5]) {
       clock.endTurn();
@@ -247,7 +247,7 @@ describe('a limit of 2 writes in a batch', () => {
     proves('PR-07');
   });
 
-  test('holds beside other work too', async () => {
+  test('the limit also applies to asynchronous fsync', async () => {
     serveReaders();
     send(5);
     clock.endTurn();
@@ -261,17 +261,17 @@ describe('a limit of 2 writes in a batch', () => {
   });
 });
 
-describe('with a delay of 30 ms', () => {
+describe('with flushDelay=30', () => {
   beforeEach(() => start({ maxBatchSize: 4, flushDelayMs: 30, maxWriteQueuePollTimeMs: 10 }));
 
-  /** @returns how many writes are on the disk */
+  /** Advances the clock and returns the number of writes in the log. */
   function syncedAfter(ms: number): number {
     clock.advance(ms);
     clock.endTurn();
     return log.appended.length;
   }
 
-  test('a write waits for others, but not for longer than 10 ms since the last one', () => {
+  test('a flush is delayed until no write has arrived for 10 ms', () => {
     send();
     clock.endTurn();
     expect(syncedAfter(9)).toBe(0);
@@ -282,7 +282,7 @@ describe('with a delay of 30 ms', () => {
     proves('PR-07', 'CF-42');
   });
 
-  test('however many come, they wait no longer than 30 ms since the last sync', () => {
+  test('a flush is delayed by at most 30 ms after the previous fsync, even if writes keep arriving', () => {
     start({ maxBatchSize: 100, flushDelayMs: 30, maxWriteQueuePollTimeMs: 10 });
     for (let ms = 5; ms < 30; ms += 5) {
       send();
@@ -294,7 +294,7 @@ describe('with a delay of 30 ms', () => {
     expect(syncedAfter(5)).toBe(6);
   });
 
-  test('a batch that is full does not wait', () => {
+  test('a full batch is not delayed', () => {
     send(3);
     clock.endTurn();
     expect(log.appended).toHaveLength(0);
@@ -307,7 +307,7 @@ describe('with a delay of 30 ms', () => {
     expect(syncedAfter(10)).toBe(9);
   });
 
-  test('a write that comes long after the last sync does not wait', () => {
+  test('a write long after the previous fsync is not delayed', () => {
     clock.advance(1000);
     send();
     clock.endTurn();
@@ -315,8 +315,8 @@ describe('with a delay of 30 ms', () => {
   });
 });
 
-describe('after a failure nothing goes on', () => {
-  test('of the disk while the server waits for it', () => {
+describe('after a failure', () => {
+  test('of a blocking fsync, no request is passed on', () => {
     log.failure = new Error('EIO');
     send(2);
     clock.endTurn();
@@ -327,7 +327,7 @@ describe('after a failure nothing goes on', () => {
     expect([failures.length, passedOn, log.appended]).toEqual([1, [], [1, 2]]);
   });
 
-  test('of the disk beside other work: neither what waited for it nor what comes after', async () => {
+  test('of an asynchronous fsync, neither queued nor later requests are passed on', async () => {
     serveReaders();
     send(2);
     clock.endTurn();
@@ -339,8 +339,8 @@ describe('after a failure nothing goes on', () => {
     expect([failures, passedOn, log.commits.length]).toEqual([[error], [], 1]);
   });
 
-  test('of who answers: not the rest of the batch', () => {
-    const error = new Error('found itself wrong');
+  test('of the next processor, the rest of the batch is not passed on', () => {
+    const error = new Error('internal error');
     whenPassedOn = ({ txn }) => {
       if (txn?.header.zxid === 2n) throw error;
     };
@@ -352,14 +352,14 @@ describe('after a failure nothing goes on', () => {
     expect(passedOn).toEqual([1, 2]);
   });
 
-  test('of who answers: not the batch that is on its way to the disk', async () => {
+  test('of the next processor, the batch being fsynced is not passed on', async () => {
     serveReaders();
     send(1);
     clock.endTurn();
     send(1);
     whenPassedOn = ({ txn }) => {
       if (txn?.header.zxid === 1n) send(1);
-      throw new Error('found itself wrong');
+      throw new Error('internal error');
     };
     await log.current.succeed();
     expect([log.commits.length, passedOn]).toEqual([2, [1]]);

@@ -1,8 +1,8 @@
 /**
- * The second processor: makes transactions durable, many at a time. What comes while the disk is busy waits, and goes
- * to the disk together: the busier the server, the more transactions share one sync.
+ * The second request processor. It makes transactions durable with group commit: requests that arrive during an fsync
+ * are queued and written together, so the higher the load, the more transactions share each fsync.
  *
- * Invariant: no request goes on before its transaction is on disk, and they go on in the order of their zxids.
+ * Invariant: requests are passed on in zxid order, and only after their transactions are durable.
  *
  * @apache server.SyncRequestProcessor
  */
@@ -10,41 +10,47 @@ import type { Clock, Timer } from '#00-introduction/world.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 
 export interface BatchSettings {
-  /** How many transactions share a sync at most; 0: any number. */
+  /** The maximum number of transactions per fsync, or 0 for no limit. */
   readonly maxBatchSize: number;
-  /** How long after a sync a write waits for others to share the next one with; 0: not at all. */
+  /** How long after an fsync the next one may be delayed to collect a larger batch. 0 disables the delay. */
   readonly flushDelayMs: number;
-  /** It waits no longer than this since the last one came. */
+  /** The delay ends early if no request has arrived for this long. */
   readonly maxWriteQueuePollTimeMs: number;
 }
 
-/** The log, as far as this processor needs it. @typeParam R what has a transaction, or may have one */
+/**
+ * The transaction log as seen by this processor.
+ *
+ * @typeParam R a request that may carry a transaction
+ */
 export interface DurableLog<R> {
-  /** Adds its transaction to what the next commit writes. */
+  /** Buffers the request's transaction for the next commit. */
   append(request: R): void;
-  /** Writes and syncs all that was appended. Rejects when the disk failed: nothing may be acknowledged any more. */
+  /**
+   * Writes and fsyncs the buffered transactions. Rejects on a disk failure, after which nothing may be acknowledged.
+   */
   commit(): Promise<void>;
-  /** The same, but blocks the event loop, which saves the hop to another thread. Ensemble members leave it out. */
+  /** Like `commit`, but blocks the event loop to save the handoff to another thread. Ensemble members omit it. */
   commitNow?(): void;
 }
 
 export interface SyncDependencies<R> {
   readonly clock: Clock;
-  /** There is other work while it is synced: its client has sent more, or others want to connect. */
+  /** Whether there is other work to do during this request's fsync, such as pipelined requests or new connections. */
   hasConcurrentWork(request: R): boolean;
-  /** How many reads were answered so far. */
+  /** The number of reads answered so far. */
   readCount(): number;
-  /** Called after the requests of a batch went on. */
+  /** Called after a batch has been passed to the next processor. */
   onBatchDone(): void;
-  /** Called when the log can't be written, or who comes next has failed; nothing goes on after that. */
+  /** Called if writing the log or the next processor fails. No further requests are passed on. */
   onFailure(error: unknown): void;
 }
 
 /**
- * To stop the server while the disk works is the quickest way when all clients wait for it anyway. It is not when
- * others want to be answered meanwhile, when the disk is slow, when a request leaves other work (`hasConcurrentWork`), or when
- * a batch is so large that its answers can be made while the disk writes the next one. After each of these, this many
- * batches are synced beside other work.
+ * A blocking fsync has the lowest latency when all clients are waiting for it anyway. It is worse when there are reads
+ * to serve, when the disk is slow, or when a request implies other work (`hasConcurrentWork`). Each of these switches
+ * to asynchronous fsync for the number of batches below. A large batch is always asynchronous, so that its replies can
+ * be built while the disk writes the next one.
  */
 const ASYNC_BATCHES_AFTER_READS = 16;
 const ASYNC_BATCHES_AFTER_CONCURRENT_WORK = 16;
@@ -66,7 +72,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   private lastReadCount = 0;
   private lastFlushMs: number;
   private lastArrivalMs = 0;
-  /** Set while a sync is put off. */
+  /** Set while a flush is being delayed. */
   private timer: Timer | null = null;
 
   constructor(
@@ -89,7 +95,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     if (this.settings.flushDelayMs > 0) this.onRequestQueued();
   }
 
-  /** Nothing goes on any more, and no sync is begun. */
+  /** Stops passing on requests and starting fsyncs. */
   stop(): void {
     this.isStopped = true;
     this.timer?.cancel();
@@ -103,7 +109,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     this.flushAtEndOfTurn();
   }
 
-  /** At the end of the turn: other connections may have writes for the same sync. */
+  /** Waits until the end of the event loop turn, so that writes from other connections can share the fsync. */
   private scheduleFlush(): void {
     if (this.isScheduled || this.isFlushing) return;
     this.isScheduled = true;
@@ -129,7 +135,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     else this.flushAsync();
   }
 
-  /** How long to wait for others, if none comes meanwhile. */
+  /** How much longer to delay the flush, unless another request arrives. */
   private remainingDelayMs(): number {
     const { flushDelayMs, maxWriteQueuePollTimeMs, maxBatchSize } = this.settings;
     if (flushDelayMs === 0 || this.isStopped) return 0;
@@ -151,7 +157,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     this.isFlushing = false;
     if (this.isStopped) return;
     this.recordFlushTime();
-    // The disk works while this batch is answered.
+    // Start the next fsync first, so that it overlaps with answering this batch.
     if (this.queued.length > 0 && this.remainingDelayMs() <= 0 && !this.canFlushBlocking()) this.flushAsync();
     this.forwardBatch(batch);
     if (this.queued.length > 0) this.scheduleFlush();
@@ -189,7 +195,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     return this.asyncBatchesRemaining === 0 && this.queued.length < LARGE_BATCH;
   }
 
-  /** Takes as many as one sync may have, and gives them to the log. */
+  /** Dequeues up to `maxBatchSize` requests and appends them to the log. */
   private appendNextBatch(): R[] {
     const { maxBatchSize } = this.settings;
     const fitsInBatch = maxBatchSize === 0 || this.queued.length <= maxBatchSize;

@@ -112,7 +112,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     writeFileSync(join(folder, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\n');
     const { child, greeting, exitCode } = await startZoowalk('zoo.cfg');
     expect(greeting).toMatch(
-      /WARN {2}zoo\.cfg, line 3: ticktime has no effect: this server has nothing that it sets\n/,
+      /WARN {2}zoo\.cfg, line 3: ticktime has no effect: unknown or unsupported key\n/,
     );
     child.kill('SIGTERM');
     await exitCode;
@@ -142,7 +142,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
 describe('what goes wrong is one line, and an exit code', { timeout: HANG_TIMEOUT_MS }, () => {
   test.each<[args: string[], exitCode: number, message: RegExp]>([
     [['server', 'nowhere.cfg'], 2, /^cannot read .+nowhere\.cfg: no such file or directory \(ENOENT\)\n$/],
-    [['server', '-DtickTime=x'], 2, /^-DtickTime is "x", but must be a whole number from 1 to 107374182\n$/],
+    [['server', '-DtickTime=x'], 2, /^-DtickTime is "x", but must be an integer from 1 to 107374182\n$/],
     [
       ['server', '-D', '=x'],
       2,
@@ -174,7 +174,7 @@ describe('what goes wrong is one line, and an exit code', { timeout: HANG_TIMEOU
       expect(result).toEqual({
         exitCode: 1,
         stdout: '',
-        stderr: `cannot listen on 127.0.0.1:${port}: the port is in use by another program (EADDRINUSE); choose another one with clientPort\n`,
+        stderr: `cannot listen on 127.0.0.1:${port}: address already in use (EADDRINUSE); choose another one with clientPort\n`,
       });
       await zoowalk('server', `-DclientPort=${port}`, '-DclientPortAddress=127.0.0.1');
       expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);

@@ -1,4 +1,4 @@
-/** Everything that can be asked of the handshake, with the values at which something changes. */
+/** Generates random calls to the handshake functions, with boundary values as arguments. */
 import { Buffer } from 'node:buffer';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
@@ -9,10 +9,10 @@ import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/com
 
 type HandshakeModule = typeof import('#09-session-creation/session-handshake.js');
 
-/** The number in hex: server, time and count. */
+/** Formats a session ID in hex as server ID, timestamp and counter. */
 export function partsOf(id: bigint): string {
   const digits = BigInt.asUintN(64, id).toString(16).padStart(16, '0');
-  if (BigInt.asIntN(64, id) !== id) return `${id}, which is no signed number of 64 bits`;
+  if (BigInt.asIntN(64, id) !== id) return `${id}, which is not a signed 64-bit integer`;
   return `${digits.slice(0, 2)} ${digits.slice(2, 12)} ${digits.slice(12)}`;
 }
 
@@ -33,30 +33,31 @@ const GAPS = {
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 const SERVERS = [1, 0, 127, 128, 255];
-/** Below the byte of the server: in the middle, and where 16 or 56 bits end. */
+/** The low 56 bits of an ID: ordinary values, and values just before a 16-bit or 56-bit overflow. */
 const COUNTS = ['0000001000 0000', '0000001000 0007', '0000001000 ffff', 'ffffffffff fffe', 'ffffffffff ffff'];
 const STARTS_MS = [0x1000, 0x1000 + 0.75, 0, 2 ** 40 - 1, 2 ** 40, 1_767_225_600_000];
-/** Around a start at 0x1000 ms, and no further: who tries one number after the other comes to an end. */
+/** Close to the start time of 0x1000 ms, so that an answer that tries IDs one by one still terminates. */
 const LAST_TIMES_MS = [0, 0xfff, 0x1000, 0x5000];
 const GIVEN = ['0000000fff 0003', '0000001000 0000', '0000001000 0007', '0000001001 0000', '0000001001 0002'];
 
 const PASSWORDS = {
   'its password': (own) => own,
-  'its password and a byte more': (own) => Buffer.concat([own, Buffer.alloc(1)]),
+  'its password with an extra byte': (own) => Buffer.concat([own, Buffer.alloc(1)]),
   'the first half of its password': (own) => own.subarray(0, 8),
-  'its password, but for the last bit': (own) => Buffer.from(own.map((byte, at) => (at === 15 ? byte ^ 1 : byte))),
-  'a password of no bytes': () => Buffer.alloc(0),
+  'its password with one bit of the last byte flipped': (own) =>
+    Buffer.from(own.map((byte, at) => (at === 15 ? byte ^ 1 : byte))),
+  'an empty password': () => Buffer.alloc(0),
   '16 zeros': () => Buffer.alloc(16),
   'no password': () => null,
 } satisfies Record<string, (own: Buffer) => Buffer | null>;
 const PASSWORD_NAMES = Object.keys(PASSWORDS) as (keyof typeof PASSWORDS)[];
 
-/** Numbers of sessions by what a server knows of them. */
+/** A session ID for each state that a session can have on the server. */
 const SESSIONS = {
   'no session': NO_SESSION,
   'an open session': idOf('01 0000001000 0000'),
   'a session that is closing': idOf('01 0000001000 0001'),
-  'a session that nobody knows': idOf('02 0000001000 0000'),
+  'an unknown session': idOf('02 0000001000 0000'),
 };
 const SESSION_NAMES = Object.keys(SESSIONS) as (keyof typeof SESSIONS)[];
 const BOUNDS = { minSessionTimeoutMs: 4000, maxSessionTimeoutMs: 40_000 };
@@ -69,7 +70,7 @@ interface Step {
   readonly count: string;
   readonly startMs: number;
   readonly lastTimeMs: number;
-  /** Of this server, or of the next one. */
+  /** Session IDs issued by this server or by the one with the next server ID. */
   readonly open: readonly string[];
   readonly last: readonly string[];
   readonly session: keyof typeof SESSIONS;
@@ -152,7 +153,7 @@ function apply({ module, attempt }: Table, step: Step): unknown {
     case 'connectResponse': {
       const session = step.session === 'no session' ? null : { id, timeoutMs: 6000 };
       attempt.record(
-        `connectResponse: ${session ? partsOf(id) : 'it is over'}${isReadOnly ? ', the server is read-only' : ''}`,
+        `connectResponse: ${session ? partsOf(id) : 'the session has expired'}${isReadOnly ? ', the server is read-only' : ''}`,
       );
       const { sessionId: of, passwd, ...others } = module.connectResponse(session, isReadOnly);
       return { ...others, session: partsOf(of), password: passwd && toHex(passwd) };
@@ -163,11 +164,11 @@ function apply({ module, attempt }: Table, step: Step): unknown {
 function firstAfter({ firstSessionIdAfter }: HandshakeModule, attempt: Attempt, step: Step): string {
   const { server, lastTimeMs, open, last } = step;
   const found = [
-    ...(lastTimeMs === 0 ? [] : [`a transaction of 0x${lastTimeMs.toString(16)} ms`]),
+    ...(lastTimeMs === 0 ? [] : [`a transaction at 0x${lastTimeMs.toString(16)} ms`]),
     ...open.map((parts) => `${parts} is open`),
-    ...last.map((parts) => `${parts} was the last in the logs`),
+    ...last.map((parts) => `${parts} is the highest ID in the logs`),
   ];
-  attempt.record(`server ${server} starts at 0x1000 ms; in its data: ${found.join(', ') || 'nothing'}`);
+  attempt.record(`server ${server} starts at 0x1000 ms; its history: ${found.join(', ') || 'nothing'}`);
   const history = {
     sessionTimeoutsMs: new Map(open.map((parts) => [idOf(parts), 6000])),
     lastSessions: new Map(last.map((parts) => [Number.parseInt(parts, 16), idOf(parts)])),
@@ -196,10 +197,12 @@ function decide({ decideHandshake, sessionPassword }: HandshakeModule, attempt: 
       return asked === SESSIONS['a session that is closing'] ? { isClosing: true } : undefined;
     },
   };
-  attempt.record(`a ${isReadOnly ? 'read-only ' : ''}server has applied zxid 0x10, and allows 4000 to 40000 ms`);
-  const wishes = `asks for ${timeoutMs} ms${mayBeReadOnly ? ', and is content with reading' : ''}`;
+  attempt.record(
+    `a ${isReadOnly ? 'read-only ' : ''}server has applied zxid 0x10, and allows timeouts of 4000 to 40000 ms`,
+  );
+  const wishes = `requests ${timeoutMs} ms${mayBeReadOnly ? ', and allows read-only mode' : ''}`;
   const comes = session === 'no session' ? 'without a session' : `with ${session} and ${password}`;
-  attempt.record(`a client that has seen 0x${zxidSeen.toString(16)} comes ${comes}, ${wishes}`);
+  attempt.record(`a client that has seen zxid 0x${zxidSeen.toString(16)} connects ${comes}, ${wishes}`);
   return decideHandshake(request, server);
 }
 

@@ -1,4 +1,4 @@
-/** The data directory of the simulated server: copied, and put back. */
+/** Saves and restores the simulated server's data directory. */
 import type { Buffer } from 'node:buffer';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
@@ -6,13 +6,13 @@ const DIRECTORY = '/data/version-2';
 
 export type Data = ReadonlyMap<string, Buffer>;
 
-/** All files, as they are now. */
+/** Returns the current contents of all files. */
 export function dataOf({ zoo }: SimulatedAttempt): Data {
   const { disk } = zoo.machine.world;
   return new Map(disk.list(DIRECTORY).map((name) => [name, disk.readFile(`${DIRECTORY}/${name}`)]));
 }
 
-/** Starts the server again over other data. @returns those that were there */
+/** Restarts the server on the given files, and returns the files that they replaced. */
 export async function putData(attempt: SimulatedAttempt, data: Data, what: string): Promise<Data> {
   const { zoo } = attempt;
   await zoo.settle(zoo.stop());

@@ -1,4 +1,4 @@
-/** Clients of the simulated checks: some speak as a library does, others send a handshake that is put together by hand. */
+/** Clients for the simulated checks: the real client, and a raw connection that builds its own ConnectRequest. */
 import { Buffer } from 'node:buffer';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -12,13 +12,13 @@ export const TICK_MS = 1000;
 const NO_PASSWORD = Buffer.alloc(16);
 const RESPONSE_BYTES = 37;
 
-/** Starts a server with a tick of one second, over what is on its disk. */
+/** Starts a server with a one-second tick on its existing disk. */
 export async function startServer(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server({ config: { tickTimeMs: TICK_MS } });
   await zoo.settle(zoo.start());
 }
 
-/** Connects a client, and has it make a node that is there as long as its session. */
+/** Connects a client and creates an ephemeral node named after it. */
 export async function join(attempt: SimulatedAttempt, name: string, sessionTimeoutMs = 10_000): Promise<ZooKeeper> {
   const { zoo } = attempt;
   const client = await zoo.settle(zoo.connect(name, { sessionTimeoutMs, retryDelayMs: 200 }));
@@ -40,10 +40,10 @@ export interface Granted {
   readonly password: Buffer;
 }
 
-/** A request to close the session, in hex. */
+/** A closeSession request, in hex. */
 export const closeSession = (xid: number): string => framed(int(xid) + int(OpCode.closeSession));
 
-/** A connection with a first frame of its own. */
+/** A raw connection that sends a custom ConnectRequest. */
 export class Visitor {
   readonly peer: RawClient;
   private readonly attempt: SimulatedAttempt;
@@ -56,7 +56,7 @@ export class Visitor {
     this.peer.send(framed([int(0), long(lastZxidSeen), int(timeoutMs), long(id), bytes, '00'].join('')));
   }
 
-  /** Expects a session. */
+  /** Expects a response that grants a session. */
   async expectSession(): Promise<Granted> {
     const answer = await this.answer();
     const granted = {
@@ -67,45 +67,45 @@ export class Visitor {
     this.attempt.assert(
       granted.timeoutMs > 0,
       'the client gets a session',
-      `the answer that says expired: ${described(answer)}`,
+      `the expired-session response: ${described(answer)}`,
     );
     return granted;
   }
 
-  /** Expects the answer that says that the session is over, and the end of the connection. */
+  /** Expects the expired-session response, after which the server closes the connection. */
   async expectExpired(): Promise<void> {
     const got = await this.answer();
     const expected = fromHex(int(0), int(0), long(0n), int(16), '00'.repeat(16), '00');
     this.attempt.assert(
       got.equals(expected),
-      `the answer that says expired: ${described(expected)}`,
-      `the answer: ${described(got)}`,
+      `the expired-session response: ${described(expected)}`,
+      `the response: ${described(got)}`,
     );
     await this.peer.expectClosed();
   }
 
-  /** Expects that the connection is closed without a word. */
+  /** Expects the server to close the connection without a response. */
   async expectSentElsewhere(): Promise<void> {
     await this.peer.expectClosed();
     await this.peer.expectFrames(0);
   }
 
-  /** Expects that the session can be used, now. */
+  /** Expects the server to answer a ping on this session. */
   async expectServed(what: string): Promise<void> {
     this.peer.send(RawClient.ping());
     const reply = await this.peer.readFrame();
-    this.attempt.equal(reply.readInt32BE(0), -2, `the xid of the answer to a ping of ${what}`);
+    this.attempt.equal(reply.readInt32BE(0), -2, `the xid of the reply to ${what}'s ping`);
   }
 
   private async answer(): Promise<Buffer> {
     const answer = await this.peer.readFrame();
-    this.attempt.equal(answer.length, RESPONSE_BYTES, 'the length of the answer, in bytes');
+    this.attempt.equal(answer.length, RESPONSE_BYTES, 'the length of the response in bytes');
     return answer;
   }
 }
 
-/** A ConnectResponse in words. */
+/** Formats a ConnectResponse. */
 function described(answer: Buffer): string {
   const [timeoutMs, id] = [answer.readInt32BE(4), BigInt.asUintN(64, answer.readBigInt64BE(8))];
-  return `time-out ${timeoutMs}, session 0x${id.toString(16)}, password ${toHex(answer.subarray(20, 36))}`;
+  return `timeout ${timeoutMs}, session 0x${id.toString(16)}, password ${toHex(answer.subarray(20, 36))}`;
 }

@@ -1,11 +1,11 @@
-/** How a start over data with many sessions does. */
+/** The benchmark of lab 9: choosing the first session ID when many sessions are open. */
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { firstSessionId, firstSessionIdAfter, nextSessionId } from '#09-session-creation/session-handshake.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
 const START_MS = 1_767_225_600_000;
 
-/** So many numbers, one after the other. */
+/** Returns `count` consecutive session IDs. */
 function idsFrom(first: SessionId, count: number): SessionId[] {
   const ids = [first];
   while (ids.length < count) ids.push(nextSessionId(ids.at(-1) as SessionId));
@@ -15,8 +15,8 @@ function idsFrom(first: SessionId, count: number): SessionId[] {
 export default [
   slope({
     gap: '09.2',
-    name: 'a start takes time in proportion to the sessions that are open',
-    invariant: 'Each session in the data is looked at once.',
+    name: 'choosing the first session ID takes time linear in the number of open sessions',
+    invariant: 'Each session in the history is examined once.',
     points: 2,
     unit: 'sessions',
     sizes: [1000, 4000, 16_000],

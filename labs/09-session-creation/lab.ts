@@ -2,7 +2,7 @@ import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
   title: 'The session handshake',
-  goal: 'Give clients sessions that outlive their connections, and give each one back to nobody else.',
+  goal: 'Give clients sessions that outlive their connections, and let only the owner resume a session.',
   file: 'session-handshake.ts',
   effortMinutes: [60, 120],
   after: ['06'],
@@ -10,46 +10,46 @@ export default defineLab({
   gaps: [
     {
       id: '09.1',
-      title: 'The number of a session',
+      title: 'Session IDs',
       hints: [
-        'Write the 64 bits as 16 hex digits: two for the server, ten for the time, four to count in. Which digits does a shift by 16 leave free, which one by 56?',
-        'BigInt has no width. BigInt.asUintN(40, x) keeps the low 40 bits, and BigInt.asIntN(64, x) makes a signed number of 64 bits. BigInt(x) wants a whole number.',
-        'To count on, take the 56 bits below the server apart, add one, and cut them to 56 bits again. Both functions may hit one of the two numbers that are never given: a function of your own for that serves both.',
+        'Write the 64 bits as 16 hex digits: two for the server ID, ten for the time and four for the counter. Which digits does a left shift by 16 clear, and which does a shift by 56 clear?',
+        'A BigInt has no fixed width. BigInt.asUintN(40, x) keeps the low 40 bits, and BigInt.asIntN(64, x) converts to a signed 64-bit integer. BigInt(x) throws unless x is an integer.',
+        'To increment an ID, extract the 56 bits below the server ID, add one, and truncate to 56 bits again. Both functions can produce a reserved ID, so one helper that skips them serves both.',
       ],
     },
     {
       id: '09.2',
-      title: 'The first number after a start',
+      title: 'The first session ID after a start',
       hints: [
-        'Three things say what has been given already: the time of the youngest transaction, the last number of this server, the sessions that are open. Each of them can only raise the first number.',
-        'The millisecond of the youngest transaction may be one in which this server started. So the first one that is free is the next.',
-        'Go once through the open sessions. One that another server made is passed over; one that is not smaller than what you have raises it to the number after it.',
+        "Three things show which IDs may already have been issued: the time of the latest transaction, this server's last session ID, and the open sessions. Each can only raise the first ID.",
+        'This server may have started in the same millisecond as the latest transaction, so the first safe millisecond is the next one.',
+        'Iterate over the open sessions once, and skip those created by other servers. If an ID is greater than or equal to your candidate, the candidate becomes the ID after it.',
       ],
     },
     {
       id: '09.3',
-      title: 'The password of a session',
+      title: 'Session passwords',
       hints: [
-        'Do it with BigInt, and cut with BigInt.asUintN(STATE_BITS, …) after each multiplication: then no step loses a bit, and a negative number is no special case.',
-        'Four rounds, four bytes each. In the Buffer there are methods that write 32 bits with the lowest byte first.',
-        'What a client sends may be missing, too short or too long. Buffer.equals says no to a different length; comparing only as many bytes as came does not.',
+        'Use BigInt, and truncate with BigInt.asUintN(STATE_BITS, …) after each multiplication. That loses no precision, and negative IDs need no special case.',
+        'There are four rounds of four bytes each. Buffer has methods that write a 32-bit integer in little-endian order.',
+        "The client's password may be missing, too short or too long. Buffer.equals rejects a different length; comparing only the bytes that were sent does not.",
       ],
     },
     {
       id: '09.4',
-      title: 'The decision',
+      title: 'The handshake decision',
       hints: [
-        'The four steps stand in the comment in the order in which they are taken. Each of them may be the last.',
+        'Apply the four rules in the order of the doc comment. Each of them can return early.',
         'A client that has seen exactly what the server has applied is not ahead of it.',
-        'Three things make a session one to give back, and all of them must hold. Whichever fails, the client is told the same. The time-out is negotiated for a session that is resumed, too.',
+        'A session is resumed only if all three conditions hold, and the client gets the same response whichever one fails. The timeout is also negotiated for a resumed session.',
       ],
     },
     {
       id: '09.5',
-      title: 'The answer',
+      title: 'The ConnectResponse',
       hints: [
-        'All five fields of ConnectResponse are always there. isReadOnly goes in as it is, whatever became of the session.',
-        'The answer to an expired session is not shorter than the other: 16 zeros stand where the password would be, and NO_SESSION where the number would be.',
+        'A ConnectResponse always has all five fields. Pass isReadOnly through unchanged, whether or not the session has expired.',
+        'The response for an expired session has the same length as any other: the password is 16 zero bytes, and the session ID is NO_SESSION.',
       ],
     },
   ],

@@ -1,4 +1,4 @@
-/** Everything that can be asked of an expiry queue, for random sequences. */
+/** Generates random sequences of calls to an expiry queue. */
 import type { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 
@@ -13,16 +13,16 @@ const GAPS = {
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 /**
- * What is done while somebody is told of who has expired. In which order those of one bucket are told of is free, so
- * nothing may depend on who comes first.
+ * What the expiry callback does. The order within a bucket is unspecified, so no outcome may depend on which element is
+ * reported first.
  */
-const MEANWHILE = ['nothing', 'each comes back', 'the first removes all', 'the first updates all'] as const;
+const MEANWHILE = ['nothing', 'each re-adds itself', 'the first removes all', 'the first updates all'] as const;
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly name: string;
   readonly timeoutMs: number;
-  /** When it is done, if it isn't later already. */
+  /** The time of the call, unless the clock is already past it. */
   readonly atMs: number;
   readonly meanwhile: (typeof MEANWHILE)[number];
 }
@@ -30,16 +30,16 @@ interface Step {
 interface Table {
   readonly queue: ExpiryQueue<string>;
   nowMs: number;
-  /** By the last `expireDue`: the names, or how many, where it depends on who comes first. */
+  /** The elements reported by the last `expireDue`, or only their count if the names depend on the order. */
   told: readonly string[] | number;
 }
 
 const NAMES = ['alice', 'bob', 'carol'];
 const INTERVAL_MS = 1000;
-/** Time goes on by so much from one step to the next, more or less. */
+/** The approximate time between two steps. */
 const MEAN_STEP_MS = 250;
 const LATE_MS = 10_000;
-/** Times on a border, just before it, and in between. */
+/** Times on an interval boundary, just before one, and in between. */
 const TIMES_MS = [0, 0.25, 300, 700, 999.75, 1000, 1500, 2000, 5000];
 
 export const QUEUE_GAME: ComparisonSpec<typeof import('#11-session-buckets/expiry-queue.js'), Table, Step> = {
@@ -58,7 +58,7 @@ export const QUEUE_GAME: ComparisonSpec<typeof import('#11-session-buckets/expir
   observe,
   simplify: (step) => [
     ...(step.meanwhile === 'nothing' ? [] : [{ ...step, meanwhile: 'nothing' } as const]),
-    // Then no other step is needed for the time to pass.
+    // Jumping to a late time lets shrinking drop the steps that only advance the clock.
     ...(step.atMs === LATE_MS ? [] : [{ ...step, atMs: LATE_MS }]),
   ],
 };
@@ -76,7 +76,7 @@ function apply(table: Table, { call, name, timeoutMs, atMs, meanwhile }: Step): 
   queue.expireDue(nowMs, function expired(element) {
     told.push(element);
     const others = NAMES.filter((other) => other !== element);
-    if (meanwhile === 'each comes back') queue.update(element, timeoutMs, nowMs);
+    if (meanwhile === 'each re-adds itself') queue.update(element, timeoutMs, nowMs);
     if (meanwhile === 'the first removes all' && told.length === 1) for (const other of others) queue.remove(other);
     if (meanwhile === 'the first updates all' && told.length === 1)
       for (const other of others) queue.update(other, timeoutMs, nowMs);
@@ -86,7 +86,7 @@ function apply(table: Table, { call, name, timeoutMs, atMs, meanwhile }: Step): 
 }
 
 function observe({ queue, told }: Table): Record<string, unknown> {
-  // Whether an empty bucket is kept is free.
+  // An answer may keep empty buckets.
   const waiting = queue.entries().filter(([, names]) => names.size > 0);
-  return { 'who was told of': told, 'who waits in the buckets': waiting, 'queue.size': queue.size };
+  return { 'the reported elements': told, 'the contents of the buckets': waiting, 'queue.size': queue.size };
 }

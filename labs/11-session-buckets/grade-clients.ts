@@ -1,4 +1,4 @@
-/** Clients of the simulated checks: how they come, die, and are missed. */
+/** Helpers for the simulated checks that connect and crash clients, and verify when their sessions expire. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { isPing } from '#simulator/cluster/server/transcript.js';
@@ -7,10 +7,10 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 /** The width of a bucket. */
 export const TICK_MS = 1000;
 
-/** From the end of a bucket to the end of its sessions: a turn of the loop, and a sync of the disk. */
+/** The allowed delay between a bucket's due time and the close of its sessions: an event loop turn and an fsync. */
 const SLACK_MS = 250;
 
-/** Connects a client, and has it make a node that is there as long as its session. */
+/** Connects a client and creates an ephemeral node named after it. */
 export async function join(attempt: SimulatedAttempt, name: string, sessionTimeoutMs: number): Promise<ZooKeeper> {
   const { zoo } = attempt;
   const client = await zoo.settle(zoo.connect(name, { sessionTimeoutMs }));
@@ -18,16 +18,17 @@ export async function join(attempt: SimulatedAttempt, name: string, sessionTimeo
   return client;
 }
 
-/** From now on nothing is heard of a client. */
+/** Crashes a client's machine, so that it sends nothing more. */
 export function silentFrom(attempt: SimulatedAttempt, name: string): void {
-  attempt.record(`${name} loses its power`);
+  attempt.record(`${name} crashes`);
   attempt.zoo.simulation.machine(name).crash();
 }
 
 /**
- * Expects that the session of a client ends, and its node with it: not before its time-out, and not later than a tick
- * after it.
- * @param notBeforeMs a time at which the server can look, if that is later than the time-out
+ * Expects a client's session to expire and its ephemeral node to be deleted, no earlier than its timeout and no later
+ * than one tick after it.
+ *
+ * @param notBeforeMs the time by which a paused server has resumed, if that is later than the timeout
  */
 export async function expectGone(
   attempt: SimulatedAttempt,
@@ -43,22 +44,22 @@ export async function expectGone(
   const isGone = (): boolean => zoo.server?.tree.get(`/${name}`) === undefined;
   await simulation.run({ until: isGone, untilMs: latestMs });
   const expected =
-    `the session of ${name} expires ${timeoutMs} to ${timeoutMs + tickTimeMs} ms after its last sign of life, ` +
+    `${name}'s session expires ${timeoutMs} to ${timeoutMs + tickTimeMs} ms after the last packet, ` +
     `${what} that arrived at ${heardMs.toFixed(1)} ms` +
-    `${notBeforeMs > 0 ? ', or when the server is awake again' : ''}`;
-  attempt.assert(isGone(), expected, `it is still there ${Math.round(simulation.nowMs - heardMs)} ms after it`);
+    `${notBeforeMs > 0 ? ', or when the server resumes' : ''}`;
+  attempt.assert(isGone(), expected, `it is still open ${Math.round(simulation.nowMs - heardMs)} ms after that packet`);
   const afterMs = simulation.nowMs - heardMs;
-  attempt.assert(afterMs > timeoutMs, expected, `it has expired ${Math.round(afterMs)} ms after it`);
+  attempt.assert(afterMs > timeoutMs, expected, `it expired ${Math.round(afterMs)} ms after that packet`);
 }
 
-/** A client comes, and dies as any other. */
+/** Connects a client, crashes it, and expects its session to expire on time. */
 export async function comeAndGo(attempt: SimulatedAttempt, name: string): Promise<void> {
   await join(attempt, name, 3000);
   silentFrom(attempt, name);
   await expectGone(attempt, name, 3000);
 }
 
-/** Expects that so many sessions have expired in all, and none is left. */
+/** Expects the server to have logged exactly `count` session expiries. */
 export function expectExpired(attempt: SimulatedAttempt, count: number): void {
   const { zoo } = attempt;
   const told = zoo.transcript.entries.filter(
@@ -67,11 +68,11 @@ export function expectExpired(attempt: SimulatedAttempt, count: number): void {
   attempt.assert(
     told.length === count,
     `${count} ${count === 1 ? 'session has' : 'sessions have'} expired`,
-    `${told.length} have`,
+    `${told.length} expired`,
   );
 }
 
-/** When the server last heard of a client, whether the client still knew of it or not: a ping, which no diagram shows. */
+/** Returns the last packet that the server received from a client. It may be a ping, which the diagrams omit. */
 function lastHeard({ zoo }: SimulatedAttempt, name: string): { readonly heardMs: number; readonly what: string } {
   let last = { heardMs: 0, what: 'its start' };
   for (const entry of zoo.transcript.entries) {

@@ -1,4 +1,4 @@
-/** How the queue does with many sessions. */
+/** The benchmark of lab 11: the cost of `update` with many sessions. */
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import { slope } from '../runner/checks/bench-checks.js';
@@ -6,7 +6,7 @@ import { slope } from '../runner/checks/bench-checks.js';
 const INTERVAL_MS = 2000;
 const TIMEOUT_MS = 30_000;
 
-/** So many sessions, spread over the buckets as they come in. */
+/** Creates a queue with `count` sessions spread over ten buckets. */
 function queueOf(count: number): { queue: ExpiryQueue<object>; sessions: object[] } {
   const queue = new ExpiryQueue<object>(INTERVAL_MS, 0);
   const sessions = Array.from({ length: count }, () => ({}));
@@ -14,7 +14,6 @@ function queueOf(count: number): { queue: ExpiryQueue<object>; sessions: object[
   return { queue, sessions };
 }
 
-/** Each session gives a sign of life, an interval later. */
 function touchAll(queue: ExpiryQueue<object>, sessions: readonly object[], nowMs: number): void {
   for (const session of sessions) queue.update(session, TIMEOUT_MS, nowMs);
 }
@@ -22,8 +21,8 @@ function touchAll(queue: ExpiryQueue<object>, sessions: readonly object[], nowMs
 export default [
   slope({
     gap: '11.2',
-    name: 'a sign of life costs the same, however many sessions there are',
-    invariant: 'What is done for each request does not depend on how many clients there are.',
+    name: 'update takes constant time, regardless of the number of sessions',
+    invariant: 'The work per request does not depend on the number of clients.',
     points: 2,
     unit: 'sessions',
     sizes: [500, 2000, 8000],

@@ -1,35 +1,38 @@
-/** The checks of lab 11, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 11, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { QUEUE_GAME } from './grade-calls.js';
 import { comeAndGo, expectExpired, expectGone, join, silentFrom, TICK_MS } from './grade-clients.js';
 
-const AS_PROMISED = 'Each method does what the comment above it says.';
-const LATER = 'A bucket is always later than the times that belong to it.';
+const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
+const LATER = "A bucket's due time is strictly later than every time that maps to it.";
 const NEVER_EARLY = 'An element expires up to one interval late, never early.';
 const ONE_BUCKET = 'An element is in exactly one bucket.';
-const CLOSED_IS_CLOSED = 'Who was taken out does not expire, and takes nobody along.';
-const ALL_AT_ONCE = 'A bucket expires as a whole, once, and nothing of it is left.';
+const CLOSED_IS_CLOSED = 'A removed element never expires, and removing it does not affect other elements.';
+const ALL_AT_ONCE = 'A bucket expires atomically and exactly once, and leaves nothing in the queue.';
 
 // ------------------------------------------------------------------------------- 11.1 the bucket of a time
 
-unit({ gap: '11.1', name: 'a time is in the bucket at the end of its interval', invariant: NEVER_EARLY }, (attempt) => {
-  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
-  attempt.equal(queue.bucketAfter(1500), 2000);
-  attempt.equal(queue.bucketAfter(1), 1000);
-  attempt.equal(queue.bucketAfter(2999.5), 3000);
-});
+unit(
+  { gap: '11.1', name: 'a time maps to the bucket at the end of its interval', invariant: NEVER_EARLY },
+  (attempt) => {
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
+    attempt.equal(queue.bucketAfter(1500), 2000);
+    attempt.equal(queue.bucketAfter(1), 1000);
+    attempt.equal(queue.bucketAfter(2999.5), 3000);
+  },
+);
 
-unit({ gap: '11.1', name: 'a time on the border begins the next interval', invariant: LATER }, (attempt) => {
+unit({ gap: '11.1', name: 'a time on a boundary belongs to the next interval', invariant: LATER }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   attempt.equal(queue.bucketAfter(2000), 3000);
   attempt.equal(queue.bucketAfter(0), 1000);
 });
 
-// ------------------------------------------------------------------------------------ 11.2 a sign of life
+// ------------------------------------------------------------------------------- 11.2 touching an element
 
-unit({ gap: '11.2', name: 'a new element waits in the bucket of its time-out', invariant: ONE_BUCKET }, (attempt) => {
+unit({ gap: '11.2', name: 'a new element goes into the bucket for its deadline', invariant: ONE_BUCKET }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   attempt.equal(queue.update('alice', 4000, 300), true);
   attempt.equal(queue.entries(), [[5000, new Set(['alice'])]]);
@@ -48,21 +51,21 @@ unit(
   },
 );
 
-unit({ gap: '11.2', name: 'a sign of life moves an element to a later bucket', invariant: ONE_BUCKET }, (attempt) => {
+unit({ gap: '11.2', name: 'an update moves an element to a later bucket', invariant: ONE_BUCKET }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   attempt.equal(queue.update('alice', 4000, 2300), true);
   attempt.equal(
     queue.entries().filter(([, elements]) => elements.size > 0),
     [[7000, new Set(['alice'])]],
-    'the buckets that are not empty',
+    'the non-empty buckets',
   );
   attempt.equal(queue.size, 1);
 });
 
-// ------------------------------------------------------------------------------ 11.3 a session that is closed
+// -------------------------------------------------------------------------------- 11.3 removing an element
 
-unit({ gap: '11.3', name: 'an element that is removed is in no bucket', invariant: CLOSED_IS_CLOSED }, (attempt) => {
+unit({ gap: '11.3', name: 'a removed element is in no bucket', invariant: CLOSED_IS_CLOSED }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   queue.remove('alice');
@@ -70,32 +73,29 @@ unit({ gap: '11.3', name: 'an element that is removed is in no bucket', invarian
   attempt.equal(
     queue.entries().filter(([, elements]) => elements.size > 0),
     [],
-    'the buckets that are not empty',
+    'the non-empty buckets',
   );
 });
 
-unit({ gap: '11.3', name: 'removing what is not there is harmless', invariant: CLOSED_IS_CLOSED }, (attempt) => {
+unit({ gap: '11.3', name: 'removing an unknown element does nothing', invariant: CLOSED_IS_CLOSED }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   queue.remove('bob');
   attempt.equal(queue.entries(), [[5000, new Set(['alice'])]]);
 });
 
-// ---------------------------------------------------------------------------------- 11.4 one bucket expires
+// ---------------------------------------------------------------------------------- 11.4 polling one bucket
+
+unit({ gap: '11.4', name: 'waitMs is the time until the next bucket is due', invariant: NEVER_EARLY }, (attempt) => {
+  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 300);
+  attempt.equal(queue.waitMs(300), 700);
+  attempt.equal(queue.waitMs(999.5), 0.5);
+  attempt.equal(queue.waitMs(1000), 0);
+  attempt.equal(queue.waitMs(1000.5), 0);
+});
 
 unit(
-  { gap: '11.4', name: 'the time to wait is what is left until the next bucket', invariant: NEVER_EARLY },
-  (attempt) => {
-    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 300);
-    attempt.equal(queue.waitMs(300), 700);
-    attempt.equal(queue.waitMs(999.5), 0.5);
-    attempt.equal(queue.waitMs(1000), 0);
-    attempt.equal(queue.waitMs(1000.5), 0);
-  },
-);
-
-unit(
-  { gap: '11.4', name: 'a bucket is given when its time has come, and not before', invariant: NEVER_EARLY },
+  { gap: '11.4', name: 'poll returns a bucket when it is due, and not before', invariant: NEVER_EARLY },
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     queue.update('alice', 1500, 0);
@@ -108,7 +108,7 @@ unit(
   },
 );
 
-unit({ gap: '11.4', name: 'what was given is no longer in the queue', invariant: ALL_AT_ONCE }, (attempt) => {
+unit({ gap: '11.4', name: 'polled elements are no longer in the queue', invariant: ALL_AT_ONCE }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 500, 0);
   attempt.equal(queue.poll(1000), ['alice']);
@@ -118,21 +118,21 @@ unit({ gap: '11.4', name: 'what was given is no longer in the queue', invariant:
   attempt.equal(queue.poll(2000), ['alice']);
 });
 
-// ------------------------------------------------------------------------------ 11.5 everything that is due
+// ----------------------------------------------------------------------------- 11.5 expiring all due buckets
 
-unit({ gap: '11.5', name: 'each element that is due is told of once', invariant: ALL_AT_ONCE }, (attempt) => {
+unit({ gap: '11.5', name: 'each due element is reported once', invariant: ALL_AT_ONCE }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   for (const name of ['alice', 'bob', 'carol']) queue.update(name, 500, 0);
   queue.update('dave', 1500, 0);
   const told: string[] = [];
   queue.expireDue(1000, (name) => told.push(name));
-  attempt.equal(told.sort(), ['alice', 'bob', 'carol'], 'who was told of');
+  attempt.equal(told.sort(), ['alice', 'bob', 'carol'], 'the reported elements');
   queue.expireDue(1000, (name) => told.push(name));
-  attempt.equal(told.length, 3, 'how many were told of, after a second call');
+  attempt.equal(told.length, 3, 'the number of reported elements after a second call');
 });
 
 unit(
-  { gap: '11.5', name: 'what is removed before its turn is not told of', invariant: CLOSED_IS_CLOSED },
+  { gap: '11.5', name: 'an element that is removed before its turn is not reported', invariant: CLOSED_IS_CLOSED },
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     for (const name of ['alice', 'bob']) queue.update(name, 500, 0);
@@ -142,12 +142,12 @@ unit(
       queue.remove('alice');
       queue.remove('bob');
     });
-    attempt.equal(told.length, 1, 'how many were told of, though the first one removes both');
+    attempt.equal(told.length, 1, 'the number of reported elements, when the first callback removes both');
   },
 );
 
 unit(
-  { gap: '11.5', name: 'a sign of life of those that expire too is too late', invariant: ALL_AT_ONCE },
+  { gap: '11.5', name: 'update cannot renew an element of the expiring bucket', invariant: ALL_AT_ONCE },
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     for (const name of ['alice', 'bob']) queue.update(name, 500, 0);
@@ -156,12 +156,12 @@ unit(
       told.push(name);
       if (told.length === 1) attempt.equal(queue.update(name === 'alice' ? 'bob' : 'alice', 500, 1000), false);
     });
-    attempt.equal(told.sort(), ['alice', 'bob'], 'who was told of');
+    attempt.equal(told.sort(), ['alice', 'bob'], 'the reported elements');
   },
 );
 
 unit(
-  { gap: '11.5', name: 'when an element is told of, it may come back as a new one', invariant: ONE_BUCKET },
+  { gap: '11.5', name: 'an element can be added again from its own expiry callback', invariant: ONE_BUCKET },
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     queue.update('alice', 500, 0);
@@ -172,12 +172,12 @@ unit(
   },
 );
 
-// ------------------------------------------------------------------------------------- a server, simulated
+// --------------------------------------------------------------------------------------- simulated checks
 
 simulated(
   {
     gap: '11.2',
-    name: 'silent clients expire on time, the others stay',
+    name: 'sessions of crashed clients expire on time, and live sessions do not',
     invariant: NEVER_EARLY,
     points: 2,
     seeds: 12,
@@ -197,7 +197,7 @@ simulated(
     await zoo.simulation.runFor(30_000);
     attempt.assert(
       zoo.server?.tree.get('/carol') !== undefined,
-      'carol, who gives signs of life, keeps her session',
+      'carol, who keeps sending pings, keeps her session',
       'it has expired',
     );
   },
@@ -206,7 +206,7 @@ simulated(
 simulated(
   {
     gap: '11.2',
-    name: 'who comes back with a shorter time-out gets it',
+    name: 'a session resumed with a shorter timeout expires sooner',
     invariant: NEVER_EARLY,
     points: 2,
     seeds: 5,
@@ -216,11 +216,11 @@ simulated(
     await zoo.settle(zoo.start());
     const alice = await join(attempt, 'alice', 20_000);
     const { sessionId: id, sessionPassword: password } = alice;
-    // The server looks for whom to expire, and finds her far away.
+    // Let the server poll a few buckets while alice's deadline is still far away.
     await zoo.simulation.runFor(2 * TICK_MS);
     silentFrom(attempt, 'alice');
     zoo.simulation.machine('alice').restart();
-    attempt.record('alice comes back, and asks for 3000 ms');
+    attempt.record('alice reconnects and requests a timeout of 3000 ms');
     await zoo.settle(zoo.connect('alice', { sessionTimeoutMs: 3000, session: { id, password } }));
     await zoo.simulation.runFor(attempt.random.integer(2000));
     silentFrom(attempt, 'alice');
@@ -231,7 +231,7 @@ simulated(
 simulated(
   {
     gap: '11.3',
-    name: 'who closes its session leaves the others of its bucket behind',
+    name: 'closing a session does not affect the others in its bucket',
     invariant: CLOSED_IS_CLOSED,
     points: 2,
     seeds: 8,
@@ -253,8 +253,8 @@ simulated(
 simulated(
   {
     gap: '11.4',
-    name: 'a server that was frozen expires who has died',
-    invariant: 'However late the server looks, nobody is forgotten.',
+    name: 'after a pause, the server expires the sessions that became due',
+    invariant: 'Every due session expires, however late the server polls.',
     points: 2,
     seeds: 8,
   },
@@ -272,8 +272,8 @@ simulated(
 simulated(
   {
     gap: '11.5',
-    name: 'a server that slept for three days goes on',
-    invariant: 'However late the server looks, nobody is forgotten.',
+    name: 'the server catches up after a three-day pause',
+    invariant: 'Every due session expires, however late the server polls.',
     points: 2,
     seeds: 3,
   },
@@ -291,7 +291,7 @@ simulated(
 simulated(
   {
     gap: '11.5',
-    name: 'forty clients that die together expire once each',
+    name: 'the sessions of 40 clients that crash together expire once each',
     invariant: ALL_AT_ONCE,
     points: 2,
     seeds: 3,
@@ -301,7 +301,7 @@ simulated(
     await zoo.settle(zoo.start());
     const names = Array.from({ length: 40 }, (_, index) => `client${index + 1}`);
     await zoo.settle(Promise.all(names.map((name) => zoo.connect(name, { sessionTimeoutMs: 4000 }))));
-    attempt.record(`all ${names.length} lose their power`);
+    attempt.record(`all ${names.length} clients crash`);
     for (const name of names) zoo.simulation.machine(name).crash();
     await zoo.simulation.runFor(20_000);
     expectExpired(attempt, names.length);
@@ -311,7 +311,7 @@ simulated(
 simulated(
   {
     gap: '11.1',
-    name: 'a server that has run for a month expires on time',
+    name: 'sessions expire on time after a month of uptime',
     invariant: NEVER_EARLY,
     points: 2,
     seeds: 1,
@@ -320,7 +320,7 @@ simulated(
     const tickTimeMs = 60_000;
     const zoo = attempt.server({ config: { tickTimeMs } });
     await zoo.settle(zoo.start());
-    attempt.record('nothing happens for 30 days');
+    attempt.record('the server is idle for 30 days');
     await zoo.simulation.runFor(30 * DAY_MS);
     await join(attempt, 'alice', 2 * tickTimeMs);
     silentFrom(attempt, 'alice');
@@ -329,7 +329,12 @@ simulated(
 );
 
 compared(
-  { gap: '11.5', name: 'whatever is asked of the queue, in whatever order', invariant: AS_PROMISED, points: 2 },
+  {
+    gap: '11.5',
+    name: 'random call sequences give the same results as the reference',
+    invariant: AS_PROMISED,
+    points: 2,
+  },
   QUEUE_GAME,
 );
 

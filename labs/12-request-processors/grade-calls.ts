@@ -1,4 +1,4 @@
-/** Transactions are decided one after the other, and arrive in the tree when they like. */
+/** Generates random call sequences in which transactions are prepared in order and applied after arbitrary delays. */
 
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { newStat } from '#01-data-model/data-node.js';
@@ -25,25 +25,24 @@ type ChangesModule = typeof import('#12-request-processors/outstanding-changes.j
 const GAPS = { add: '12.1', decide: '12.2', decideSteps: '12.3', applied: '12.4', ephemerals: '12.5' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-/** What a client creates for itself goes with its session. */
-const WHAT = ['creates', 'creates for itself', 'writes', 'deletes'] as const;
-/** It seldom happens, since nothing is left of a server after it. */
+const WHAT = ['creates', 'creates ephemeral', 'writes', 'deletes'] as const;
+/** Internal errors are rare, because each one resets the state. */
 const FAULT_ONE_IN = 50;
 const PATHS = ['/a', '/a/x', '/b', '/b/x', '/c'];
 
 interface Change {
-  readonly what: (typeof WHAT)[number] | 'stumbles over';
+  readonly what: (typeof WHAT)[number] | 'hits an internal error on';
   readonly path: string;
 }
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly client: 'alice' | 'bob';
-  /** Each may fail, as the tree and what is under way will have it. */
+  /** Each may fail, depending on the tree and the outstanding changes. */
   readonly changes: readonly Change[];
-  /** It is refused when all its changes are prepared. */
+  /** Whether the request is rejected after all its changes have been prepared. */
   readonly isRefused: boolean;
-  /** So many transactions arrive in the tree. */
+  /** The number of transactions to apply to the tree. */
   readonly arrive: number;
 }
 
@@ -70,13 +69,13 @@ export const CHANGES_GAME: ComparisonSpec<ChangesModule, Deciding, Step> = {
 
 function drawChanges(random: SeededRandom): readonly Change[] {
   const path = oneOf(random, PATHS);
-  if (random.integer(FAULT_ONE_IN) === 0) return [{ what: 'stumbles over', path }];
+  if (random.integer(FAULT_ONE_IN) === 0) return [{ what: 'hits an internal error on', path }];
   const what = oneOf(random, WHAT);
-  // A node that changes hands, or is made anew by its owner.
+  // Re-create the node after deleting it, with the same owner or a different one.
   return what === 'deletes'
     ? [
         { what, path },
-        { what: 'creates for itself', path },
+        { what: 'creates ephemeral', path },
       ]
     : [{ what, path }];
 }
@@ -85,15 +84,15 @@ class Fault extends Error {
   override readonly name = 'Fault';
 }
 
-/** The learner's records, and what a server has around them. */
+/** The `OutstandingChanges` under test, with the server state around it. */
 class Deciding {
   private readonly module: ChangesModule;
   private readonly attempt: Attempt;
   private state: ReturnType<typeof freshState>;
   private lastZxid = 0n;
-  /** Decided, and not in the tree yet. */
+  /** Prepared but not yet applied. */
   private underWay: Transaction[] = [];
-  /** What `find` gave before the last transaction was decided, which must not change it. */
+  /** The records that `find` returned before the last transaction was prepared. Preparing it must not modify them. */
   private before: readonly Found[] = [];
 
   constructor(module: ChangesModule, attempt: Attempt) {
@@ -107,13 +106,13 @@ class Deciding {
     const session = this.state.openSessions[client === 'alice' ? 0 : 1] as Session;
     if (step.call === 'applied') return this.arrive(arrive);
     if (step.call !== 'ephemerals') return this.decide(step, session);
-    this.attempt.record(`ephemerals(the session of ${client})`);
+    this.attempt.record(`ephemerals(${client}'s session)`);
     return this.state.changes.ephemerals(session.id).sort();
   }
 
   look(): Record<string, string> {
     const now = this.found().map(({ path, record }) => [`find('${path}')`, textOf(record)]);
-    const before = this.before.map(({ path, record }) => [`what find('${path}') gave before`, textOf(record)]);
+    const before = this.before.map(({ path, record }) => [`the earlier result of find('${path}')`, textOf(record)]);
     return Object.fromEntries([...now, ...before]);
   }
 
@@ -121,7 +120,7 @@ class Deciding {
     return ['/', ...PATHS].map((path) => ({ path, record: this.state.changes.find(path) }));
   }
 
-  /** @returns what became of it */
+  /** Prepares a request and describes its outcome. */
   private decide(step: Step, session: Session): string {
     this.before = this.found();
     const { count } = this.state.changes;
@@ -131,12 +130,12 @@ class Deciding {
       const { body, prepared } = this.bodyOf(step, { state: this.state, session, identities: [], zxid: at, timeMs: 0 });
       const header = { clientId: session.id, cxid: 0, zxid: at, time: 0, type: body.type };
       this.underWay.push({ header, body, digest: null });
-      const left = hasFailed(body) ? `; it leaves ${this.state.changes.count - count} records` : '';
-      return `${resultOf(body)}, of ${prepared} that were prepared${left}`;
+      const left = hasFailed(body) ? `; it left ${this.state.changes.count - count} records` : '';
+      return `${resultOf(body)} (steps prepared: ${prepared})${left}`;
     } catch (error) {
-      // Without `decide` it was refused before it had added anything.
+      // An `add` step runs outside `decide`, and is rejected before it adds any record.
       if (error instanceof KeeperException) return errorCodeName(error.code);
-      // Of a server with a fault nothing is left.
+      // An internal error is fatal to a server, so start over with a new state.
       this.state = freshState(this.module);
       this.underWay = [];
       throw error;
@@ -174,7 +173,7 @@ interface Found {
   readonly record: Readonly<ChangeRecord> | undefined;
 }
 
-/** The tree has `/a` and `/b`. */
+/** Creates a state whose tree contains `/a` and `/b`. */
 function freshState({
   OutstandingChanges,
 }: ChangesModule): PrimaryState & { readonly openSessions: readonly Session[] } {
@@ -183,18 +182,18 @@ function freshState({
   return { ...state, changes: new OutstandingChanges(state.tree) };
 }
 
-/** @throws {KeeperException} it can not be done */
+/** @throws {KeeperException} if the change is rejected */
 function prepare(context: TxnContext, { what, path }: Change): TxnBody {
   switch (what) {
     case 'creates':
       return create.prepare(context, createRequest(path));
-    case 'creates for itself':
+    case 'creates ephemeral':
       return create.prepare(context, createRequest(path, { flags: CreateMode.ephemeral }));
     case 'writes':
       return setData.prepare(context, setDataRequest(path, ''));
     case 'deletes':
       return deleteNode.prepare(context, deleteRequest(path));
-    case 'stumbles over':
+    case 'hits an internal error on':
       throw new Fault();
   }
 }
@@ -203,7 +202,7 @@ function wordsOf({ call, changes, isRefused }: Step): string {
   const words = changes.map(({ what, path }) => `${what} ${path}`);
   if (call === 'add') return `${words[0]}`;
   const all = call === 'decide' ? words.join(', ') : `decideSteps(${words.join(', ')})`;
-  return `decide(${all}${isRefused ? ', and is refused in the end' : ''})`;
+  return `decide(${all}${isRefused ? ', and is then rejected' : ''})`;
 }
 
 const hasFailed = (body: TxnBody): boolean =>
@@ -211,7 +210,7 @@ const hasFailed = (body: TxnBody): boolean =>
 
 function resultOf(body: TxnBody): string {
   if (body.type === OpCode.error) return errorCodeName(body.record.err);
-  return body.type === OpCode.multi ? body.record.steps.map(resultOf).join(', ') : 'done';
+  return body.type === OpCode.multi ? body.record.steps.map(resultOf).join(', ') : 'ok';
 }
 
 function textOf(record: Readonly<ChangeRecord> | undefined): string {

@@ -1,4 +1,4 @@
-/** Change records for the unit checks: what is done to them is noted in words. */
+/** A wrapper around `OutstandingChanges` for the unit checks, which records each call for the failure report. */
 import { Buffer } from 'node:buffer';
 import { newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -14,7 +14,7 @@ import type { Attempt } from '../runner/checks/attempt.js';
 export const ALICE = sessionId(0x100000000000001n);
 export const BOB = sessionId(0x100000000000002n);
 
-/** What a transaction does to one node. */
+/** A transaction's effect on one node. */
 export interface Change {
   readonly path: string;
   readonly version?: number;
@@ -23,12 +23,12 @@ export interface Change {
   readonly exists?: boolean;
 }
 
-/** A transaction that could be done; which one does not matter. */
+/** An arbitrary successful transaction. */
 export const DONE: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
 
 export const failed = (err: ErrorCode): TxnBody => ({ type: OpCode.error, record: { err } });
 
-/** The tree has /payout, and what is put into it. */
+/** The tree initially contains /payout. */
 export class ChangesUnderTest {
   readonly changes: OutstandingChanges;
   readonly tree = DataTree.fresh({ extendedTypes: false, digest: false });
@@ -41,13 +41,13 @@ export class ChangesUnderTest {
     this.inTree('/payout');
   }
 
-  /** Puts a node into the tree, with nothing under way. */
+  /** Creates a node directly in the tree, without a change record. */
   inTree(path: string, owner: SessionId = NO_SESSION): void {
-    this.attempt.record(`the tree has ${path}${ownerText(owner)}`);
+    this.attempt.record(`the tree contains ${path}${ownerText(owner)}`);
     this.tree.createNode(path, Buffer.alloc(0), null, newStat(zxid(0n), 0, owner), -1);
   }
 
-  /** A transaction with these records. */
+  /** Adds the records of one new transaction. */
   add(...changes: Change[]): Zxid {
     const at = this.next();
     for (const change of changes) this.addOne(at, change);
@@ -55,15 +55,15 @@ export class ChangesUnderTest {
   }
 
   addOne(at: Zxid, { path, version = 0, owner = NO_SESSION, exists = true }: Change): void {
-    const what = exists ? `version ${version}${ownerText(owner)}` : 'it will not exist';
-    this.attempt.record(`add(${path} as transaction ${at} leaves it: ${what})`);
+    const what = exists ? `version ${version}${ownerText(owner)}` : 'deleted';
+    this.attempt.record(`add(${path} after transaction ${at}: ${what})`);
     const record: ChangeRecord = newRecord(at, Number(at) * 1000, path, null, null, owner);
     record.version = version;
     record.exists = exists;
     this.changes.add(record);
   }
 
-  /** @param fails with which code; null: not at all */
+  /** @param fails the error code to fail with, or null to succeed */
   decide(changes: readonly Change[], fails: ErrorCode | null = null): TxnBody {
     const at = this.next();
     const adds = changes.length === 0 ? 'adds no records' : `first adds the records of transaction ${at}:`;
@@ -74,7 +74,7 @@ export class ChangesUnderTest {
     });
   }
 
-  /** @param steps the records of each step, or the code with which it fails */
+  /** @param steps for each step, its records or the error code that it fails with */
   decideSteps(steps: readonly (readonly Change[] | ErrorCode)[]): TxnBody[] {
     const at = this.next();
     const names = steps.map((step, index) => `step ${index + 1} ${outcome(typeof step === 'number' ? step : null)}`);
@@ -96,11 +96,11 @@ export class ChangesUnderTest {
     this.changes.applied(at);
   }
 
-  /** Nodes come and go, and one is under way all the time. @param count how many come */
+  /** Creates and deletes `count` nodes while always keeping one transaction outstanding. */
   neverIdle(count: number): void {
     this.attempt.record(
-      `${count} times: a request fails that adds /f<i>, a transaction adds /n<i>, the next one deletes it; ` +
-        'each arrives in the tree one later',
+      `${count} times: a request adds /f<i> and fails, a transaction creates /n<i>, and the next deletes it; ` +
+        'each transaction is applied after the next one is prepared',
     );
     for (let i = 1; i <= 2 * count; i++) {
       const at = this.next();
@@ -120,17 +120,17 @@ export class ChangesUnderTest {
     }
   }
 
-  // ------------------------------------------------------------------------------------ what is expected
+  // ------------------------------------------------------------------------------------------ assertions
 
-  /** @param expected what the transactions are: done, or the code of an error */
+  /** @param expected for each step, `done` or an error code */
   expectSteps(bodies: readonly TxnBody[], ...expected: ('done' | ErrorCode)[]): void {
     const got = bodies.map((body) => (body.type === OpCode.error ? errorCodeName(body.record.err) : 'done'));
     const names = expected.map((each) => (each === 'done' ? each : errorCodeName(each)));
     if (got.join() !== names.join())
-      this.attempt.fail(names.join('; '), got.join('; '), 'the transactions of the steps');
+      this.attempt.fail(names.join("the steps' transactions"), got.join('; '), 'the transactions of the steps');
   }
 
-  /** @param version null: there is no such node */
+  /** @param version null if the node must not be found */
   expectFound(path: string, version: number | null): void {
     const record = this.changes.find(path);
     const text = (found: number | null | undefined): string => (found == null ? 'no node' : `version ${found}`);
@@ -138,7 +138,7 @@ export class ChangesUnderTest {
     if (got !== version) this.attempt.fail(text(version), text(got), `find('${path}')`);
   }
 
-  /** So many records, and places in maps, can be reached from the object, by whatever way. */
+  /** The number of records and map entries reachable from the object, whatever its fields are. */
   get held(): number {
     const seen = new Set<unknown>([this.tree]);
     const waiting: unknown[] = [this.changes];
@@ -160,10 +160,10 @@ export class ChangesUnderTest {
 }
 
 const ownerText = (owner: SessionId): string =>
-  owner === NO_SESSION ? '' : `, of the session of ${owner === ALICE ? 'alice' : 'bob'}`;
+  owner === NO_SESSION ? '' : `, owned by ${owner === ALICE ? 'alice' : 'bob'}`;
 
 const outcome = (fails: ErrorCode | null): string =>
-  fails === null ? 'can be done' : `fails with ${errorCodeName(fails)}`;
+  fails === null ? 'succeeds' : `fails with ${errorCodeName(fails)}`;
 
 function end(fails: ErrorCode | null): TxnBody {
   if (fails === null) return DONE;

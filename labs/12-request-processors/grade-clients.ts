@@ -1,7 +1,7 @@
 /**
- * Clients of the simulated checks. Twins ask for the same things, each below a node of its own: one waits for each answer
- * before it asks for more, the other does not wait. Whether what came before is in the tree or under way must make no
- * difference to the answers.
+ * Workloads for the simulated checks. Two clients send the same requests, each under its own node: `patient` waits for
+ * each reply, and `hasty` pipelines. They must get the same replies, because it must not matter whether earlier
+ * requests have been applied or are still outstanding.
  */
 import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
@@ -16,10 +16,10 @@ import type { SimulatedServer } from '#simulator/cluster/server/simulated-server
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
-/** What can be asked for, as it is drawn. */
+/** Generates a random request. */
 export type Draw = (random: SeededRandom) => Asked;
 
-/** Paths begin below the node of whoever asks. */
+/** A request whose paths are relative to the client's base node. */
 interface Asked {
   readonly text: string;
   readonly ask: (client: ZooKeeper, base: string) => Promise<unknown>;
@@ -46,7 +46,7 @@ const remove: Draw = (random) => {
 
 const setData: Draw = (random) => {
   const [path, version] = [pick(random, ['', ...PATHS]), pick(random, VERSIONS)];
-  const text = `setData ${path || 'of the node itself'}, version ${version}`;
+  const text = `setData ${path || 'on the base node'}, version ${version}`;
   return { text, ask: (client, base) => client.setData(base + path, 'x', version) };
 };
 
@@ -58,7 +58,7 @@ const setAcl: Draw = (random) => {
 
 const look: Draw = (random) => {
   const path = pick(random, ['', ...PATHS]);
-  return { text: `exists ${path || 'of the node itself'}`, ask: (client, base) => client.exists(base + path) };
+  return { text: `exists ${path || 'on the base node'}`, ask: (client, base) => client.exists(base + path) };
 };
 
 const multi: Draw = (random) => {
@@ -84,7 +84,7 @@ export const ANY: readonly Draw[] = [...SIMPLE, createSequential, multi, multi];
 const REQUESTS = 60;
 const LARGEST_BURST = 12;
 
-/** The twins, one after the other. */
+/** Runs the same requests sequentially and then pipelined, and compares the results. */
 export async function pipelinedAsOneByOne(attempt: SimulatedAttempt, draws: readonly Draw[]): Promise<void> {
   const { zoo, patient, hasty } = await twins(attempt);
   const asked = drawn(attempt, draws);
@@ -93,12 +93,12 @@ export async function pipelinedAsOneByOne(attempt: SimulatedAttempt, draws: read
   await compare(attempt, asked, expected, answers);
 }
 
-/** The same, while others write without a break, on a disk that is slow. */
+/** Runs the same comparison with a slow disk and a concurrent writer. */
 export async function withOthersBetween(attempt: SimulatedAttempt, draws: readonly Draw[]): Promise<void> {
   const { zoo, patient, hasty } = await twins(attempt);
   const asked = drawn(attempt, draws);
   const expected = await oneByOne(zoo, patient, '/patient', asked);
-  attempt.record('the disk becomes slow, and carol writes without a break');
+  attempt.record('the disk becomes slow, and carol writes continuously');
   zoo.machine.disk.faults.syncMs = [2, 10];
   const carol = await zoo.settle(zoo.connect('carol'));
   await zoo.settle(carol.create('/carol'));
@@ -112,26 +112,26 @@ export async function withOthersBetween(attempt: SimulatedAttempt, draws: readon
   await compare(attempt, asked, expected, answers);
 }
 
-/** Sessions end while their nodes come, go, and change hands. */
+/** Closes a session while its ephemeral nodes are being created, deleted, and re-created by another session. */
 export async function closing(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   const { random } = attempt;
   await zoo.settle(zoo.start());
   const [alice, bob] = await zoo.settle(Promise.all(['alice', 'bob'].map((name) => zoo.connect(name))));
-  if (alice === undefined || bob === undefined) throw new Error('there are two clients');
+  if (alice === undefined || bob === undefined) throw new Error('expected two clients');
   const ephemeral = { mode: CreateMode.ephemeral };
   await zoo.settle(alice.create('/payout'));
   await zoo.settle(alice.create('/payout/leader', 'alice', ephemeral));
   await zoo.settle(alice.create('/payout/w1', 'alice', ephemeral));
   zoo.machine.disk.faults.syncMs = [5, 20];
-  attempt.record('alice asks for a multi that fails: create /payout/w4, and check a wrong version');
+  attempt.record('alice sends a multi that fails: create /payout/w4, then check with a wrong version');
   const refused = alice.multi([
     { op: 'create', path: '/payout/w4', mode: CreateMode.ephemeral },
     { op: 'check', path: '/payout', version: 9 },
   ]);
   const refusal = textOf(refused);
   await zoo.simulation.runFor(2);
-  attempt.record('bob deletes /payout/leader, and creates it for himself, and /payout/w4');
+  attempt.record('bob creates the ephemeral node /payout/w4, then deletes /payout/leader and re-creates it as his own');
   const ofBob = [
     bob.create('/payout/w4', 'bob', ephemeral),
     bob.delete('/payout/leader'),
@@ -140,7 +140,7 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
   const waitMs = random.integer(4);
   await zoo.simulation.runFor(waitMs);
   attempt.record(
-    'alice deletes /payout/w1, creates /payout/w2 and again /payout/w2, deletes that, and closes her session',
+    'alice deletes /payout/w1, creates /payout/w2 twice, creates /payout/w3, deletes /payout/w2, and closes her session',
   );
   const ofAlice = [
     alice.delete('/payout/w1'),
@@ -155,16 +155,16 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
   const closed = alice.close();
   const answers = await zoo.settle(Promise.all(ofBob.map(textOf)));
   await zoo.settle(settled);
-  attempt.equal(await zoo.settle(refusal), '[OK, BadVersion]', 'the multi of alice');
+  attempt.equal(await zoo.settle(refusal), '[OK, BadVersion]', "the result of alice's multi");
   await zoo.settle(closed);
   await zoo.simulation.runFor(200);
   const left = zoo.nodes().filter(({ path }) => path.startsWith('/payout/'));
   const owners = left.map(({ path, data }) => `${path} of ${Buffer.from(data ?? []).toString()}`);
-  attempt.equal([answers[0], answers[2]], ['/payout/w4', '/payout/leader'], "the answers to bob's creates");
+  attempt.equal([answers[0], answers[2]], ['/payout/w4', '/payout/leader'], "the replies to bob's creates");
   attempt.equal(
     owners,
     ['/payout/leader of bob', '/payout/w4 of bob'],
-    "the nodes below /payout, when alice's session has ended",
+    "the nodes below /payout after alice's session has closed",
   );
 }
 
@@ -198,7 +198,7 @@ async function oneByOne(
   return answers.map((answer) => answer.replaceAll(base, ''));
 }
 
-/** Several are sent at once, and more before all of them are answered. */
+/** Sends the requests in bursts, without waiting for earlier replies. */
 async function inBursts(
   attempt: SimulatedAttempt,
   client: ZooKeeper,
@@ -206,7 +206,7 @@ async function inBursts(
   asked: readonly Asked[],
 ): Promise<string[]> {
   const { zoo, random } = attempt;
-  attempt.record(`${base.slice(1)} asks for the same, without waiting for the answers`);
+  attempt.record(`${base.slice(1)} sends the same requests without waiting for the replies`);
   const answers: Promise<string>[] = [];
   while (answers.length < asked.length) {
     const burst = asked.slice(answers.length, answers.length + 1 + random.integer(LARGEST_BURST));
@@ -224,25 +224,25 @@ async function compare(
 ): Promise<void> {
   const wrong = expected.findIndex((answer, index) => answers[index] !== answer);
   if (wrong >= 0) {
-    attempt.record(`what both have asked for until then, below /patient and below /hasty, and were told:`);
+    attempt.record('the preceding requests, sent under both /patient and /hasty, and their replies:');
     for (let index = Math.max(0, wrong - BEFORE); index < wrong; index++) {
       attempt.record(`${index + 1}. ${asked[index]?.text}: ${expected[index]}`);
     }
     attempt.fail(
-      `${expected[wrong]}, as for the one who waits`,
+      `${expected[wrong]}, as for the sequential client`,
       `${answers[wrong]}`,
       `request ${wrong + 1} of hasty, ${asked[wrong]?.text}`,
     );
   }
-  expectSameNodes(attempt, image(attempt.zoo, '/patient'), image(attempt.zoo, '/hasty'), 'beside those of patient');
+  expectSameNodes(attempt, image(attempt.zoo, '/patient'), image(attempt.zoo, '/hasty'), "compared with patient's");
   await restart(attempt);
 }
 
-/** What is in the log says the same again. */
+/** Checks that replaying the transaction log reproduces the same tree and digests. */
 async function restart(attempt: SimulatedAttempt): Promise<void> {
   const { zoo } = attempt;
   const before = image(zoo, '/hasty');
-  attempt.record('the server is stopped and started again: it reads its log');
+  attempt.record('the server crashes, restarts and replays its transaction log');
   zoo.crash();
   await zoo.settle(zoo.restart());
   expectSameNodes(attempt, before, image(zoo, '/hasty'), 'after the restart');
@@ -253,8 +253,8 @@ async function restart(attempt: SimulatedAttempt): Promise<void> {
     const line = lines.find((each) => each.includes(`  ${id}  `)) ?? '';
     attempt.record(`in the log: ${id}${/ {2}cxid \d+( {2}.*?) {2}digest/.exec(line)?.[1] ?? ''}`);
     attempt.fail(
-      'the digest of the tree that is written beside it, and is computed from the records that it has added',
-      'another one: there were records that should have been taken back, or some were missing',
+      "the logged digest, which was computed from the transaction's change records",
+      'a different digest: some records were not rolled back, or were wrong or missing',
       `the tree after transaction ${id}`,
     );
   }
@@ -269,25 +269,25 @@ function expectSameNodes(
   const missing = expected.filter((node) => !got.includes(node));
   const others = got.filter((node) => !expected.includes(node));
   if (missing.length + others.length === 0) return;
-  const text = (nodes: readonly string[]): string => (nodes.length === 0 ? 'none more' : nodes.join('; '));
-  attempt.fail(text(missing), text(others), `the nodes of hasty that are not the same in the end, ${when}`);
+  const text = (nodes: readonly string[]): string => (nodes.length === 0 ? 'no other nodes' : nodes.join('; '));
+  attempt.fail(text(missing), text(others), `hasty's nodes that differ at the end, ${when}`);
 }
 
-/** So many requests before the wrong answer are told. */
+/** The number of requests shown before the first wrong reply. */
 const BEFORE = 8;
 
-/** What there is below a node, without what depends on the time. */
+/** Describes a subtree, leaving out the fields that depend on time. */
 function image(zoo: SimulatedServer, base: string): string[] {
   return zoo
     .nodes()
     .filter(({ path }) => path === base || path.startsWith(`${base}/`))
-    .map(({ path, stat }) => `${path.slice(base.length) || 'the node itself'} with ${statText(stat)}`);
+    .map(({ path, stat }) => `${path.slice(base.length) || 'the base node'} with ${statText(stat)}`);
 }
 
 const statText = ({ version, cversion, aversion, numChildren }: Stat): string =>
   `version ${version}, cversion ${cversion}, aversion ${aversion}, numChildren ${numChildren}`;
 
-/** An answer as text: a path, a stat, or an error. */
+/** Formats a reply as a path, a stat or an error. */
 function textOf(answer: Promise<unknown>): Promise<string> {
   return answer.then(resultText, (error: unknown) => {
     if (error instanceof MultiException) {

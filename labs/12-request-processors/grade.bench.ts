@@ -1,4 +1,4 @@
-/** How the change records do when many are under way. */
+/** The benchmarks of lab 12: the cost of each operation with many outstanding transactions. */
 
 import { Buffer } from 'node:buffer';
 import { newStat } from '#01-data-model/data-node.js';
@@ -21,7 +21,7 @@ function changesOverTree(): OutstandingChanges {
   return new OutstandingChanges(tree);
 }
 
-/** As a setData: finds the node, and adds a record of it. */
+/** Prepares a request like a setData: looks up the node and adds a record for it. */
 function decideOne(changes: OutstandingChanges, at: Zxid): void {
   const path = paths[Number(at) % NODES] as string;
   changes.decide(() => {
@@ -35,8 +35,8 @@ function decideOne(changes: OutstandingChanges, at: Zxid): void {
 export default [
   slope({
     gap: '12.2',
-    name: 'a decision costs the same, however many requests are under way',
-    invariant: 'What is done for one request does not depend on how many are under way.',
+    name: 'decide takes constant time, regardless of the number of outstanding requests',
+    invariant: 'The work per request does not depend on the number of outstanding requests.',
     points: 2,
     unit: 'requests',
     sizes: [1000, 4000, 16_000],
@@ -50,8 +50,8 @@ export default [
   }),
   slope({
     gap: '12.4',
-    name: 'a transaction that arrives in the tree costs the same, however many are under way',
-    invariant: 'What is done for one request does not depend on how many are under way.',
+    name: 'applied takes constant time per transaction, regardless of the number outstanding',
+    invariant: 'The work per request does not depend on the number of outstanding requests.',
     points: 2,
     unit: 'transactions',
     sizes: [1000, 4000, 16_000],
@@ -67,7 +67,7 @@ export default [
   slope({
     gap: '12.4',
     name: 'a server that is never idle does not slow down',
-    invariant: 'A record does its work until its transaction is in the tree, and no longer.',
+    invariant: 'A record is kept until its transaction is applied, and no longer.',
     points: 2,
     unit: 'transactions',
     sizes: [1000, 4000, 16_000],

@@ -15,7 +15,7 @@ export class BacklogLimit {
   private readonly excessBytes = new Map<BackloggedConnection, number>();
   private totalBytes = 0;
 
-  /** These bytes were queued for a connection that was already full. This may close any connection, including that one. */
+  /** Records bytes queued for a connection that was already full. This may close any connection, including that one. */
   add(cnxn: BackloggedConnection, bytes: number): void {
     this.excessBytes.set(cnxn, (this.excessBytes.get(cnxn) ?? 0) + bytes);
     this.totalBytes += bytes;
@@ -26,7 +26,7 @@ export class BacklogLimit {
     }
   }
 
-  /** The connection has only this much left in its queue. */
+  /** Caps a connection's excess at the number of bytes still in its queue. */
   shrink(cnxn: BackloggedConnection, queuedBytes: number): void {
     const bytes = this.excessBytes.get(cnxn);
     if (bytes === undefined || bytes <= queuedBytes) return;

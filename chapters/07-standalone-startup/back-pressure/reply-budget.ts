@@ -1,7 +1,7 @@
 /**
- * The reply bytes that one connection has taken on but not yet produced. A read that waits behind a write or a sync has to
- * run as soon as that request completes, before the session's next write is applied. It cannot be postponed then, so
- * back-pressure has to act earlier: the read reserves room for its reply when it is taken from the socket.
+ * Tracks the size of the replies that a connection owes but has not produced yet. A read that waits behind a write or a
+ * sync must run as soon as that request completes, before the session's next write is applied. It cannot be postponed
+ * then, so back-pressure has to act earlier: the read reserves room for its reply when it is read from the socket.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Identities } from '#03-acl/access-control.js';
@@ -35,7 +35,7 @@ export class ReplyBudget {
     return { replyBytes, listGrowthBytes: 0 };
   }
 
-  /** The request has been answered. */
+  /** Called when the request has been answered. */
   release(reservation: Reservation): void {
     this.reservedBytes -= reservation.replyBytes;
     this.listGrowthBytes -= reservation.listGrowthBytes;

@@ -6,7 +6,7 @@ import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 test.each([1, 2, 3, 4, 5])(
-  'a slow socket gets what a plain archive would hold, in bounded writes (seed %i)',
+  'a slow socket receives the same bytes as a plain archive, in bounded writes (seed %i)',
   (seed) => {
     const random = new SeededRandom(`send-queue-${seed}`);
     const expected = new BinaryOutputArchive();

@@ -1,6 +1,6 @@
 /**
- * Replies and watch events that wait for a client's socket. The queue holds views, most of them of node data, and hands the
- * socket a bounded amount at a time. Bytes are therefore copied or encrypted only as fast as the client reads them.
+ * A queue of replies and watch events waiting for a client's socket. It holds views, mostly of node data, and writes a
+ * bounded amount at a time. Bytes are therefore copied or encrypted only as fast as the client reads them.
  *
  * @apache server.NIOServerCnxn#outgoingBuffers
  */
@@ -8,15 +8,15 @@ import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
 import { Fifo } from '#runtime/fifo.js';
 
-/** The length of one write, and how much the socket may hold before the queue waits for it to drain. */
+/** The maximum size of one write, and how much the socket may buffer before the queue waits for it to drain. */
 const WRITE_BYTES = 0x4_0000;
 
 export class SendQueue {
-  /** What has not been handed to the socket yet. */
+  /** Bytes not yet written to the socket. */
   lengthBytes = 0;
   private readonly connection: Pick<Connection, 'write' | 'unsentBytes'>;
   private chunks = new Fifo<Uint8Array>();
-  /** How much of the first piece has been handed over. */
+  /** How much of the first chunk has been written. */
   private headOffsetBytes = 0;
 
   constructor(connection: Pick<Connection, 'write' | 'unsentBytes'>) {
@@ -40,7 +40,7 @@ export class SendQueue {
     this.lengthBytes = 0;
   }
 
-  /** Short pieces are joined, since a system call for each would cost more than the copy. */
+  /** Coalesces small chunks, since a system call for each would cost more than the copy. */
   private nextWrite(): Uint8Array {
     const first = this.dequeue(WRITE_BYTES);
     if (this.lengthBytes === 0 || 4 * first.length >= WRITE_BYTES) return first;

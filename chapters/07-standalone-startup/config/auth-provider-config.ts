@@ -1,6 +1,6 @@
 /**
- * What `authProvider.1=…` names: a class of Apache's server, or a module of one's own. The name behind the point means nothing;
- * it only makes the key another one.
+ * Parses the `authProvider.N` keys. Each names either a Java class of Apache's server or a custom JavaScript module.
+ * The suffix `N` only makes the key unique.
  *
  * @apache server.auth.ProviderRegistry
  */
@@ -10,28 +10,28 @@ import { type ConfigEntry, quoteValue } from '#07-standalone-startup/config/conf
 const KEY_PREFIX = /^authProvider\./;
 const PROPERTY_PREFIX = /^zookeeper\.authProvider\./;
 
-/** A path, not the name of a class. */
+/** Whether the value is a file path rather than a class name. */
 const isModule = ({ value }: ConfigEntry): boolean => /[/\\]|\.[cm]?[jt]s$/.test(value);
 
-/** Those of Apache's that are here; all but the one for SASL without being asked for. */
+/** Apache's providers that are built in. All but SASL are enabled by default. */
 const BUILT_IN_PROVIDERS = /^org\.apache\.zookeeper\.server\.auth\.(Digest|IP|X509|SASL)AuthenticationProvider$/;
 const SASL_PROVIDER_CLASS = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
-/** The line that lets access lists have entries of the scheme `sasl`. */
+/** The zoo.cfg line that enables the `sasl` scheme in ACLs. */
 export const SASL_PROVIDER_LINE = `authProvider.1=${SASL_PROVIDER_CLASS}`;
 
 export interface AuthProviderConfig {
-  /** Modules with a scheme in them. */
+  /** Entries that name a module with a custom scheme. */
   readonly modules: readonly ConfigEntry[];
-  /** Whether access lists may name who has logged in by SASL. */
+  /** Whether ACLs may use the `sasl` scheme. */
   readonly hasSasl: boolean;
-  /** All of which nothing more is to be said. */
+  /** The entries handled here, which must not be reported as unknown keys. */
   readonly recognized: readonly ConfigEntry[];
   readonly warnings: readonly string[];
 }
 
 export function readAuthProviderConfig({ lines, options }: ConfigEntries): AuthProviderConfig {
   const entriesByName = new Map<string, ConfigEntry>();
-  // An option by the name of a key takes the place of the line, and a system property gives way to it.
+  // In increasing precedence: system property, zoo.cfg line, option named after the key.
   for (const [entries, prefix] of [
     [options, PROPERTY_PREFIX],
     [lines, KEY_PREFIX],
@@ -46,8 +46,8 @@ export function readAuthProviderConfig({ lines, options }: ConfigEntries): AuthP
   const unsupported = all.filter((entry) => !isModule(entry) && !BUILT_IN_PROVIDERS.test(entry.value));
   const warnings = unsupported.map(
     ({ label, value }) =>
-      `${label} is ${quoteValue(value)}: this server can't run classes of Java, and nobody can log in by that scheme; write it as a ` +
-      'module of JavaScript, and name its path, such as ./my-scheme.mjs',
+      `${label} is ${quoteValue(value)}: this server cannot load Java classes, so clients cannot authenticate with that scheme; ` +
+      'implement it as a JavaScript module and give its path, such as ./my-scheme.mjs',
   );
   return { modules, hasSasl: all.some(({ value }) => value === SASL_PROVIDER_CLASS), recognized: all, warnings };
 }

@@ -1,4 +1,4 @@
-/** Schemes of one's own, as a program hands them over or zoo.cfg names them. */
+/** Loads custom authentication schemes, whether passed in by an embedding program or named in zoo.cfg. */
 import { pathToFileURL } from 'node:url';
 import type { World } from '#00-introduction/world.js';
 import type { AuthProvider } from '#03-acl/auth-providers.js';
@@ -10,8 +10,8 @@ import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { printable } from '#runtime/printable.js';
 
 /**
- * @param embeddedSchemes those of the program itself
- * @throws {ConfigError} (as a rejection) one can't be loaded, or is no scheme
+ * @param embeddedSchemes the schemes passed in by the embedding program
+ * @throws {ConfigError} (as a rejection) if a module cannot be loaded or does not export a valid scheme
  */
 export async function loadAuthSchemes(
   sources: ConfigSources,
@@ -23,14 +23,14 @@ export async function loadAuthSchemes(
     const problem = validateAuthScheme(scheme);
     if (problem !== null) throw new ConfigError(`${source}: ${problem}`);
     const { scheme: name } = scheme as AuthScheme;
-    if (schemesByName.has(name)) throw new ConfigError(`${source}: there is another scheme ${name} already`);
+    if (schemesByName.has(name)) throw new ConfigError(`${source}: scheme ${name} is already registered`);
     schemesByName.set(name, scheme as AuthScheme);
   };
   for (const scheme of embeddedSchemes) add(scheme, 'authSchemes');
   for (const entry of readAuthProviderConfig(readConfigEntries(sources)).modules) {
     add(
       await importDefault(entry),
-      `${entry.label} is ${quoteValue(entry.value)}, but its default export is no scheme`,
+      `${entry.label} is ${quoteValue(entry.value)}, but its default export is not a valid scheme`,
     );
   }
   return [...schemesByName.values()].map((scheme) => createCustomProvider(scheme, world));
@@ -41,7 +41,7 @@ async function importDefault({ label, value }: ConfigEntry): Promise<unknown> {
   try {
     return ((await import(pathToFileURL(path).href)) as { default?: unknown }).default;
   } catch (error) {
-    const hint = error instanceof SyntaxError ? `; node --check ${path} says where` : '';
-    throw new ConfigError(printable(`${label} is ${quoteValue(value)}, but ${path} can't be loaded: ${error}${hint}`));
+    const hint = error instanceof SyntaxError ? `; run node --check ${path} to locate the error` : '';
+    throw new ConfigError(printable(`${label} is ${quoteValue(value)}, but ${path} cannot be loaded: ${error}${hint}`));
   }
 }

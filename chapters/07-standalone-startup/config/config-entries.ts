@@ -1,16 +1,15 @@
 /**
- * Finds the entries of a configuration: in the text of a zoo.cfg, in `-D` properties, or both. What they mean is for
- * others to say.
+ * Reads configuration entries from zoo.cfg and from `-D` properties, and matches them to a table of settings.
  *
- * A zoo.cfg is a Java properties file: `#` and `!` begin a comment; `\` begins an escape or, at the end of a line,
- * joins the next one to it; of two lines with the same key the last one counts.
+ * zoo.cfg is a Java properties file: `#` and `!` start a comment; `\` starts an escape or, at the end of a line,
+ * continues the line; if a key is repeated, the last value wins.
  *
- * A property is either what Apache ZooKeeper calls a system property (`zookeeper.snapCount`, `jute.maxbuffer`), or a
- * key of zoo.cfg (`snapCount`). The first gives way to a line of zoo.cfg, as it does there; the second takes the place
- * of the line.
+ * A property is either one of Apache ZooKeeper's system properties (`zookeeper.snapCount`, `jute.maxbuffer`) or a
+ * zoo.cfg key (`snapCount`). As in Apache, zoo.cfg overrides a system property. A property named after a key overrides
+ * zoo.cfg.
  *
- * A value that is not allowed counts as with Apache's server where that one starts with it, and is worth a warning. An
- * option by the name of a key is known to us alone, so it has to be right.
+ * If Apache's server tolerates an invalid value, we use the same fallback and warn. Properties named after a key exist
+ * only in Zoowalk, so an invalid value there is always an error.
  */
 
 import { Buffer } from 'node:buffer';
@@ -28,19 +27,19 @@ export interface ConfigSources {
   readonly file?: ConfigFile;
   /** Properties by name, without `-D`. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** What errors call a property. Default: `-D` and its name. */
+  /** Formats a property's name for error messages. Default: `-D` followed by the name. */
   readonly propertyLabel?: (name: string) => string;
 }
 
 export interface ConfigFile {
-  /** What errors call it. */
+  /** The name used in error messages. */
   readonly name: string;
   readonly text: string;
 }
 
 /**
- * Java takes the bytes of such a file for ISO 8859-1; other characters are written `\uXXXX`. Where an editor has written
- * UTF-16, or a byte order mark before UTF-8, that is read too: Apache's server would find no key that it knows.
+ * Decodes a properties file as ISO 8859-1, as Java does; other characters are escaped as `\uXXXX`. Also accepts UTF-16
+ * and UTF-8 with a byte order mark, which some editors write and which Apache's server would misread.
  */
 export function decodeConfigFile(bytes: Buffer): string {
   const start = bytes.toString('latin1', 0, 2);
@@ -51,39 +50,39 @@ export function decodeConfigFile(bytes: Buffer): string {
   return text.replace(/^\ufeff/, '');
 }
 
-/** A last byte without a partner is left out. */
+/** Ignores a trailing odd byte. */
 const swapBytes = (bytes: Buffer): Buffer => Buffer.from(bytes.subarray(0, bytes.length & ~1)).swap16();
 
-/** What somebody has configured, by keys. */
+/** The configured entries, by key. */
 export interface ConfigEntries {
-  /** What errors call the whole of it. */
+  /** The configuration's name in error messages. */
   readonly name: string;
-  /** Of the file. */
+  /** Entries from the file. */
   readonly lines: ReadonlyMap<string, ConfigEntry>;
-  /** Properties. */
+  /** Entries from properties. */
   readonly options: ReadonlyMap<string, ConfigEntry>;
-  /** Both; an option takes the place of the line with its key. */
+  /** Both combined. An option overrides the line with the same key. */
   readonly all: ReadonlyMap<string, ConfigEntry>;
 }
 
-/** @throws {ConfigError} the text of the file is not what it should be */
+/** @throws {ConfigError} if the file has a syntax error */
 export function readConfigEntries(sources: ConfigSources): ConfigEntries {
   const lines = sources.file === undefined ? new Map<string, ConfigEntry>() : parseConfigFile(sources.file);
   const options = toPropertyEntries(sources.properties ?? {}, sources.propertyLabel ?? ((name) => `-D${name}`));
   return { name: sources.file?.name ?? 'the configuration', lines, options, all: new Map([...lines, ...options]) };
 }
 
-/** What the entries give to a table of settings. */
+/** The result of parsing entries against a table of settings. */
 export interface ParsedSettings<Config> {
   /** The values that were set. */
   readonly values: { -readonly [Field in keyof Config]?: Config[Field] };
-  /** By which entry; those that lost to another one are not here. */
+  /** The entry that set each value. Overridden entries are omitted. */
   readonly entries: ReadonlyMap<keyof Config, ConfigEntry>;
-  /** Which values are not allowed, and what counts instead; a line each. */
+  /** One line for each invalid value, naming the fallback used instead. */
   readonly warnings: readonly string[];
 }
 
-/** @throws {ConfigError} a value is not allowed */
+/** @throws {ConfigError} if a value is invalid and has no fallback */
 export function readSettings<Config>(
   table: { readonly [Field in keyof Config]: SettingSpec<Config[Field]> },
   sources: ConfigEntries,
@@ -99,9 +98,7 @@ export function readSettings<Config>(
         const isOption = key !== null && sources.options.get(entry.key) === entry && matchesKey(entry.key, key);
         if (fallback === null || isOption) throw invalidValueError(entry, type.allowed);
         value = type.parse(fallback);
-        warnings.push(
-          `${entry.label} is ${quoteValue(entry.value)}, but should be ${type.allowed}; it counts as ${fallback}`,
-        );
+        warnings.push(`${entry.label} is ${quoteValue(entry.value)}, but should be ${type.allowed}; using ${fallback}`);
       }
       const previous = values[field];
       values[field] = Array.isArray(previous) ? ([...previous, ...(value as unknown[])] as typeof value) : value;
@@ -111,7 +108,9 @@ export function readSettings<Config>(
   return { values, entries, warnings };
 }
 
-/** What sets something: one entry, or all of a family, each of which an option takes the place of as it does elsewhere. */
+/**
+ * Returns the entry for a setting, or all entries for a multi-valued one. Precedence applies to each suffix separately.
+ */
 function findEntries(
   { key, property, isMultiValued }: SettingSpec<unknown>,
   { lines, options }: ConfigEntries,
@@ -133,11 +132,11 @@ function findEntries(
   return [...matches.values()];
 }
 
-/** Whether an entry is the one of that name, or of its family: `superUser.1`. */
+/** Whether a key is `name` itself or `name` with a suffix, such as `superUser.1`. */
 export const matchesKey = (key: string, name: string | null): boolean =>
   name !== null && (key === name || key.startsWith(`${name}.`));
 
-/** @throws {ConfigError} for what is no properties file */
+/** @throws {ConfigError} if the file is not a valid properties file */
 export function parseConfigFile(file: ConfigFile): Map<string, ConfigEntry> {
   const entries = new Map<string, ConfigEntry>();
   for (const { key: text, value, startingLineNumber } of parseProperties(file)) {
@@ -167,11 +166,11 @@ function parseProperties(file: ConfigFile): PropertyNode[] {
   try {
     return new Properties(file.text).getProperties();
   } catch {
-    // The parser refuses one thing only, and does not say where.
+    // The parser only rejects malformed Unicode escapes, and does not report the line.
     const lines = file.text.split(/\r\n|\r|\n/);
     const lineNumber = lines.findIndex((line) => /^(?!\s*[#!]).*\\u(?![\da-fA-F]{4})/.test(line)) + 1;
     throw new ConfigError(
-      `${file.name}, line ${lineNumber}: \\u must be followed by four hexadecimal digits (a plain \\ is written \\\\)`,
+      `${file.name}, line ${lineNumber}: \\u must be followed by four hexadecimal digits (write a literal \\ as \\\\)`,
     );
   }
 }

@@ -1,27 +1,27 @@
-/** One thing that somebody has configured, and the error that says what is wrong with it. */
+/** A single configuration entry, and the error for an invalid configuration. */
 import { printable } from '#runtime/printable.js';
 
 export interface ConfigEntry {
   readonly key: string;
-  /** Without the white space around it. */
+  /** With surrounding whitespace trimmed. */
   readonly value: string;
-  /** What errors call it: `zoo.cfg, line 7: tickTime`, or `-DtickTime`. */
+  /** Identifies the entry in error messages: `zoo.cfg, line 7: tickTime`, or `-DtickTime`. */
   readonly label: string;
 }
 
-/** A configuration that no server can run with. The message is one line: where, what was found, what is allowed. */
+/** An invalid configuration. The message is one line with the location, the value found and the values allowed. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
-/** @param allowed what would be right, in words: `a whole number from 1 to 9` */
+/** @param allowed a description of the valid values, such as `an integer from 1 to 9` */
 export function invalidValueError(entry: ConfigEntry, allowed: string): ConfigError {
   return new ConfigError(`${entry.label} is ${quoteValue(entry.value)}, but must be ${allowed}`);
 }
 
 const MAX_QUOTED_LENGTH = 80;
 
-/** A value as errors show it: on one line, harmless to a terminal, and not endless. */
+/** Quotes a value for an error message, truncated and with control characters escaped. */
 export function quoteValue(value: string): string {
   const start = value.length > MAX_QUOTED_LENGTH ? `${value.slice(0, MAX_QUOTED_LENGTH)}…` : value;
   return `"${printable(start)}"`;

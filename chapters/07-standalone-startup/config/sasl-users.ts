@@ -1,5 +1,5 @@
 /**
- * Who may log in by SASL: from the JAAS file that a configuration names.
+ * Reads the SASL users from the JAAS file named in the configuration.
  *
  * @apache server.ServerCnxnFactory#configureSaslLogin
  */
@@ -20,22 +20,22 @@ export interface JaasDependencies {
   absolutePath(path: string): string;
 }
 
-/** What a JAAS file says. */
+/** A parsed JAAS file. */
 export interface JaasFile {
-  /** What errors call it. */
+  /** The name used in error messages. */
   readonly name: string;
   readonly contexts: LoginContexts;
-  /** The properties that its values stand for. */
+  /** The properties that were substituted into its values. */
   readonly usedEntries: readonly ConfigEntry[];
 }
 
 /**
- * @returns null when no file is named
- * @throws {ConfigError} it can't be read, or is not as it should be
+ * @returns null if no JAAS file is configured
+ * @throws {ConfigError} if the file is unreadable or invalid
  */
 export function readJaasFile({ options }: ConfigEntries, { disk, absolutePath }: JaasDependencies): JaasFile | null {
   const { label, value = '' } = options.get(SERVER_SETTINGS.jaasFile.property as string) ?? {};
-  // For Java a second = in front means "no other file besides", which is so here anyhow; and it may be a URL.
+  // Java accepts a file URL, and a leading `=` that means "use only this file", which is always the case here.
   const name = value.replace(/^=/, '').replace(/^file:(\/\/(?=\/))?/, '');
   if (name === '') return null;
   try {
@@ -49,20 +49,23 @@ export function readJaasFile({ options }: ConfigEntries, { disk, absolutePath }:
     return { name, contexts: rethrowAsConfigError(() => parseJaasFile(text, name, propertyOf)), usedEntries };
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    const reason = error.code === 'ENOENT' ? 'there is no such file' : `it can't be read (${error.code})`;
+    const reason = error.code === 'ENOENT' ? 'the file does not exist' : `the file cannot be read (${error.code})`;
     throw new ConfigError(`${label} is ${quoteValue(value)}, but ${reason}`);
   }
 }
 
-/** What is missing when no file is named. */
-export const NO_JAAS_FILE = `-D${SERVER_SETTINGS.jaasFile.property} names no file with users`;
+/** The error detail for a missing JAAS file setting. */
+export const NO_JAAS_FILE = `-D${SERVER_SETTINGS.jaasFile.property} is not set to a JAAS file`;
 
 export interface SaslUsers {
   readonly users: SaslSettings['saslUsers'];
   readonly warnings: readonly string[];
 }
 
-/** @throws {ConfigError} nobody could log in, though all have to, or though somebody has said who may */
+/**
+ * @throws {ConfigError} if SASL is required, or users or a JAAS section are configured, but no client could
+ * authenticate
+ */
 export function readSaslUsers(config: ServerConfig, entries: ConfigEntries, file: JaasFile | null): SaslUsers {
   const { saslServerSection, saslSuperPassword, fipsMode } = config;
   const section = file?.contexts.get(saslServerSection);
@@ -71,13 +74,13 @@ export function readSaslUsers(config: ServerConfig, entries: ConfigEntries, file
   if (users.size > 0) {
     if (fipsMode) {
       throw new ConfigError(
-        `fips-mode is true, and then nobody can log in by DIGEST-MD5, as ${file?.name} has it; set it to false`,
+        `fips-mode is true, which disables the DIGEST-MD5 authentication configured in ${file?.name}; set fips-mode to false`,
       );
     }
     if (saslSuperPassword !== '' && users.has('super')) users.set('super', saslSuperPassword);
     const warnings = isSaslEnabled
       ? []
-      : [`no access list can name the users of ${file?.name}; set ${SASL_PROVIDER_LINE}`];
+      : [`ACLs cannot refer to the users in ${file?.name}; set ${SASL_PROVIDER_LINE}`];
     return { users, warnings };
   }
   const missing =
@@ -87,11 +90,11 @@ export function readSaslUsers(config: ServerConfig, entries: ConfigEntries, file
   const isSaslRequired =
     config.enforceAuthEnabled && config.enforceAuthSchemes.every((scheme) => scheme === SASL_SCHEME);
   const isSectionConfigured = entries.all.has('sasl.serverconfig') || entries.all.has('zookeeper.sasl.serverconfig');
-  if (isSaslRequired || isSectionConfigured) throw new ConfigError(`nobody can log in by SASL: ${missing}`);
-  return { users: null, warnings: isSaslEnabled ? [`nobody can log in by SASL: ${missing}`] : [] };
+  if (isSaslRequired || isSectionConfigured) throw new ConfigError(`no client can authenticate with SASL: ${missing}`);
+  return { users: null, warnings: isSaslEnabled ? [`no client can authenticate with SASL: ${missing}`] : [] };
 }
 
-/** @throws {ConfigError} instead of what `read` throws for a wrong file */
+/** Calls `read`, and converts a `JaasError` to a `ConfigError`. */
 export function rethrowAsConfigError<T>(read: () => T): T {
   try {
     return read();

@@ -1,4 +1,4 @@
-/** The configuration that a server is given. Its keys and their defaults are in `server-settings.ts`. */
+/** The server's configuration type. The keys and defaults are in `server-settings.ts`. */
 import type { AccessSettings } from '#03-acl/access-control.js';
 import type { SaslSettings } from '#03-acl/sasl-login.js';
 import type { ConnectionThrottleSettings } from '#09-session-creation/connection-throttle.js';
@@ -10,8 +10,8 @@ import type { BatchSettings } from '#12-request-processors/sync-request-processo
 import type { DatabaseSettings } from '#32-storage/database.js';
 
 /**
- * What a server is told when it is made: what its parts want to know, and the rest, which is about the whole of it. What
- * it is called in zoo.cfg is in `SERVER_SETTINGS`, field by field.
+ * The settings of the server's components, plus the server-wide ones. `SERVER_SETTINGS` maps each field to its zoo.cfg
+ * key.
  *
  * @apache server.ServerConfig
  */
@@ -25,55 +25,55 @@ export interface ServerConfig
     ThrottleSettings,
     Required<Omit<DatabaseSettings, 'maxElementBytes' | 'isNonBlocking' | 'barrier'>>,
     Pick<HandshakeServer<KnownSession>, 'minSessionTimeoutMs' | 'maxSessionTimeoutMs'> {
-  /** 0: a free one; `NO_PORT`: all clients have to use TLS. */
+  /** 0 picks a free port. With `NO_PORT`, all clients must use TLS. */
   readonly clientPort: number;
-  /** Empty: all of this machine. */
+  /** Empty for all interfaces. */
   readonly clientPortAddress: string;
-  /** For clients with TLS; 0: a free one, `NO_PORT`: there is none. */
+  /** The TLS port. 0 picks a free port, and `NO_PORT` disables it. */
   readonly secureClientPort: number;
   readonly secureClientPortAddress: string;
-  /** Where users and their passwords are; empty: nowhere. */
+  /** The path of the JAAS file with users and passwords, or empty if there is none. */
   readonly jaasFile: string;
-  /** The section that has those who may log in here. */
+  /** The JAAS section that lists this server's users. */
   readonly saslServerSection: string;
   readonly saslSuperPassword: string;
   readonly sessionRequireClientSaslAuth: boolean;
   readonly fipsMode: boolean;
-  /** Of clients that are not through with TLS yet; 0 or less: no limit of one's own. */
+  /** The maximum number of concurrent TLS handshakes. 0 or less sets no explicit limit. */
   readonly maxHandshakes: number;
-  /** Whether nobody gets so far as to TLS while nobody serves. */
+  /** Whether to drop connections before the TLS handshake while the server is not serving. */
   readonly earlyDropsHandshakes: boolean;
-  /** Connections that wait to be accepted; -1: as many as is usual. */
+  /** The length of the accept queue, or -1 for the default. */
   readonly clientPortListenBacklog: number;
-  /** Connections from one address; 0: any number. */
+  /** The maximum number of connections from one IP address, or 0 for no limit. */
   readonly maxClientCnxns: number;
-  /** Connections in all; 0: any number. */
+  /** The maximum total number of connections, or 0 for no limit. */
   readonly maxCnxns: number;
-  /** How long a connection may go without a session. */
+  /** How long a connection may stay open without a session. */
   readonly sessionlessConnectionTimeoutMs: number;
 
-  /** More requests than this in process: a connection waits for its answers before it is read again. */
+  /** Above this many outstanding requests, the server stops reading from connections that are waiting for replies. */
   readonly globalOutstandingLimit: number;
-  /** What is stored, or passed on to another server, may be longer than a request by so much. */
+  /** How much longer than `jute.maxbuffer` a stored or forwarded record may be. */
   readonly juteMaxBufferExtraBytes: number;
   readonly largeRequestMaxBytes: number;
-  /** -1: no request is a large one. */
+  /** -1 disables the limit on large requests. */
   readonly largeRequestThresholdBytes: number;
 
   readonly readOnlyModeEnabled: boolean;
   readonly fourLetterWordsWhitelist: readonly string[];
 
-  /** Null: there is an admin server if its port is set. */
+  /** If null, the admin server is enabled when its port is set. */
   readonly adminEnableServer: boolean | null;
-  /** -1: it is not set. */
+  /** -1 if unset. */
   readonly adminServerPort: number;
-  /** Empty: all of this machine. */
+  /** Empty for all interfaces. */
   readonly adminServerAddress: string;
-  /** What the paths of its commands begin with. */
+  /** The URL prefix of admin commands. */
   readonly adminCommandUrl: string;
-  /** A connection that is silent for longer is closed. */
+  /** Connections that are idle for longer are closed. */
   readonly adminIdleTimeoutMs: number;
-  /** Snapshots and restores that others ask for are at least so far apart. */
+  /** The minimum interval between snapshot or restore commands. */
   readonly adminRateLimiterIntervalMs: number;
   readonly adminSnapshotEnabled: boolean;
   readonly adminRestoreEnabled: boolean;
@@ -81,15 +81,15 @@ export interface ServerConfig
   readonly adminForceHttps: boolean;
   readonly adminNeedClientAuth: boolean;
 
-  /** Who measures, by the name of Apache's class for it. */
+  /** The metrics provider, identified by Apache's class name. */
   readonly metricsProviderClass: string;
-  /** Empty: all of this machine. */
+  /** Empty for all interfaces. */
   readonly metricsHttpHost: string;
   readonly metricsHttpPort: number;
 }
 
-/** What of it stands in the configuration itself. The users are in a file that it names. */
+/** The fields set directly by configuration keys. The SASL users come from the JAAS file. */
 export type SettableConfig = Omit<ServerConfig, 'saslUsers'>;
 
-/** Nobody listens there. */
+/** The port number of a disabled listener. */
 export const NO_PORT = -1;

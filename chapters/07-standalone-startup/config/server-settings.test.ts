@@ -5,17 +5,17 @@ import { decimal, fraction, javaInteger, kilobytes, limit } from '#07-standalone
 import { proves } from '#testing/harness/proves.js';
 
 describe('the settings', () => {
-  test.each(settings())('%s: its type allows its default', (_, setting) => {
+  test.each(settings())('%s has a valid default', (_, setting) => {
     if (setting.default === null) expect(setting.key).toMatch(/^(dataDir|clientPort)$/);
     else expect(setting.type.parse(setting.default)).toBeDefined();
   });
 
-  test('no key and no property is there twice', () => {
+  test('no key or property is defined twice', () => {
     const names = settings().flatMap(([, { key, property }]) => [key, property].filter((name) => name !== null));
     expect(new Set(names).size).toBe(names.length);
   });
 
-  test('a key that both zoo.cfg and the command line can set has the prefix on the command line', () => {
+  test('the system property for a zoo.cfg key has the prefix "zookeeper."', () => {
     for (const [, { key, property }] of settings()) {
       if (key !== null && property !== null) expect(property).toBe(`zookeeper.${key}`);
     }
@@ -26,7 +26,7 @@ describe('the settings', () => {
 describe('withDefaults', () => {
   const config = withDefaults({ dataDir: '/data', clientPort: 2181 });
 
-  test("gives Apache ZooKeeper's defaults", () => {
+  test("fills in Apache ZooKeeper's defaults", () => {
     expect(config).toEqual({
       dataDir: '/data',
       dataLogDir: '/data',
@@ -126,7 +126,7 @@ describe('withDefaults', () => {
     });
   });
 
-  test('derives one value from another', () => {
+  test('derives dependent defaults from other settings', () => {
     const derived = withDefaults({ dataDir: '/data', clientPort: 0, tickTimeMs: 100, juteMaxBufferBytes: 5000 });
     expect(derived).toMatchObject({
       minSessionTimeoutMs: 200,
@@ -136,13 +136,13 @@ describe('withDefaults', () => {
     expect(withDefaults({ dataDir: '/data', clientPort: 0, flushDelayMs: 20 }).maxWriteQueuePollTimeMs).toBe(6);
   });
 
-  test('keeps what is given, 0 and false too', () => {
+  test('keeps explicit values, including 0 and false', () => {
     const given = { dataDir: '/data', dataLogDir: '/log', clientPort: 0, minSessionTimeoutMs: 0, digestEnabled: false };
     expect(withDefaults(given)).toMatchObject(given);
   });
 });
 
-describe('numbers as Java reads them', () => {
+describe('Java-style number parsing', () => {
   test.each([
     ['0', 0],
     ['-0', 0],
@@ -160,7 +160,7 @@ describe('numbers as Java reads them', () => {
     ['', undefined],
     ['-', undefined],
     ['abc', undefined],
-  ])('decimal %j is %j', (text, value) => {
+  ])('decimal parses %j as %j', (text, value) => {
     expect(decimal(-(2 ** 31)).parse(text)).toBe(value);
   });
 
@@ -184,11 +184,11 @@ describe('numbers as Java reads them', () => {
     ['0x7fffffff', 2147483647],
     ['0x80000000', undefined],
     ['', undefined],
-  ])('decoded %j is %j', (text, value) => {
+  ])('javaInteger parses %j as %j', (text, value) => {
     expect(javaInteger(-(2 ** 31)).parse(text)).toBe(value);
   });
 
-  test('jute.maxbuffer is one of those that may be hexadecimal, and has no prefix', () => {
+  test('jute.maxbuffer accepts hexadecimal and has no "zookeeper." prefix', () => {
     const { key, property, type } = SERVER_SETTINGS.juteMaxBufferBytes;
     expect([key, property, type.parse('0x10000'), type.parse('4194304')]).toEqual([
       null,
@@ -199,7 +199,7 @@ describe('numbers as Java reads them', () => {
     proves('JU-06');
   });
 
-  test('kilobytes become bytes, and nothing below 0 remains', () => {
+  test('kilobytes are converted to bytes, and negative values to 0', () => {
     expect(kilobytes(decimal).parse('65536')).toBe(67_108_864);
     expect(kilobytes(javaInteger).parse('0x400')).toBe(1024 ** 2);
     expect(kilobytes(decimal).parse('-1')).toBe(0);
@@ -217,28 +217,28 @@ describe('numbers as Java reads them', () => {
     ['1e-3', undefined],
     ['x', undefined],
     ['', undefined],
-  ])('a fraction %j is %j', (text, value) => {
+  ])('fraction parses %j as %j', (text, value) => {
     expect(fraction(0, 1).parse(text)).toBe(value);
   });
 
-  test('a limit that is off is 0', () => {
+  test('a disabled limit is normalized to 0', () => {
     expect(['-3', '0', '3'].map((text) => limit(decimal).parse(text))).toEqual([0, 0, 3]);
   });
 });
 
-describe('the list of settings', () => {
+describe('the settings help', () => {
   const list = formatSettingsHelp();
 
-  test('has every key with its default, what it means and what it may be', () => {
+  test('lists every key with its default, description and allowed values', () => {
     for (const [, { key, property }] of settings()) expect(list).toMatch(`\n${key ?? `-D${property}`}`);
     expect(list).toContain(
-      '\ntickTime=3000\n    Milliseconds of a tick, the unit of time-outs. Sessions expire on its\n    multiples.\n    Allowed: a whole number from 1 to 107374182.\n',
+      '\ntickTime=3000\n    Length of a tick in milliseconds, the basic unit of timeouts. Sessions\n    expire on tick boundaries.\n    Allowed: an integer from 1 to 107374182.\n',
     );
     expect(list).toContain('\n-Djute.maxbuffer=0xfffff\n');
-    expect(list).toContain('\ndataDir  (has to be set)\n');
+    expect(list).toContain('\ndataDir  (required)\n');
   });
 
-  test('fits 80 columns', () => {
+  test('fits in 80 columns', () => {
     expect(list.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
 });

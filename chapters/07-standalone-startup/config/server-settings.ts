@@ -1,8 +1,8 @@
 /**
- * One table of everything that can be set for a server.
+ * The table of all server settings.
  *
- * Nothing else knows a key's name, its default or what it may be: the reader of zoo.cfg and the list that
- * `zoowalk server --list-keys` prints are made from it.
+ * It is the only place that defines a key's name, default and valid values. Both the zoo.cfg reader and `zoowalk server
+ * --list-keys` are driven by it.
  */
 import { DIGEST_ALGORITHMS, type DigestAlgorithm, SASL_SCHEME } from '#03-acl/auth-providers.js';
 import { NO_PORT, type ServerConfig, type SettableConfig } from '#07-standalone-startup/config/server-config.js';
@@ -38,37 +38,42 @@ import {
 import { MIN_RETAIN_COUNT } from '#27-log-purging/purge.js';
 import { MIN_COMMIT_LOG_COUNT } from '#32-storage/committed-log.js';
 
-/** Every setting, in the order in which they settle and are listed. The defaults are those of Apache ZooKeeper 3.9. */
+/** All settings, in the order in which they are resolved and listed. The defaults match Apache ZooKeeper 3.9. */
 export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
-  dataDir: fileKey('dataDir', nonEmptyText, null, 'Folder for snapshots, and for the log unless dataLogDir is set.'),
+  dataDir: fileKey(
+    'dataDir',
+    nonEmptyText,
+    null,
+    'Directory for snapshots, and for the transaction log unless dataLogDir is set.',
+  ),
   dataLogDir: {
-    ...fileKey('dataLogDir', anyText, '', 'Folder for the transaction log. Default: dataDir.'),
+    ...fileKey('dataLogDir', anyText, '', 'Directory for the transaction log. Default: dataDir.'),
     resolve: (value, config) => value || config.dataDir,
   },
   autocreateDataDir: keyOrProperty(
     'datadir.autocreate',
     trueOrFalse,
     'true',
-    'Whether folders that are missing are made.',
+    'Whether to create missing data directories.',
   ),
 
-  clientPort: fileKey('clientPort', decimal(0, 65535), null, 'Port that clients connect to; 0 picks a free one.'),
+  clientPort: fileKey('clientPort', decimal(0, 65535), null, 'Port that clients connect to; 0 picks a free port.'),
   clientPortAddress: {
-    ...fileKey('clientPortAddress', localAddress, '0.0.0.0', 'Address to listen on; 0.0.0.0 for all of this machine.'),
+    ...fileKey('clientPortAddress', localAddress, '0.0.0.0', 'Address to listen on; 0.0.0.0 for all interfaces.'),
     fallback: '127.0.0.1',
   },
   secureClientPort: fileKey(
     'secureClientPort',
     decimal(NO_PORT, 65535),
     String(NO_PORT),
-    'Port that clients connect to with TLS; 0 picks a free one, -1: there is none. Then clientPort need not be set.',
+    'Port for TLS clients; 0 picks a free port, and -1 disables it. If it is enabled, clientPort is optional.',
   ),
   secureClientPortAddress: {
     ...fileKey(
       'secureClientPortAddress',
       localAddress,
       '0.0.0.0',
-      'Address for that; 0.0.0.0 for all of this machine.',
+      'Address to listen on for TLS clients; 0.0.0.0 for all interfaces.',
     ),
     fallback: '127.0.0.1',
   },
@@ -76,48 +81,53 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'client.portUnification',
     trueOrFalse,
     'false',
-    'Whether clientPort takes clients with TLS, too.',
+    'Whether clientPort also accepts TLS connections.',
   ),
   maxHandshakes: keyOrProperty(
     'netty.server.outstandingHandshake.limit',
     javaInteger(INT_MIN),
     '-1',
-    'Most clients that are not through with TLS yet; more are turned away. -1: 256, and who has waited longest goes.',
+    'Maximum number of concurrent TLS handshakes; further connections are rejected. With -1, the limit is 256 and the oldest handshake is dropped instead.',
   ),
   earlyDropsHandshakes: keyOrProperty(
     'netty.server.earlyDropSecureConnectionHandshakes',
     trueOrFalse,
     'false',
-    'true: as long as there is no leader, clients with TLS are turned away before their certificate is looked at.',
+    'Whether to drop TLS connections before the handshake while there is no leader.',
   ),
   clientPortListenBacklog: fileKey(
     'clientPortListenBacklog',
     decimal(INT_MIN),
     '-1',
-    'How many connections may wait to be accepted; -1 leaves it to the operating system.',
+    'Length of the accept queue; -1 uses the system default.',
   ),
-  maxClientCnxns: fileKey('maxClientCnxns', limit(decimal), '60', 'Most connections from one IP address.'),
-  maxCnxns: keyOrProperty('maxCnxns', limit(javaInteger), '0', 'Most connections in all.'),
+  maxClientCnxns: fileKey('maxClientCnxns', limit(decimal), '60', 'Maximum number of connections from one IP address.'),
+  maxCnxns: keyOrProperty('maxCnxns', limit(javaInteger), '0', 'Maximum total number of connections.'),
   sessionlessConnectionTimeoutMs: keyOrProperty(
     'nio.sessionlessCnxnTimeout',
     javaInteger(1),
     '10000',
-    'Milliseconds after which a connection that has not opened a session is closed.',
+    'Timeout in milliseconds for a connection to establish a session.',
   ),
 
   tickTimeMs: fileKey(
     'tickTime',
-    // Twenty ticks, the longest session, have to fit into the 32 bits of the protocol.
+    // The default maximum session timeout, 20 ticks, must fit in the protocol's signed 32-bit field.
     decimal(1, Math.floor(INT_MAX / 20)),
     '3000',
-    'Milliseconds of a tick, the unit of time-outs. Sessions expire on its multiples.',
+    'Length of a tick in milliseconds, the basic unit of timeouts. Sessions expire on tick boundaries.',
   ),
   minSessionTimeoutMs: {
-    ...fileKey('minSessionTimeout', decimal(INT_MIN), '-1', 'Shortest session, in milliseconds; -1 is 2 ticks.'),
+    ...fileKey(
+      'minSessionTimeout',
+      decimal(INT_MIN),
+      '-1',
+      'Minimum session timeout in milliseconds; -1 means 2 ticks.',
+    ),
     resolve: (value, config) => (value === -1 ? 2 * config.tickTimeMs : value),
   },
   maxSessionTimeoutMs: {
-    ...fileKey('maxSessionTimeout', decimal(-1), '-1', 'Longest session, in milliseconds; -1 is 20 ticks.'),
+    ...fileKey('maxSessionTimeout', decimal(-1), '-1', 'Maximum session timeout in milliseconds; -1 means 20 ticks.'),
     resolve: (value, config) => (value === -1 ? 20 * config.tickTimeMs : value),
   },
 
@@ -126,7 +136,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
       'snapCount',
       javaInteger(INT_MIN),
       '100000',
-      'A snapshot follows after half to all as many writes; at least 2.',
+      'Take a snapshot after a random number of transactions between half this value and this value. Minimum: 2.',
     ),
     resolve: (value) => Math.max(2, value),
   },
@@ -134,20 +144,20 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'snapSizeLimitInKb',
     kilobytes(javaInteger),
     '4194304',
-    'A snapshot follows after half to all as much log as this; 0 or less: never for its size.',
+    'Take a snapshot after the log has grown by a random amount between half this size and this size; 0 or less disables this trigger.',
   ),
   txnLogSizeLimitBytes: keyOrProperty(
     'txnLogSizeLimitInKb',
     kilobytes(javaInteger),
     '-1',
-    'A new log file is begun when this one is as large; 0 or less: only after a snapshot.',
+    'Roll the transaction log when it reaches this size; with 0 or less, it rolls only after a snapshot.',
   ),
   snapRetainCount: {
     ...fileKey(
       'autopurge.snapRetainCount',
       decimal(INT_MIN),
       '3',
-      'So many snapshots stay when old ones are removed, with the logs after them; at least 3.',
+      'Number of snapshots that a purge retains, along with the logs that follow them. Minimum: 3.',
     ),
     resolve: (value) => Math.max(MIN_RETAIN_COUNT, value),
   },
@@ -155,45 +165,50 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'autopurge.purgeInterval',
     hours,
     '0',
-    'Hours between two removals of old snapshots and logs, or a time such as 30m; 0: they pile up.',
+    'Interval between purges of old snapshots and logs, in hours or with a unit (30m); 0 disables purging.',
   ),
   preAllocSizeBytes: keyOrProperty(
     'preAllocSize',
     kilobytes(decimal),
     '65536',
-    'The log is filled with zeroes by as much at a time, 128 KiB at most: syncs are cheaper then. 0 or less: not at all.',
+    'Preallocate the transaction log in zero-filled blocks of this size, capped at 128 KiB, to make fsync cheaper; 0 or less disables it.',
   ),
-  forceSync: keyOrProperty('forceSync', yesOrNo, 'yes', 'no: writes are acknowledged before they survive a power cut.'),
+  forceSync: keyOrProperty(
+    'forceSync',
+    yesOrNo,
+    'yes',
+    'Whether to fsync the log before acknowledging a write. With no, a power loss can lose acknowledged writes.',
+  ),
   fsyncWarningThresholdMs: keyOrProperty(
     'fsync.warningthresholdms',
     javaInteger(INT_MIN, LONG_MAX),
     '1000',
-    'Milliseconds from which a sync of the log is worth a warning.',
+    'Threshold in milliseconds for logging a warning about a slow fsync.',
   ),
   trustEmptySnapshot: keyOrProperty(
     'snapshot.trust.empty',
     trueOrFalse,
     'false',
-    'true: start although there are logs and no snapshot. Only for data of before 3.5.3.',
+    'Whether to start when there are transaction logs but no snapshot. Only for data written before ZooKeeper 3.5.3.',
   ),
   digestEnabled: keyOrProperty(
     'digest.enabled',
     trueOrFalse,
     'true',
-    'Whether log and snapshots carry a digest of the tree.',
+    'Whether to store a digest of the data tree in the log and in snapshots.',
   ),
   serializeLastProcessedZxid: keyOrProperty(
     'serializeLastProcessedZxid.enabled',
     trueOrFalse,
     'true',
-    'Whether a snapshot carries the last transaction in it. A server older than 3.9 does not.',
+    'Whether snapshots record the last processed zxid. Servers older than 3.9 do not write it.',
   ),
 
   snapshotCompression: keyOrProperty(
     'snapshot.compression.method',
     compression,
     '',
-    'How snapshots are packed: gz, which is small, or snappy, which is quick. All kinds are read, whatever this says.',
+    'Snapshot compression: gz (smaller) or snappy (faster). All formats can be read regardless of this setting.',
   ),
 
   commitLogCount: {
@@ -201,7 +216,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
       'commitLogCount',
       decimal(INT_MIN),
       '500',
-      'So many transactions stay in memory, for members of an ensemble that were away; at least 500.',
+      'Number of committed transactions kept in memory to synchronize lagging ensemble members. Minimum: 500.',
     ),
     resolve: (value) => Math.max(MIN_COMMIT_LOG_COUNT, value),
   },
@@ -209,137 +224,137 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'snapshotSizeFactor',
     { ...fraction(-LONG_MAX, 1), allowed: 'a number, at most 1' },
     '0.33',
-    'They get more from the log if that is no longer than this part of a snapshot; 0: however long, below 0: never.',
+    'Synchronize a lagging member from the on-disk log if the part it needs is at most this fraction of the snapshot size; with 0, the snapshot size is ignored, and with a negative value, the log is never used.',
   ),
 
   globalOutstandingLimit: keyOrProperty(
     'globalOutstandingLimit',
     javaInteger(INT_MIN),
     '1000',
-    'Requests in work from which a connection has to wait for its answers before it is read again.',
+    'Above this many outstanding requests, the server stops reading from connections that are waiting for replies.',
   ),
   requestThrottleMaxRequests: keyOrProperty(
     'request_throttle_max_requests',
     limit(javaInteger),
     '0',
-    'Most requests in work; others wait in a queue before them. A second limit beside globalOutstandingLimit.',
+    'Maximum number of requests in process; the rest wait in the throttler queue. Applies in addition to globalOutstandingLimit.',
   ),
   requestThrottleStallTimeMs: keyOrProperty(
     'request_throttle_stall_time',
     javaInteger(1),
     '100',
-    'Milliseconds after which that queue is looked through for requests that nobody waits for any more.',
+    'Interval in milliseconds between scans of the throttler queue for stale requests.',
   ),
   requestThrottleDropStale: keyOrProperty(
     'request_throttle_drop_stale',
     trueOrFalse,
     'true',
-    'Whether such requests are dropped, and their connections closed.',
+    'Whether to drop stale requests from the throttler queue and close their connections.',
   ),
   requestStaleConnectionCheck: keyOrProperty(
     'request_stale_connection_check',
     trueOrFalse,
     'true',
-    'Whether a request is such a one when its connection is closed.',
+    'Whether a request is stale once its connection is closed.',
   ),
   requestStaleLatencyCheck: keyOrProperty(
     'request_stale_latency_check',
     trueOrFalse,
     'false',
-    'Whether a request is such a one when it has waited for longer than the time-out of its session.',
+    'Whether a request is stale once it has waited longer than its session timeout.',
   ),
   throttledOpWaitTimeMs: keyOrProperty(
     'throttled_op_wait_time',
     limit(javaInteger),
     '0',
-    'Milliseconds in that queue after which a request fails with ThrottledOp (-127) instead of being done.',
+    'Milliseconds that a request may wait in the throttler queue before it fails with ThrottledOp (-127).',
   ),
 
   connectionThrottleTokens: keyOrProperty(
     'connection_throttle_tokens',
     limit(javaInteger),
     '0',
-    'Tokens for sessions that are asked for; who finds none is turned away.',
+    'Size of the token bucket for connect requests. A request that finds too few tokens is rejected.',
   ),
   connectionThrottleFillTimeMs: keyOrProperty(
     'connection_throttle_fill_time',
     javaInteger(1),
     '1',
-    'Milliseconds in which connection_throttle_fill_count new tokens come.',
+    'Interval in milliseconds at which connection_throttle_fill_count tokens are added.',
   ),
   connectionThrottleFillCount: keyOrProperty(
     'connection_throttle_fill_count',
     javaInteger(1),
     '1',
-    'How many new tokens come.',
+    'Number of tokens added per refill.',
   ),
   connectionThrottleFreezeTimeMs: keyOrProperty(
     'connection_throttle_freeze_time',
     javaInteger(-1),
     '-1',
-    'Milliseconds between changes of the chance to be turned away before the tokens are used up; -1: nobody is.',
+    'Minimum interval in milliseconds between adjustments of the probability of dropping a connection early; -1 disables early dropping.',
   ),
   connectionThrottleDropIncrease: keyOrProperty(
     'connection_throttle_drop_increase',
     fraction(0, 1),
     '0.02',
-    'How much that chance grows when there are no tokens.',
+    'Amount by which the drop probability increases when the bucket is empty.',
   ),
   connectionThrottleDropDecrease: keyOrProperty(
     'connection_throttle_drop_decrease',
     fraction(0, 1),
     '0.002',
-    'How much it shrinks when there are enough.',
+    'Amount by which the drop probability decreases when the bucket is full enough.',
   ),
   connectionThrottleDecreaseRatio: keyOrProperty(
     'connection_throttle_decrease_ratio',
     fraction(0, 1),
     '0',
-    'The part of the tokens that may be gone while there are still enough.',
+    'Fraction of the tokens that may be missing while the bucket still counts as full enough.',
   ),
   connectionThrottleWeightEnabled: keyOrProperty(
     'connection_throttle_weight_enabled',
     trueOrFalse,
     'false',
-    'Whether sessions cost as many tokens as the three weights say; one token otherwise.',
+    'Whether a connect request costs its session weight in tokens instead of one token.',
   ),
   connectionThrottleGlobalSessionWeight: keyOrProperty(
     'connection_throttle_global_session_weight',
     javaInteger(1),
     '3',
-    'Tokens for a new session. Tokens that are set are multiplied by it.',
+    'Token cost of a new global session. The bucket size is multiplied by this weight.',
   ),
   connectionThrottleRenewSessionWeight: keyOrProperty(
     'connection_throttle_renew_session_weight',
     javaInteger(1),
     '2',
-    'Tokens for a session that is taken up again.',
+    'Token cost of resuming a session.',
   ),
   connectionThrottleLocalSessionWeight: keyOrProperty(
     'connection_throttle_local_session_weight',
     javaInteger(1),
     '1',
-    'Tokens for a local session. The other two weights are not below it.',
+    'Token cost of a new local session. It is also the minimum for the other two weights.',
   ),
 
   maxBatchSize: keyOrProperty(
     'maxBatchSize',
     limit(javaInteger),
     '1000',
-    'Most writes that share one sync of the log.',
+    'Maximum number of writes that share one fsync (group commit).',
   ),
   flushDelayMs: keyOrProperty(
     'flushDelay',
     javaInteger(0),
     '0',
-    'Milliseconds that a write waits for others to share its sync.',
+    'Milliseconds that a write waits for others to share its fsync.',
   ),
   maxWriteQueuePollTimeMs: {
     ...keyOrProperty(
       'maxWriteQueuePollTime',
       javaInteger(-1),
       '-1',
-      'Milliseconds that it waits at most since the last other one came; -1: a third of flushDelay.',
+      'Flush a delayed batch early if no write has arrived for this many milliseconds; -1 means a third of flushDelay.',
     ),
     resolve: (value, config) => (value === -1 ? Math.floor(config.flushDelayMs / 3) : value),
   },
@@ -347,14 +362,14 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'jute.maxbuffer',
     javaInteger(1),
     '0xfffff',
-    'Largest request, in bytes. To be the same on all servers and clients.',
+    'Maximum request size in bytes. Use the same value on all servers and clients.',
   ),
   juteMaxBufferExtraBytes: {
     ...keyOrProperty(
       'jute.maxbuffer.extrasize',
       javaInteger(INT_MIN),
       '-1',
-      'A log record or packet between servers may be larger by as many bytes, at least 1024; -1: by jute.maxbuffer.',
+      'Bytes by which a log record or quorum packet may exceed jute.maxbuffer; -1 means the value of jute.maxbuffer. Minimum: 1024.',
     ),
     resolve: (value, config) => Math.max(1024, value === -1 ? config.juteMaxBufferBytes : value),
   },
@@ -362,37 +377,37 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'largeRequestMaxBytes',
     javaInteger(1),
     '104857600',
-    'Most bytes of large requests in work; see largeRequestThreshold.',
+    'Maximum total size in bytes of outstanding large requests; see largeRequestThreshold.',
   ),
   largeRequestThresholdBytes: {
     ...keyOrProperty(
       'largeRequestThreshold',
       javaInteger(INT_MIN),
       '-1',
-      'Bytes from which a request is a large one; 0 or less: none is.',
+      'Size in bytes above which a request counts as large; 0 or less disables the limit.',
     ),
     resolve: (value) => (value <= 0 ? -1 : value),
   },
 
-  skipAcl: keyOrProperty('skipACL', yesOrNo, 'no', 'yes: everybody may do everything.'),
+  skipAcl: keyOrProperty('skipACL', yesOrNo, 'no', 'Whether to skip ACL checks, which gives every client full access.'),
   superDigest: keyOrProperty(
     'DigestAuthenticationProvider.superDigest',
     anyText,
     '',
-    'super:<hash of super:password>: who logs in so may do everything. Default: nobody can.',
+    'Digest of the superuser, who bypasses ACLs: super:<hash of super:password>. Default: no superuser.',
   ),
   digestSchemeEnabled: keyOrProperty(
     'DigestAuthenticationProvider.enabled',
     trueOrFalse,
     'true',
-    'false: nobody can log in with a password, and no new list may name one.',
+    'Whether the digest scheme is enabled. If false, clients cannot authenticate with it and new ACLs cannot use it.',
   ),
   digestAlgorithm: {
     ...keyOrProperty(
       'DigestAuthenticationProvider.digestAlg',
       enumOf(Object.keys(DIGEST_ALGORITHMS) as DigestAlgorithm[]),
       'SHA1',
-      'How passwords are hashed in lists of rights. Lists that were made with another one let nobody in.',
+      'Hash algorithm for passwords in digest ACLs. ACL entries created with another algorithm match no client.',
     ),
     fallback: null,
   },
@@ -400,60 +415,60 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'X509AuthenticationProvider.superUser',
     anyText,
     '',
-    'The name in the certificate of the client that may do everything, such as CN=admin,O=Example. Default: none may.',
+    'Certificate subject of the superuser, who bypasses ACLs, such as CN=admin,O=Example. Default: no superuser.',
   ),
   jaasFile: systemProperty(
     'java.security.auth.login.config',
     anyText,
     '',
-    'The JAAS file with the users and passwords for SASL. Default: nobody can log in by it.',
+    'JAAS file with the users and passwords for SASL. Default: none, so SASL authentication fails.',
   ),
   saslServerSection: keyOrProperty(
     'sasl.serverconfig',
     nonEmptyText,
     'Server',
-    'The section of that file which counts here.',
+    'Section of the JAAS file that lists the users for client connections.',
   ),
   saslSuperUsers: {
-    ...keyOrProperty('superUser', singletonList, '', 'A user of SASL who may do everything.'),
+    ...keyOrProperty('superUser', singletonList, '', 'A SASL user who bypasses ACLs.'),
     isMultiValued: true,
   },
   saslSuperPassword: keyOrProperty(
     'SASLAuthenticationProvider.superPassword',
     anyText,
     '',
-    'The password of the user super, if the file has one. Default: that of the file.',
+    'Overrides the password of the user super, if the JAAS file defines that user.',
   ),
   saslAnyUserName: keyOrProperty(
     'letAnySaslUserDoX',
     anyText,
     '',
-    'The name by which an entry sasl:NAME of an access list means every user. Default: none.',
+    'A name for which the ACL entry sasl:NAME matches every SASL user. Default: none.',
   ),
   allowSaslFailedClients: keyOrProperty(
     'allowSaslFailedClients',
     trueOrFalse,
     'false',
-    'true: a client whose log-in by SASL fails goes on as nobody.',
+    'Whether a client that fails SASL authentication may continue unauthenticated.',
   ),
   fipsMode: keyOrProperty(
     'fips-mode',
     trueOrFalse,
     'false',
-    'true: there is no DIGEST-MD5, and so no SASL. In Apache ZooKeeper 3.9 that is the default.',
+    'Whether to disable DIGEST-MD5, and therefore SASL. Apache ZooKeeper 3.9 defaults to true.',
   ),
   sessionRequireClientSaslAuth: keyOrProperty(
     'sessionRequireClientSASLAuth',
     trueOrFalse,
     'false',
-    'true: who has not logged in by SASL is refused every request.',
+    'Whether to reject all requests from clients that have not authenticated with SASL.',
   ),
   enforceAuthEnabled: {
     ...keyOrProperty(
       'enforce.auth.enabled',
       trueOrFalse,
       'false',
-      'true: who has not proved who he is, by one of enforce.auth.schemes, is refused every request.',
+      'Whether to reject all requests from clients that have not authenticated with one of enforce.auth.schemes.',
     ),
     resolve: (value, config) => value || config.sessionRequireClientSaslAuth,
   },
@@ -462,7 +477,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
       'enforce.auth.schemes',
       commaList,
       '',
-      'The schemes that count for enforce.auth.enabled, with commas between them; one of them is enough.',
+      'Comma-separated schemes that satisfy enforce.auth.enabled. Any one of them is sufficient.',
     ),
     resolve: (value, config) => (config.sessionRequireClientSaslAuth ? [SASL_SCHEME] : value),
   },
@@ -470,38 +485,33 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'audit.enable',
     trueOrFalse,
     'false',
-    'Whether the log also tells who has changed something, or tried to, in lines that begin with AUDIT.',
+    'Whether to log successful and failed changes with their user, in lines that start with AUDIT.',
   ),
   enforceQuota: keyOrProperty(
     'enforceQuota',
     trueOrFalse,
     'false',
-    'true: a write above a hard quota fails, and one above a soft quota is logged.',
+    'Whether to reject writes that exceed a hard quota and log those that exceed a soft quota.',
   ),
-  extendedTypesEnabled: keyOrProperty(
-    'extendedTypesEnabled',
-    trueOrFalse,
-    'false',
-    'Whether nodes with a time to live are allowed.',
-  ),
+  extendedTypesEnabled: keyOrProperty('extendedTypesEnabled', trueOrFalse, 'false', 'Whether to allow TTL nodes.'),
   closeSessionTxnEnabled: keyOrProperty(
     'closeSessionTxn.enabled',
     trueOrFalse,
     'true',
-    'Whether the log says which nodes went with their session. A server older than 3.6 cannot read it.',
+    'Whether a closeSession transaction lists the ephemeral nodes that it deletes. Servers older than 3.6 cannot read that format.',
   ),
   readOnlyModeEnabled: systemProperty(
     'readonlymode.enabled',
     trueOrFalse,
     'false',
-    'Whether a member that finds no leader serves clients that are content with reading what it knows.',
+    'Whether an ensemble member without a leader serves reads to clients that accept read-only mode.',
   ),
   fourLetterWordsWhitelist: {
     ...keyOrProperty(
       '4lw.commands.whitelist',
       commaList,
       'srvr',
-      'Four-letter words that are answered; * for all. srvr is always.',
+      'Enabled four-letter words; * enables all. srvr is always enabled.',
     ),
     resolve: (value, config) => [...new Set([...value, 'srvr', ...(config.readOnlyModeEnabled ? ['isro'] : [])])],
   },
@@ -511,7 +521,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
       'admin.enableServer',
       trueFalseOrUnset,
       '',
-      'Whether there is an admin server, which answers by HTTP. Default: if admin.serverPort is set.',
+      'Whether to start the HTTP admin server. Default: true if admin.serverPort is set.',
     ),
     fallback: 'false',
   },
@@ -519,96 +529,101 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'admin.serverPort',
     javaInteger(-1, 65535),
     '-1',
-    'Its port; -1: 8080, if there is one.',
+    'Port of the admin server; -1 means 8080.',
   ),
   adminServerAddress: keyOrProperty(
     'admin.serverAddress',
     localAddress,
     '0.0.0.0',
-    'Its address; 0.0.0.0 for all of this machine.',
+    'Address of the admin server; 0.0.0.0 for all interfaces.',
   ),
-  adminCommandUrl: keyOrProperty(
-    'admin.commandURL',
-    nonEmptyText,
-    '/commands',
-    'What the paths of its commands begin with.',
-  ),
+  adminCommandUrl: keyOrProperty('admin.commandURL', nonEmptyText, '/commands', 'URL prefix of the admin commands.'),
   adminIdleTimeoutMs: keyOrProperty(
     'admin.idleTimeout',
     javaInteger(1),
     '30000',
-    'Milliseconds of silence after which one of its connections is closed.',
+    'Idle timeout in milliseconds for admin server connections.',
   ),
   adminRateLimiterIntervalMs: keyOrProperty(
     'admin.rateLimiterIntervalInMS',
     javaInteger(0),
     '300000',
-    'Least milliseconds between two of its snapshots, and between two restores.',
+    'Minimum interval in milliseconds between two snapshot commands, and between two restore commands.',
   ),
-  adminSnapshotEnabled: keyOrProperty('admin.snapshot.enabled', trueOrFalse, 'true', 'Whether it hands out snapshots.'),
+  adminSnapshotEnabled: keyOrProperty(
+    'admin.snapshot.enabled',
+    trueOrFalse,
+    'true',
+    'Whether the admin server allows snapshot downloads.',
+  ),
   adminRestoreEnabled: keyOrProperty(
     'admin.restore.enabled',
     trueOrFalse,
     'true',
-    'Whether it takes a snapshot for all data.',
+    'Whether the admin server allows replacing all data with an uploaded snapshot.',
   ),
   adminPortUnification: keyOrProperty(
     'admin.portUnification',
     trueOrFalse,
     'false',
-    'Whether it answers by HTTPS, too, with the key and certificate of ssl.quorum.keyStore.',
+    'Whether the admin server also accepts HTTPS, using the key and certificate in ssl.quorum.keyStore.',
   ),
   adminForceHttps: keyOrProperty(
     'admin.forceHttps',
     trueOrFalse,
     'false',
-    'Whether it answers by HTTPS only, with those.',
+    'Whether the admin server accepts only HTTPS, using the key and certificate in ssl.quorum.keyStore.',
   ),
   adminNeedClientAuth: keyOrProperty(
     'admin.needClientAuth',
     trueOrFalse,
     'false',
-    'Whether who comes by HTTPS must show a certificate that ssl.quorum.trustStore vouches for.',
+    'Whether HTTPS clients of the admin server must present a certificate trusted by ssl.quorum.trustStore.',
   ),
 
   metricsProviderClass: fileKey(
     'metricsProvider.className',
     anyText,
     '',
-    'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider: Prometheus can collect the metrics.',
+    'Set to org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider to export metrics to Prometheus.',
   ),
-  metricsHttpHost: fileKey('metricsProvider.httpHost', localAddress, '0.0.0.0', 'From which address; 0.0.0.0 for all.'),
-  metricsHttpPort: fileKey('metricsProvider.httpPort', decimal(0, 65535), '7000', 'From which port, at /metrics.'),
+  metricsHttpHost: fileKey(
+    'metricsProvider.httpHost',
+    localAddress,
+    '0.0.0.0',
+    'Address of the metrics endpoint; 0.0.0.0 for all interfaces.',
+  ),
+  metricsHttpPort: fileKey('metricsProvider.httpPort', decimal(0, 65535), '7000', 'Port of the /metrics endpoint.'),
 
   containerCheckIntervalMs: systemProperty(
     'znode.container.checkIntervalMs',
     javaInteger(1),
     '60000',
-    'Milliseconds between two searches for empty containers and nodes that have outlived their time.',
+    'Interval in milliseconds between scans for empty containers and expired TTL nodes.',
   ),
   containerMaxPerMinute: systemProperty(
     'znode.container.maxPerMinute',
     javaInteger(1),
     '10000',
-    'Most of them removed in a minute.',
+    'Maximum number of container and TTL nodes deleted per minute.',
   ),
   containerMaxNeverUsedIntervalMs: systemProperty(
     'znode.container.maxNeverUsedIntervalMs',
     javaInteger(0),
     '0',
-    'Milliseconds after which a container that never had a child is removed too; 0: never.',
+    'Milliseconds after which a container that never had a child is deleted; 0 means never.',
   ),
 };
 
-/** What `ServerConfig` can't do without: the rest has defaults. */
+/** A configuration in which only the fields without a default are required. */
 export type PartialServerConfig = Partial<ServerConfig> & Pick<ServerConfig, 'dataDir' | 'clientPort'>;
 
-/** A whole configuration: what was given, Apache ZooKeeper's defaults for the rest. */
+/** Completes a configuration with Apache ZooKeeper's defaults. */
 export function withDefaults(overrides: PartialServerConfig): ServerConfig {
   return { ...resolveSettings(SERVER_SETTINGS, overrides), saslUsers: overrides.saslUsers ?? null };
 }
 
-/** The table as rows. What a row's values are is known by its field only, hence `unknown`. */
+/** The table's rows. Each field has its own value type, hence `unknown`. */
 export function settings(): [keyof SettableConfig, Setting<unknown, ServerConfig>][] {
   return Object.entries(SERVER_SETTINGS) as [keyof SettableConfig, Setting<unknown, ServerConfig>][];
 }

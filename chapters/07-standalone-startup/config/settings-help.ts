@@ -1,15 +1,15 @@
-/** The list of everything that can be set, as `zoowalk server --list-keys` prints it. */
+/** Formats the list of settings that `zoowalk server --list-keys` prints. */
 
 import { settings } from '#07-standalone-startup/config/server-settings.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
 
-const INTRODUCTION = `Each key with its default. Set it by a line of zoo.cfg (snapCount=1000), or on
-the command line, which goes before the file (-DsnapCount=1000). As for Apache
-ZooKeeper, -Dzookeeper.snapCount=1000 works too, and the file goes before it.
-What begins with -D here can only be set on the command line.
+const INTRODUCTION = `Each key is shown with its default. Set it in zoo.cfg (snapCount=1000) or on the
+command line (-DsnapCount=1000), which overrides the file. As in Apache
+ZooKeeper, -Dzookeeper.snapCount=1000 also works, but the file overrides it.
+Keys shown with -D can only be set on the command line.
 `;
 
-/** @param ensembleSettings those of an ensemble, which come behind those of every server */
+/** @param ensembleSettings listed after the settings common to all servers */
 export function formatSettingsHelp(ensembleSettings: readonly SettingSpec<unknown>[] = []): string {
   return [INTRODUCTION, ...[...settings().map(([, setting]) => setting), ...ensembleSettings].map(formatSetting)].join(
     '\n',
@@ -25,14 +25,14 @@ function formatSetting({
   doc,
 }: SettingSpec<unknown>): string {
   const name = `${key ?? `-D${property}`}${isMultiValued ? '.N' : ''}`;
-  const title = defaultValue === null ? `${name}  (has to be set)` : `${name}=${defaultValue}`;
+  const title = defaultValue === null ? `${name}  (required)` : `${name}=${defaultValue}`;
   return `${title}\n${wrapAndIndent(doc)}${wrapAndIndent(`Allowed: ${type.allowed}.`)}`;
 }
 
 const WIDTH = 80;
 const INDENT = '    ';
 
-/** Lines that fit a narrow terminal, broken between words. */
+/** Word-wraps text for an 80-column terminal. */
 function wrapAndIndent(text: string): string {
   const lines = [''];
   for (const word of text.split(' ')) {

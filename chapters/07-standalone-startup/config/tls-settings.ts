@@ -1,6 +1,5 @@
 /**
- * What a configuration says of TLS: once for the connections of clients (`ssl.…`), and once more for those between servers
- * (`ssl.quorum.…`).
+ * The TLS settings for client connections (`ssl.*`) and for connections between servers (`ssl.quorum.*`).
  *
  * @apache common.ClientX509Util, common.QuorumX509Util
  */
@@ -31,7 +30,7 @@ import {
   type TlsProtocol,
 } from '#security/tls/tls-config.js';
 
-/** Each as in the file; `TlsConfig` is made of them. */
+/** The values as configured, from which `TlsConfig` is built. */
 interface TlsFields {
   readonly keyStorePath: string;
   readonly keyStorePassword: string;
@@ -50,7 +49,7 @@ interface TlsFields {
 }
 
 const protocolList: ValueType<readonly TlsProtocol[]> = {
-  allowed: 'TLSv1.2, TLSv1.3 or both, with a comma between them; older ones are not safe',
+  allowed: 'TLSv1.2, TLSv1.3 or both, separated by a comma; older versions are insecure',
   parse(text) {
     const names = commaList.parse(text) ?? [];
     const supported = TLS_PROTOCOLS.filter((protocol) => names.includes(protocol));
@@ -59,37 +58,37 @@ const protocolList: ValueType<readonly TlsProtocol[]> = {
   fallback: TLS_PROTOCOLS.join(),
 };
 
-/** Of the connections of clients. */
+/** For client connections. */
 export const CLIENT_TLS_SETTINGS = createTlsSettings(
   'ssl.',
   keyOrProperty(
     'client.certReload',
     trueOrFalse,
     'false',
-    'Whether new files of ssl.… count as soon as they are there.',
+    'Whether to reload the ssl.* key store and trust store when the files change.',
   ),
   keyOrProperty(
     'ssl.clientHostnameVerification',
     trueOrFalse,
     'false',
-    'Whether a client’s certificate must name the IP address that the client connects from.',
+    'Whether a client certificate must match the IP address that the client connects from.',
   ),
 );
 
-/** Of those between servers. */
+/** For connections between servers. */
 export const QUORUM_TLS_SETTINGS = createTlsSettings(
   'ssl.quorum.',
   fileKey(
     'sslQuorumReloadCertFiles',
     trueOrFalse,
     'false',
-    'Whether new files of ssl.quorum.… count as soon as they are there.',
+    'Whether to reload the ssl.quorum.* key store and trust store when the files change.',
   ),
   keyOrProperty(
     'ssl.quorum.clientHostnameVerification',
     trueOrFalse,
     'true',
-    'Whether a peer’s certificate must name the host of a server line. Ignored if ssl.quorum.hostnameVerification is false.',
+    'Whether a peer certificate must match the host in a server line. Ignored if ssl.quorum.hostnameVerification is false.',
   ),
 );
 
@@ -102,23 +101,31 @@ function createTlsSettings(
   return {
     keyStorePath: text(
       'keyStore.location',
-      'The file with this server’s key and certificate: PEM, PKCS12 or JKS. Has to be set for TLS.',
+      "File with this server's private key and certificate: PEM, PKCS12 or JKS. Required for TLS.",
     ),
-    keyStorePassword: text('keyStore.password', 'The password of that file.'),
-    keyStorePasswordPath: text('keyStore.passwordPath', 'A file that has the password in it, so that it is not here.'),
+    keyStorePassword: text('keyStore.password', 'Password of the key store.'),
+    keyStorePasswordPath: text(
+      'keyStore.passwordPath',
+      'File that contains the key store password, to keep it out of zoo.cfg.',
+    ),
     trustStorePath: text(
       'trustStore.location',
-      'The file with the certificates of those who sign for others: PEM, PKCS12 or JKS. Has to be set unless clientAuth is none.',
+      'File with the trusted CA certificates: PEM, PKCS12 or JKS. Required unless clientAuth is none.',
     ),
-    trustStorePassword: text('trustStore.password', 'The password of that file.'),
-    trustStorePasswordPath: text('trustStore.passwordPath', 'A file that has the password in it.'),
-    highestProtocol: keyOrProperty(`${prefix}protocol`, enumOf(TLS_PROTOCOLS), 'TLSv1.3', 'The newest version of TLS.'),
+    trustStorePassword: text('trustStore.password', 'Password of the trust store.'),
+    trustStorePasswordPath: text('trustStore.passwordPath', 'File that contains the trust store password.'),
+    highestProtocol: keyOrProperty(
+      `${prefix}protocol`,
+      enumOf(TLS_PROTOCOLS),
+      'TLSv1.3',
+      'Highest TLS version to use.',
+    ),
     protocols: {
       ...keyOrProperty(
         `${prefix}enabledProtocols`,
         protocolList,
         '',
-        'The versions of TLS. Default: TLSv1.2 up to protocol.',
+        'Enabled TLS versions. Default: from TLSv1.2 up to the value of protocol.',
       ),
       resolve: (value, config) =>
         value.length > 0 ? value : TLS_PROTOCOLS.slice(0, TLS_PROTOCOLS.indexOf(config.highestProtocol) + 1),
@@ -127,14 +134,14 @@ function createTlsSettings(
       `${prefix}ciphersuites`,
       commaList,
       '',
-      'The cipher suites, by their names in the standards, with commas between them. Default: those that are safe.',
+      'Comma-separated cipher suites, by their standard names. Default: a secure selection.',
     ),
     clientAuth: {
       ...keyOrProperty(
         `${prefix}clientAuth`,
         enumOf(CLIENT_AUTH),
         'need',
-        'Whether who connects must show a certificate (need), may (want), or is not asked (none).',
+        'Whether a client certificate is required (need), optional (want) or not requested (none).',
       ),
       fallback: null,
     },
@@ -142,7 +149,7 @@ function createTlsSettings(
       `${prefix}hostnameVerification`,
       trueOrFalse,
       'true',
-      'Whether the certificate of a server must name the host that was connected to.',
+      'Whether a server certificate must match the host name used to connect.',
     ),
     verifiesClientHost,
     isReloaded,
@@ -150,7 +157,7 @@ function createTlsSettings(
       `${prefix}handshakeDetectionTimeoutMillis`,
       javaInteger(1),
       '5000',
-      'Milliseconds after which somebody is disconnected who has not got through with TLS.',
+      'Timeout in milliseconds for completing the TLS handshake.',
     ),
   };
 }
@@ -159,7 +166,7 @@ export function allTlsSettings(): readonly SettingSpec<unknown>[] {
   return [...Object.values(CLIENT_TLS_SETTINGS), ...Object.values(QUORUM_TLS_SETTINGS)];
 }
 
-/** What the entries say of TLS. Files are looked at by who uses it. */
+/** Reads the TLS settings without opening the files that they name. */
 export function readTlsConfig(
   table: SettingsTable<TlsFields>,
   entries: ConfigEntries,
@@ -188,7 +195,7 @@ export function readTlsConfig(
   return { tls, parsed };
 }
 
-/** @throws {ConfigError} nobody could connect by TLS, which `label` asks for */
+/** @throws {ConfigError} if the setting `label` enables TLS but a required key store or trust store is not set */
 export function requireKeyStores(
   table: SettingsTable<TlsFields>,
   { keyStore, trustStore, clientAuth }: TlsConfig,
@@ -196,13 +203,13 @@ export function requireKeyStores(
 ): void {
   if (keyStore.path === '') {
     throw new ConfigError(
-      `${label} is set, but ${table.keyStorePath.key} is not: it has to name a file with the server's key and certificate`,
+      `${label} is set, but ${table.keyStorePath.key} is not: set it to a file with the server's key and certificate`,
     );
   }
   if (trustStore.path === '' && clientAuth !== 'none') {
     throw new ConfigError(
-      `${label} is set, but ${table.trustStorePath.key} is not: it has to name a file with the certificates that others are ` +
-        `known by; or set ${table.clientAuth.key}=none to ask nobody who he is`,
+      `${label} is set, but ${table.trustStorePath.key} is not: set it to a file with the trusted CA certificates, ` +
+        `or set ${table.clientAuth.key}=none to disable client certificates`,
     );
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Keys of Apache ZooKeeper that set nothing here: which of them a server alone may pass over in silence, which are
- * worth a warning, and which it must not ignore.
+ * Classifies the Apache ZooKeeper keys that have no effect here: some are ignored silently, some cause a warning, and
+ * some are errors because ignoring them would be unsafe.
  */
 import { type ConfigEntries, matchesKey } from '#07-standalone-startup/config/config-entries.js';
 import { type ConfigEntry, ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
 
-/** They say how servers of an ensemble work together; to a server alone they mean nothing, here and in Apache's. */
+/** Keys that apply only to an ensemble. A standalone server ignores them, as Apache's does. */
 const ENSEMBLE_KEYS: ReadonlySet<string> = new Set([
   'initLimit',
   'syncLimit',
@@ -37,8 +37,8 @@ const ENSEMBLE_KEY_PREFIXES = [
 ];
 
 /**
- * Apache's servers send, and close connections, in the same thread unless they are told not to; here nobody ever waits. They
- * have another part for clients with TLS, and have to be told what kind of file a key store is; here both show by themselves.
+ * Keys for behavior that is automatic here. Apache's server needs them to send and close sockets asynchronously, to
+ * select a connection factory that supports TLS, and to know a key store's format.
  */
 const REDUNDANT_KEYS: ReadonlySet<string> = new Set([
   'learner.asyncSending',
@@ -52,31 +52,33 @@ const REDUNDANT_KEYS: ReadonlySet<string> = new Set([
   'ssl.quorum.trustStore.type',
 ]);
 
-/** They keep clients out, or what is said secret. To ignore them would open the server. */
+/**
+ * Unsupported security features. Ignoring these keys would leave the server less protected than the operator intended.
+ */
 const UNSUPPORTED_SECURITY_KEYS: ReadonlyMap<string, string> = new Map([
-  ['ssl.crl', 'this server can’t ask whether a certificate was revoked'],
-  ['ssl.ocsp', 'this server can’t ask whether a certificate was revoked'],
+  ['ssl.crl', 'this server does not support certificate revocation checks'],
+  ['ssl.ocsp', 'this server does not support certificate revocation checks'],
 ]);
-/** Those that Apache's server takes for off unless they are `true`. */
+/** Keys that Apache's server treats as disabled unless the value is `true`. */
 const OPT_IN_KEYS: ReadonlySet<string> = new Set(['ssl.crl', 'ssl.ocsp', 'ssl.quorum.crl', 'ssl.quorum.ocsp']);
 
-/** They mean nothing to Apache's server either, though people trust in them. */
+/** Keys that are often assumed to work, but that Apache's server ignores too. */
 const MISLEADING_KEYS: ReadonlyMap<string, string> = new Map([
   [
     'requireClientAuthScheme',
-    'sessionRequireClientSASLAuth=true is what refuses clients that have not logged in by SASL',
+    'set sessionRequireClientSASLAuth=true to reject clients that have not authenticated with SASL',
   ],
 ]);
 
-/** They keep strangers out of the ensemble. */
+/** Unsupported security features for connections between servers. */
 const UNSUPPORTED_QUORUM_SECURITY_KEYS: ReadonlyMap<string, string> = new Map([
-  ['ssl.quorum.crl', 'this server can’t ask whether a certificate was revoked'],
-  ['ssl.quorum.ocsp', 'this server can’t ask whether a certificate was revoked'],
+  ['ssl.quorum.crl', 'this server does not support certificate revocation checks'],
+  ['ssl.quorum.ocsp', 'this server does not support certificate revocation checks'],
 ]);
 
 /**
- * @param isMember whether the server is to be a member of an ensemble
- * @throws {ConfigError} a key asks for protection that this server can't give
+ * @param isMember whether the server is an ensemble member
+ * @throws {ConfigError} if a key enables an unsupported security feature
  */
 export function rejectUnsupportedSecurityKeys(entries: Iterable<ConfigEntry>, isMember: boolean): void {
   for (const entry of entries) {
@@ -84,17 +86,17 @@ export function rejectUnsupportedSecurityKeys(entries: Iterable<ConfigEntry>, is
     const reason =
       UNSUPPORTED_SECURITY_KEYS.get(key) ?? (isMember ? UNSUPPORTED_QUORUM_SECURITY_KEYS.get(key) : undefined);
     if (reason === undefined || isOff(entry) || (OPT_IN_KEYS.has(key) && !isOn(entry))) continue;
-    throw new ConfigError(`${entry.label} is set, but ${reason}; leave it out to run without`);
+    throw new ConfigError(`${entry.label} is set, but ${reason}; remove the key to run without that feature`);
   }
 }
 
-/** What is known about a configuration: everything that can be set, and the entries that have set something. */
+/** The supported settings, and the entries that took effect. */
 export interface KnownSettings {
   readonly settings: readonly SettingSpec<unknown>[];
   readonly effectiveEntries: ReadonlySet<ConfigEntry>;
 }
 
-/** @returns a line for each entry that sets nothing, unless nobody would expect it to */
+/** @returns a warning for each entry that unexpectedly has no effect */
 export function unusedKeyWarnings(
   { lines, options }: ConfigEntries,
   known: KnownSettings,
@@ -117,15 +119,15 @@ function unusedKeyWarning(
   for (const { key, property, isMultiValued } of known.settings) {
     if (isMultiValued && (matchesKey(entry.key, key) || (!isFromFile && matchesKey(entry.key, property)))) return null;
     const effectiveEntry = [...known.effectiveEntries].find((other) => other.key === key || other.key === property);
-    // A line that an option takes the place of was meant to lose.
+    // Overriding a line with an option is deliberate, so it needs no warning.
     if (entry.key === key && effectiveEntry !== undefined) return null;
     if (entry.key !== property) continue;
-    if (!isFromFile) return `${entry.label} has no effect: ${effectiveEntry?.label} is set, and goes before it`;
-    return `${entry.label} has no effect in a file; write ${key ?? `-D${property}=… on the command line`}`;
+    if (!isFromFile) return `${entry.label} has no effect: ${effectiveEntry?.label} overrides it`;
+    return `${entry.label} has no effect in a file; use ${key ?? `-D${property}=… on the command line`}`;
   }
   const key = withoutPrefix(entry.key);
   if (!isMember && isEnsembleKey(key)) return null;
-  const reason = MISLEADING_KEYS.get(key) ?? 'this server has nothing that it sets';
+  const reason = MISLEADING_KEYS.get(key) ?? 'unknown or unsupported key';
   return isOff(entry) || REDUNDANT_KEYS.has(key) ? null : `${entry.label} has no effect: ${reason}`;
 }
 
@@ -133,7 +135,7 @@ function isEnsembleKey(key: string): boolean {
   return ENSEMBLE_KEYS.has(key) || ENSEMBLE_KEY_PREFIXES.some((prefix) => key.startsWith(prefix));
 }
 
-/** What we do not have is off already. */
+/** Disabling an unsupported feature is harmless. */
 function isOff(entry: ConfigEntry): boolean {
   return entry.value.toLowerCase() === 'false';
 }

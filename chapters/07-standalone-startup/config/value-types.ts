@@ -1,30 +1,30 @@
 /**
- * The kinds of values that a configuration has: each can read a text, and can say in words what it takes.
+ * The types of configuration values. Each has a parser and a description of the valid values.
  *
- * Java reads numbers in two ways, and so do we. A key that only zoo.cfg has is decimal. A system property may also be
- * hexadecimal (`0x10`, `#10`) or octal (`010`, which is 8).
+ * Numbers are parsed as in Apache ZooKeeper. A key that exists only in zoo.cfg is decimal. A system property may also
+ * be hexadecimal (`0x10`, `#10`) or octal (`010`, which is 8).
  *
- * Where Apache ZooKeeper starts with a value that is none of these, so do we; what counts then is in the table of settings.
+ * If Apache ZooKeeper starts despite an invalid value, so do we, using the fallback in the settings table.
  */
 
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { isWildcard } from '#runtime/network-error.js';
 
 export interface ValueType<T> {
-  /** What is allowed, to follow "must be": `a whole number from 1 to 65535`. */
+  /** Describes the valid values, to complete "must be": `an integer from 1 to 65535`. */
   readonly allowed: string;
-  /** @returns undefined for a text that is not allowed */
+  /** @returns undefined if the string is invalid */
   parse(text: string): T | undefined;
-  /** What a system property with any other text counts for, written as in zoo.cfg, unless it is the default. */
+  /** The value, in zoo.cfg syntax, used when a system property is invalid. If unset, the setting's default is used. */
   readonly fallback?: string;
 }
 
 export const INT_MIN = -(2 ** 31);
 export const INT_MAX = 2 ** 31 - 1;
-/** Java's long reaches further, but no size, time or count of this world does. */
+/** Java's `long` has a larger range, but no realistic size, duration or count needs it. */
 export const LONG_MAX = Number.MAX_SAFE_INTEGER;
 
-/** A decimal number, as Java's `Integer.parseInt` reads it. */
+/** A decimal integer, parsed like Java's `Integer.parseInt`. */
 export function decimal(min: number, max: number = INT_MAX): ValueType<number> {
   return {
     allowed: formatIntegerRange(min, max),
@@ -32,7 +32,7 @@ export function decimal(min: number, max: number = INT_MAX): ValueType<number> {
   };
 }
 
-/** A number as Java's `Integer.decode` reads it. */
+/** An integer parsed like Java's `Integer.decode`. */
 export function javaInteger(min: number, max: number = INT_MAX): ValueType<number> {
   return {
     allowed: `${formatIntegerRange(min, max)} (0x… is hexadecimal, 0… octal)`,
@@ -47,7 +47,7 @@ export function javaInteger(min: number, max: number = INT_MAX): ValueType<numbe
   };
 }
 
-/** A number that need not be whole, as Java's `Double.parseDouble` reads most of them. */
+/** A decimal fraction: the common subset of what Java's `Double.parseDouble` accepts. */
 export function fraction(min: number, max: number): ValueType<number> {
   return {
     allowed: `a number from ${min} to ${max}`,
@@ -55,7 +55,7 @@ export function fraction(min: number, max: number): ValueType<number> {
   };
 }
 
-/** A number of kilobytes, kept as bytes. What is not positive becomes 0, which stands for "off". */
+/** A size in kilobytes, converted to bytes. Negative values become 0, which means disabled. */
 export function kilobytes(integerType: typeof decimal | typeof javaInteger): ValueType<number> {
   const type = integerType(INT_MIN, Math.floor(LONG_MAX / 1024));
   return {
@@ -69,9 +69,9 @@ export function kilobytes(integerType: typeof decimal | typeof javaInteger): Val
 
 const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** A time, kept as milliseconds: hours, unless a unit follows. What is not positive becomes 0, which stands for "off". */
+/** A duration in hours or with a unit, converted to milliseconds. Negative values become 0, which means disabled. */
 export const hours: ValueType<number> = {
-  allowed: 'a whole number of hours, or one with its unit (ms, s, m, h or d); 0 or less for never',
+  allowed: 'an integer number of hours, or an integer with a unit (ms, s, m, h or d); 0 or less for never',
   parse(text) {
     const [, digits, unit = 'h'] = /^([+-]?\d+)(ms|[smhd])?$/i.exec(text) ?? [];
     const valueMs = Number(digits) * (UNITS_MS[unit.toLowerCase()] ?? Number.NaN);
@@ -79,7 +79,7 @@ export const hours: ValueType<number> = {
   },
 };
 
-/** A limit that 0 and everything below it switches off; kept as 0 then. */
+/** A limit that is disabled by 0 or less. Negative values become 0. */
 export function limit(integerType: typeof decimal | typeof javaInteger): ValueType<number> {
   const type = integerType(INT_MIN);
   return {
@@ -97,7 +97,7 @@ export const trueOrFalse: ValueType<boolean> = {
   fallback: 'false',
 };
 
-/** The same, where it makes a difference whether anything was said. */
+/** A boolean for settings that distinguish unset from false. */
 export const trueFalseOrUnset: ValueType<boolean | null> = {
   allowed: trueOrFalse.allowed,
   parse: (text) => (text === '' ? null : trueOrFalse.parse(text)),
@@ -108,21 +108,21 @@ export const yesOrNo: ValueType<boolean> = {
   parse: (text) => parseBoolean(text, 'yes', 'no'),
 };
 
-/** Any text at all, also none. */
-export const anyText: ValueType<string> = { allowed: 'a text', parse: (text) => text };
+/** Any string, including the empty one. */
+export const anyText: ValueType<string> = { allowed: 'a string', parse: (text) => text };
 
-/** As Apache's server, takes any other text for the empty one. */
+/** As in Apache's server, an unknown method falls back to no compression. */
 export const compression: ValueType<SnapshotCompression> = {
-  allowed: 'gz, snappy, or nothing',
+  allowed: 'gz, snappy or empty',
   parse(text) {
     const method = text.toLowerCase();
     return method === '' ? 'none' : method === 'gz' || method === 'snappy' ? method : undefined;
   },
 };
 
-/** An address of this machine. It becomes an empty text where it stands for all of them, as 0.0.0.0 and :: do. */
+/** An address to listen on. The wildcards 0.0.0.0 and :: become the empty string. */
 export const localAddress: ValueType<string> = {
-  allowed: 'an address of this machine',
+  allowed: 'a local address',
   parse(text) {
     if (text === '') return undefined;
     const host = text.replace(/^\[(.*)\]$/, '$1');
@@ -130,19 +130,18 @@ export const localAddress: ValueType<string> = {
   },
 };
 
-/** A text that says something. */
 export const nonEmptyText: ValueType<string> = {
-  allowed: 'a text that is not empty',
+  allowed: 'a non-empty string',
   parse: (text) => (text === '' ? undefined : text),
 };
 
-/** The same as a list of one; of a text that says nothing, an empty one. */
+/** A string as a one-element list. The empty string becomes an empty list. */
 export const singletonList: ValueType<readonly string[]> = {
   allowed: nonEmptyText.allowed,
   parse: (text) => (text === '' ? [] : [text]),
 };
 
-/** One of these words, in capitals or not. */
+/** One of the given values, compared case-insensitively. */
 export function enumOf<Value extends string>(values: readonly Value[]): ValueType<Value> {
   return {
     allowed: `one of ${values.join(', ')}`,
@@ -150,9 +149,8 @@ export function enumOf<Value extends string>(values: readonly Value[]): ValueTyp
   };
 }
 
-/** Words with commas between them. */
 export const commaList: ValueType<readonly string[]> = {
-  allowed: 'words with commas between them',
+  allowed: 'a comma-separated list',
   parse: (text) =>
     text
       .split(',')
@@ -161,7 +159,7 @@ export const commaList: ValueType<readonly string[]> = {
 };
 
 function formatIntegerRange(min: number, max: number): string {
-  return min === INT_MIN ? `a whole number, at most ${max}` : `a whole number from ${min} to ${max}`;
+  return min === INT_MIN ? `an integer, at most ${max}` : `an integer from ${min} to ${max}`;
 }
 
 function parseBoolean(text: string, on: string, off: string): boolean | undefined {
@@ -169,6 +167,6 @@ function parseBoolean(text: string, on: string, off: string): boolean | undefine
 }
 
 function checkRange(min: number, max: number, value: number): number | undefined {
-  // "-0" is 0 to Java; adding 0 makes it so.
+  // Java parses "-0" as 0. Adding 0 normalizes JavaScript's -0.
   return value >= min && value <= max ? value + 0 : undefined;
 }

@@ -1,4 +1,4 @@
-/** Values of a configuration that are none: Apache's server starts with them, and so does ours, with the same effect. */
+/** Tests invalid configuration values that Apache's server tolerates. Ours must start too, and behave the same way. */
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
@@ -9,7 +9,7 @@ import { proves } from '#testing/harness/proves.js';
 const NO_AUTH = -102;
 const UNIMPLEMENTED = -6;
 
-describeServers('values that are none', (server) => {
+describeServers('invalid configuration values', (server) => {
   const running = useSharedServer(server, {
     properties: {
       'zookeeper.skipACL': 'true',
@@ -21,14 +21,14 @@ describeServers('values that are none', (server) => {
     },
   });
 
-  test('skipACL=true is not yes: what an ACL forbids fails', async () => {
+  test('skipACL=true does not mean yes, so ACLs are still enforced', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/mine', { acl: [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }] });
     expect((await session.call('setData', setDataRequest('/mine', 'x'))).err).toBe(NO_AUTH);
     proves('CF-19');
   });
 
-  test('extendedTypesEnabled=yes is not true: there are no nodes with a time to live', async () => {
+  test('extendedTypesEnabled=yes does not mean true, so TTL nodes stay disabled', async () => {
     using session = await openSession(running.port);
     const request = { ...createRequest('/short', { flags: CreateMode.persistentWithTtl }), ttl: 1000 };
     expect((await session.call('createTTL', request)).err).toBe(UNIMPLEMENTED);

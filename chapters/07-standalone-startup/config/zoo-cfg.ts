@@ -1,8 +1,8 @@
 /**
- * Reads the configuration of one server from the entries that are there: which of them set what, whether the whole makes
- * sense, and which of them set nothing.
+ * Builds a server's configuration from its entries, validates it as a whole, and reports the entries that have no
+ * effect.
  *
- * Keys that nobody here knows are no error, as in Apache ZooKeeper; they come back as warnings.
+ * As in Apache ZooKeeper, an unknown key is not an error. It is returned as a warning.
  *
  * @apache server.quorum.QuorumPeerConfig
  */
@@ -31,30 +31,29 @@ import { isWildcard } from '#runtime/network-error.js';
 
 export interface ParsedServerConfig {
   readonly config: ServerConfig;
-  /** What was ignored or counts for something else, and why; a line each. */
+  /** One line for each entry that was ignored or replaced by a fallback, with the reason. */
   readonly warnings: readonly string[];
 }
 
-/** What has been found out about the same entries elsewhere. */
+/** What other readers have already derived from the same entries. */
 export interface ConfigContext {
-  /** Where the server's line in the list of an ensemble says that its clients connect; null when it does not say. */
+  /** The client address in this server's `server.N` line, or null if there is none. */
   readonly clientAddress: Address | null;
-  /** Schemes that only this server has, by which clients can be somebody. Default: none. */
+  /** Custom authentication providers. Default: none. */
   readonly ownProviders?: readonly AuthProvider[];
-  /** The settings that others have read. */
+  /** The settings consumed by other readers. */
   readonly known: KnownSettings;
-  /** Whether the server is to be a member of an ensemble. */
+  /** Whether the server is an ensemble member. */
   readonly isMember: boolean;
 }
 
-/** Nothing but a server. */
 const STANDALONE_CONTEXT: ConfigContext = {
   clientAddress: null,
   known: { settings: [], effectiveEntries: new Set() },
   isMember: false,
 };
 
-/** @throws {ConfigError} says in one line what is wrong, where, and what would be right */
+/** @throws {ConfigError} with a one-line message that gives the location, the problem and the valid values */
 export function readServerConfig(
   entries: ConfigEntries,
   context: ConfigContext = STANDALONE_CONTEXT,
@@ -67,7 +66,7 @@ export function readServerConfig(
     values.clientPort = clientAddress.port;
     values.clientPortAddress = isWildcard(clientAddress.host) ? '' : clientAddress.host;
   }
-  // Where clients are to use TLS, they need no other port.
+  // The plaintext port is optional if there is a TLS port.
   if (values.clientPort === undefined && (values.secureClientPort ?? NO_PORT) !== NO_PORT) values.clientPort = NO_PORT;
   checkRequiredSettings(values, entries.name);
   const resolved = withDefaults(values as PartialServerConfig);
@@ -96,7 +95,7 @@ function encodingWarnings({ lines }: ConfigEntries): string[] {
 
 type EntriesByField = ParsedSettings<SettableConfig>['entries'];
 
-/** @throws {ConfigError} the server line says otherwise than clientPort and clientPortAddress */
+/** @throws {ConfigError} if the server line conflicts with clientPort or clientPortAddress */
 function checkAgainstServerLine(
   serverAddress: Address,
   given: Partial<ServerConfig>,
@@ -104,16 +103,16 @@ function checkAgainstServerLine(
 ): void {
   const [port, host] = [entriesByField.get('clientPort'), entriesByField.get('clientPortAddress')];
   if (port !== undefined && Number(port.value) !== serverAddress.port) {
-    throw invalidValueError(port, `${serverAddress.port}, as the server line says; or leave one of the two out`);
+    throw invalidValueError(port, `${serverAddress.port} to match the server line; or remove one of the two`);
   }
   const { clientPortAddress = '' } = given;
   const isMismatch = isWildcard(serverAddress.host) || areDifferentAddresses(clientPortAddress, serverAddress.host);
   if (host !== undefined && clientPortAddress !== '' && isMismatch) {
-    throw invalidValueError(host, `${serverAddress.host}, as the server line says; or leave one of the two out`);
+    throw invalidValueError(host, `${serverAddress.host} to match the server line; or remove one of the two`);
   }
 }
 
-/** @throws {ConfigError} it is not set */
+/** @throws {ConfigError} if dataDir is not set */
 export function requireDataDir(entries: ConfigEntries): string {
   const { dataDir } = SERVER_SETTINGS;
   const { values } = readSettings({ dataDir }, entries);
@@ -128,42 +127,39 @@ function checkRequiredSettings(given: Partial<ServerConfig>, source: string): vo
 }
 
 function missingSettingError(source: string, { key, doc }: SettingSpec<unknown>): ConfigError {
-  return new ConfigError(`${source}: ${key} is not set, but must be (${doc.replace(/\.$/, '')})`);
+  return new ConfigError(`${source}: ${key} is not set, but is required (${doc.replace(/\.$/, '')})`);
 }
 
-/** @throws {ConfigError} nobody could ever be let in */
+/** @throws {ConfigError} if authentication is required but the required schemes are missing or unavailable */
 function checkEnforcedSchemes(config: ServerConfig, entriesByField: EntriesByField): void {
   if (!config.enforceAuthEnabled) return;
   const schemes = authenticationSchemes(config);
   if (config.sessionRequireClientSaslAuth) {
     if (schemes.includes(SASL_SCHEME)) return;
     const source = entriesByField.get('sessionRequireClientSaslAuth')?.label;
-    throw new ConfigError(`${source} is true, but there is no SASL here; set ${SASL_PROVIDER_LINE} as well`);
+    throw new ConfigError(`${source} is true, but SASL is not enabled; also set ${SASL_PROVIDER_LINE}`);
   }
   const schemesEntry = entriesByField.get('enforceAuthSchemes');
   if (schemesEntry === undefined || config.enforceAuthSchemes.length === 0) {
     const source = entriesByField.get('enforceAuthEnabled')?.label;
     throw new ConfigError(
-      `${source} is true, but enforce.auth.schemes names no scheme; set it to one or several of ${schemes.join(', ')}`,
+      `${source} is true, but enforce.auth.schemes is empty; set it to one or more of ${schemes.join(', ')}`,
     );
   }
   if (!config.enforceAuthSchemes.every((scheme) => schemes.includes(scheme))) {
     const needsSaslProvider = config.enforceAuthSchemes.includes(SASL_SCHEME) && !schemes.includes(SASL_SCHEME);
-    const hint = needsSaslProvider ? `, and sasl only with ${SASL_PROVIDER_LINE}` : '';
-    throw invalidValueError(
-      schemesEntry,
-      `one or several of ${schemes.join(', ')}: this server has no other schemes${hint}`,
-    );
+    const hint = needsSaslProvider ? `, and sasl requires ${SASL_PROVIDER_LINE}` : '';
+    throw invalidValueError(schemesEntry, `one or more of ${schemes.join(', ')}: no other schemes are enabled${hint}`);
   }
 }
 
 function checkTimeouts(config: ServerConfig, entriesByField: EntriesByField): void {
   const { minSessionTimeoutMs: min, maxSessionTimeoutMs: max } = config;
   if (min <= max) return;
-  // One of the two was set, since the defaults are in order.
+  // At least one of the two was set, because the defaults are consistent.
   const offendingEntry = entriesByField.get('maxSessionTimeoutMs') ?? entriesByField.get('minSessionTimeoutMs');
   throw new ConfigError(
-    `${offendingEntry?.label} is ${quoteValue(offendingEntry?.value ?? '')}, but the shortest session (${min} ms) must not be longer ` +
-      `than the longest (${max} ms)`,
+    `${offendingEntry?.label} is ${quoteValue(offendingEntry?.value ?? '')}, but the minimum session timeout (${min} ms) must not ` +
+      `exceed the maximum (${max} ms)`,
   );
 }

@@ -1,9 +1,9 @@
-/** A server and three workers that wait for the reader. */
+/** An interactive scenario with a server and three idle clients. */
 import type { Scenario } from '#simulator/player/scenario.js';
 
 export const freePlay: Scenario = {
   title: 'Free play',
-  description: 'Three workers are connected, and there is a node /payout. What happens next is up to you.',
+  description: 'Three workers are connected, and the node /payout exists. What happens next is up to you.',
   clients: ['w1', 'w2', 'w3'],
   shows: { disk: true },
   async run({ zoo, connect }) {

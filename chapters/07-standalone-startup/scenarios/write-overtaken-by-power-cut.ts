@@ -1,12 +1,12 @@
-/** A write is in the log file and not synced yet, and the power fails. */
+/** A scenario in which power is lost after a write reaches the log file but before its fsync completes. */
 
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
 export const writeOvertakenByPowerCut: Scenario = {
-  title: 'A write that is overtaken by a power cut',
+  title: 'Power loss during a write',
   description:
-    'w1 sets /payout/config from batch=100 to batch=200. The power fails while the log is being synced. After the restart w3 reads.',
+    'w1 changes /payout/config from batch=100 to batch=200. Power is lost during the fsync of the log. After the restart, w3 reads the node.',
   clients: ['w1', 'w3'],
   shows: { disk: true },
   async run({ zoo, connect, narrate }) {
@@ -14,7 +14,7 @@ export const writeOvertakenByPowerCut: Scenario = {
     const w1 = await connect('w1');
     await w1.create('/payout');
     await w1.create('/payout/config', 'batch=100');
-    // After a read the server does not stop for a sync, but goes on beside it: the power can fail meanwhile.
+    // After a recent read the server fsyncs asynchronously, so the crash can be scheduled during the fsync.
     await w1.getData('/payout/config');
     const crashed = crashDuringNextSync(zoo);
     const writeResult = w1.setData('/payout/config', 'batch=200').then(
@@ -30,7 +30,7 @@ export const writeOvertakenByPowerCut: Scenario = {
   },
 };
 
-/** Between the write and the end of its sync, which takes at least twice as long. */
+/** Falls before the end of the fsync, which takes at least twice this long. */
 const CRASH_AFTER_WRITE_MS = 0.05;
 
 function crashDuringNextSync(zoo: SimulatedServer): Promise<void> {

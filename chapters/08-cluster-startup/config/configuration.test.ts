@@ -86,7 +86,7 @@ describe('a standalone server', () => {
 
   test('rejects a clientPort or clientPortAddress that contradicts the server line', () => {
     expect(errorOf(`${BASE}server.1=h:2888:3888;2182`)).toBe(
-      'zoo.cfg, line 2: clientPort is "2181", but must be 2182, as the server line says; or leave one of the two out',
+      'zoo.cfg, line 2: clientPort is "2181", but must be 2182 to match the server line; or remove one of the two',
     );
     expect(errorOf(`${BASE}clientPortAddress=127.0.0.1\nserver.1=h:2888:3888;2181`)).toContain('must be 0.0.0.0,');
     const inBoth = (address: string, line: string) =>
@@ -343,9 +343,9 @@ describe('an ensemble configuration is rejected', () => {
     ['peerType=witness', 'peerType is "witness", but must be participant or observer'],
     ['standaloneEnabled=maybe', 'standaloneEnabled is "maybe", but must be true or false'],
     ['quorumListenOnAllIPs=yes', 'quorumListenOnAllIPs is "yes", but must be true or false'],
-    ['initLimit=10s', 'initLimit is "10s", but must be a whole number from 0 to 2147483647'],
-    ['sslQuorum=true', 'sslQuorum is set, but ssl.quorum.keyStore.location is not: it has to name a file with'],
-    ['quorum.auth.enableSasl=true', 'is true, but -Djava.security.auth.login.config names no file with users'],
+    ['initLimit=10s', 'initLimit is "10s", but must be an integer from 0 to 2147483647'],
+    ['sslQuorum=true', 'sslQuorum is set, but ssl.quorum.keyStore.location is not: set it to a file with'],
+    ['quorum.auth.enableSasl=true', 'is true, but -Djava.security.auth.login.config is not set to a JAAS file'],
     ['quorum.auth.serverRequireSasl=true', 'is true, but quorum.auth.enableSasl is not; set it to true as well'],
     ['quorum.auth.learnerRequireSasl=true', 'is true, but quorum.auth.enableSasl is not; set it to true as well'],
     ['server.3=zoo3:2888', 'server.3 is "zoo3:2888", but must be host:port:port'],
@@ -428,7 +428,7 @@ describe('an ensemble configuration causes a warning', () => {
 
   test('when it has an ensemble setting that Zoowalk does not implement', () => {
     expect(warningsOf(`${ENSEMBLE}leaderServes=no\n`)).toEqual([
-      'zoo.cfg, line 8: leaderServes has no effect: this server has nothing that it sets',
+      'zoo.cfg, line 8: leaderServes has no effect: unknown or unsupported key',
     ]);
   });
 });

@@ -1,4 +1,7 @@
-/** A connection breaks for a while. The session is there when its client comes back in time, and over when it does not. */
+/**
+ * A scenario in which a client is partitioned from the server. Its session survives only if it reconnects before the
+ * timeout.
+ */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
@@ -8,7 +11,7 @@ const AFTER_HEAL_MS = 4000;
 export const sessionOutlivesConnection: Scenario = {
   title: 'A session outlives its connection',
   description:
-    'Time-outs of 6 s, a tick of 2 s. w1 leads. At 10 s its connection breaks, and nothing gets through for a while.',
+    'The session timeout is 6 s and a tick is 2 s. w1 is the leader. At 10 s its connection breaks, and it is partitioned from the server for a while.',
   clients: ['w1', 'w2'],
   choices: { 'cut for': ['2 s', '5 s', '9 s'] },
   config: () => ({ tickTimeMs: 2000 }),
@@ -16,9 +19,9 @@ export const sessionOutlivesConnection: Scenario = {
   async run({ zoo, choice, connect, wait, narrate }) {
     await zoo.start();
     const [w1] = await Promise.all(['w1', 'w2'].map(connect));
-    if (w1 === undefined) throw new Error('there are two workers');
+    if (w1 === undefined) throw new Error('expected two workers');
     w1.setDefaultWatcher(({ type, state }) => {
-      if (type === 'None') narrate('w1', `hears: ${state}`);
+      if (type === 'None') narrate('w1', `state: ${state}`);
     });
     await w1.create('/payout');
     await w1.create('/payout/leader', 'w1', { mode: CreateMode.ephemeral });

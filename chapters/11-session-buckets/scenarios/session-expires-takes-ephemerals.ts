@@ -1,4 +1,7 @@
-/** A leader is cut off. Its session expires, and what belonged to the session goes with it. */
+/**
+ * A scenario in which the leading worker is partitioned from the server. Its session expires and its ephemeral node is
+ * deleted.
+ */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
@@ -6,9 +9,9 @@ const PARTITION_START_MS = 10_000;
 const PARTITION_DURATION_MS = 12_000;
 
 export const sessionExpiresTakesEphemerals: Scenario = {
-  title: 'A session expires, and takes its ephemeral nodes along',
+  title: 'Session expiry deletes ephemeral nodes',
   description:
-    'Time-outs of 6 s, a tick of 2 s. w1 leads, w2 watches. At 10 s the network between w1 and the server is cut, for twelve seconds.',
+    'The session timeout is 6 s and a tick is 2 s. w1 is the leader, and w2 watches it. At 10 s, w1 is partitioned from the server for 12 s.',
   clients: ['w1', 'w2', 'w3'],
   config: () => ({ tickTimeMs: 2000 }),
   sessionTimeoutMs: 6000,
@@ -16,9 +19,9 @@ export const sessionExpiresTakesEphemerals: Scenario = {
   async run({ zoo, connect, wait, narrate }) {
     await zoo.start();
     const [w1, w2] = await Promise.all(['w1', 'w2', 'w3'].map(connect));
-    if (w1 === undefined || w2 === undefined) throw new Error('there are three workers');
+    if (w1 === undefined || w2 === undefined) throw new Error('expected three workers');
     w1.setDefaultWatcher(({ type, state }) => {
-      if (type === 'None') narrate('w1', `hears: ${state}`);
+      if (type === 'None') narrate('w1', `state: ${state}`);
     });
     await w1.create('/payout');
     await w1.create('/payout/leader', 'w1', { mode: CreateMode.ephemeral });
@@ -28,9 +31,9 @@ export const sessionExpiresTakesEphemerals: Scenario = {
     await wait(PARTITION_START_MS - zoo.simulation.nowMs);
     zoo.simulation.network.partition('w1', 'server');
     const deletedMs = await leaderDeleted;
-    narrate('w2', 'hears that /payout/leader is gone');
+    narrate('w2', 'is notified that /payout/leader was deleted');
     await wait(PARTITION_START_MS + PARTITION_DURATION_MS - zoo.simulation.nowMs);
     zoo.simulation.network.heal('w1', 'server');
-    return `w2 heard of it ${((deletedMs - PARTITION_START_MS) / 1000).toFixed(1)} s after the cut`;
+    return `w2 was notified ${((deletedMs - PARTITION_START_MS) / 1000).toFixed(1)} s after the partition`;
   },
 };

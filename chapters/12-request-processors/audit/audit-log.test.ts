@@ -1,4 +1,4 @@
-/** The audit log: line by line what Apache's server writes for the same requests, and nothing that a client could forge. */
+/** Tests that the audit log matches Apache's line by line, and that clients cannot forge entries. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import type { ACL } from '#05-jute/records/data.js';
@@ -17,7 +17,7 @@ import { peers } from '#testing/peers/peers.node.js';
 
 const everybody: ACL = { perms: 31, id: { scheme: 'world', id: 'anyone' } };
 
-/** Writes of each kind, done and refused. */
+/** Performs successful and failed writes of each type. */
 async function write(port: number): Promise<void> {
   using session = await openSession(port);
   await session.ok('auth', { type: 0, scheme: 'digest', auth: Buffer.from('w1:secret') });
@@ -44,7 +44,7 @@ async function write(port: number): Promise<void> {
   await session.close();
 }
 
-/** The fields of each entry, without what is another one in each run. */
+/** Splits each entry into fields, and normalizes the values that vary between runs. */
 function entriesIn(text: string): string[][] {
   return text
     .split('\n')
@@ -54,13 +54,13 @@ function entriesIn(text: string): string[][] {
         .slice(line.search(/(session|user)=/))
         .replace(/session=0x[\da-f]+/, 'session=ID')
         .split('\t')
-        // Apache's server has them in any order.
+        // Apache's server lists users in no fixed order.
         .map((field) => (field.startsWith('user=') ? field.split(/[=,]/).sort().join() : field)),
     );
 }
 
-describeWithPeers([peers.apacheServer], "the audit log, beside that of Apache's server", () => {
-  test('is the same', async () => {
+describeWithPeers([peers.apacheServer], 'the audit log', () => {
+  test("matches Apache's for the same requests", async () => {
     const lines: string[] = [];
     const log = new RealLog({ level: 'error', write: (entry) => lines.push(entry) });
     const ours = await startServer({ log, config: { 'audit.enable': true } });
@@ -77,7 +77,7 @@ describeWithPeers([peers.apacheServer], "the audit log, beside that of Apache's 
   });
 });
 
-test('what clients name is neither an entry nor a field, and the hash of a password is not there', async () => {
+test('client input cannot inject entries or fields, and password digests are masked', async () => {
   const lines: string[] = [];
   const log = new RealLog({ write: (entry) => lines.push(entry) });
   await using server = await startServer({ log, config: { 'audit.enable': true } });
@@ -101,14 +101,14 @@ test('what clients name is neither an entry nor a field, and the hash of a passw
   expect(lines[1]).toContain('\tacl=digest:w2:x:r,auth::r\t');
 });
 
-test('there is none unless it is asked for', async () => {
+test('audit logging is disabled by default', async () => {
   const lines: string[] = [];
   await using server = await startServer({ log: new RealLog({ write: (entry) => lines.push(entry) }) });
   await write(server.port);
   expect(lines.join('')).not.toContain('AUDIT');
 });
 
-test('in an ensemble, a server tells of its own clients, and the leader of nodes that go with their session', async () => {
+test("in an ensemble, each server logs its own clients' writes, and the leader logs ephemeral node deletions", async () => {
   const zoo = new SimulatedEnsemble({ seed: 1, server: { auditEnabled: true } });
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();

@@ -1,6 +1,6 @@
 /**
- * The audit log: who has changed something, or has tried to. Each server tells what its own clients have asked for, when they
- * are answered. Reads are not in it.
+ * The audit log, which records successful and failed writes and who made them. Each server logs the requests of its own
+ * clients when it answers them. Reads are not logged.
  *
  * @apache audit.AuditHelper, audit.ZKAuditProvider
  */
@@ -17,11 +17,13 @@ import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 
-/** A client chooses its names, and they stand in a line for each step of each of its writes. Each is cut by itself: none hides another. */
+/**
+ * Clients choose their user names, which are logged for every operation. Each name is truncated separately, so that
+ * none can hide another.
+ */
 const MAX_NAME_CHARACTERS = 256;
 
 export interface AuditSettings {
-  /** Whether there is an audit log (`audit.enable`). */
   readonly auditEnabled: boolean;
 }
 
@@ -36,7 +38,7 @@ const OPERATIONS: ReadonlyMap<number, string> = new Map([
   [OpCode.reconfig, 'reconfig'],
 ]);
 
-/** `persistent_sequential`, by the number that a request has for it. */
+/** Names such as `persistent_sequential`, keyed by create mode. */
 const NODE_TYPES: ReadonlyMap<unknown, string> = new Map(
   Object.entries(CreateMode).map(([name, mode]) => [
     mode,
@@ -44,7 +46,7 @@ const NODE_TYPES: ReadonlyMap<unknown, string> = new Map(
   ]),
 );
 
-/** A request, as far as the log tells of it. */
+/** The parts of a request that the audit log uses. */
 interface Request {
   readonly session: Session;
   readonly identities: Identities;
@@ -52,7 +54,7 @@ interface Request {
   readonly record: unknown;
 }
 
-/** What the records have of which the log tells. */
+/** The fields of a request body that are logged. */
 interface AuditedFields {
   readonly path?: string | null;
   readonly flags?: number;
@@ -68,7 +70,7 @@ export class AuditLog {
     this.access = access;
   }
 
-  /** A write of a client is done, or has failed. */
+  /** Logs a client's write, whether it succeeded or failed. */
   logRequest(request: Request, result: TxnResult): void {
     const { opcode } = request.operation;
     if (opcode !== OpCode.multi) this.logOperation(request, opcode, request.record, result);
@@ -82,7 +84,7 @@ export class AuditLog {
     }
   }
 
-  /** A session is over, and these are gone with it. */
+  /** Logs the ephemeral nodes deleted by a session's close or expiry. */
   logSessionClose(id: SessionId, paths: Iterable<string>): void {
     const operation = 'ephemeralZNodeDeletionOnSessionCloseOrExpire';
     for (const znode of paths) {
@@ -102,7 +104,7 @@ export class AuditLog {
     const succeeded = error === ErrorCode.OK;
     this.logClientEvent(request, {
       operation,
-      // Of a node with a number, the client has not sent the whole name.
+      // For a sequential node, only the result has the full path.
       znode: succeeded ? resultPath : (path ?? undefined),
       znode_type: NODE_TYPES.get(flags),
       acl: opcode === OpCode.setACL ? (acl ?? []).map((entry) => this.formatAclEntry(entry)).join(',') : undefined,
@@ -118,7 +120,10 @@ export class AuditLog {
     this.write({ session: `0x${hex(session.id)}`, user: users.join(','), ip, ...details });
   }
 
-  /** From the hash of a password one can guess it. The id of `auth` means nothing, and many write their password there. */
+  /**
+   * Masks secrets: a digest allows offline password guessing, and clients often put a password in the unused ID of an
+   * `auth` entry.
+   */
   private formatAclEntry({ perms, id }: ACL): string {
     const maskedId = id.scheme === 'digest' ? `${this.access.userName(id)}:x` : id.id;
     return `${id.scheme}:${id.scheme === 'auth' ? '' : maskedId}:${formatPerms(perms)}`;
@@ -129,7 +134,7 @@ export class AuditLog {
   }
 }
 
-/** The server itself starts, or is to stop. */
+/** Logs the server's start or stop. */
 export function auditServerEvent(
   log: Log,
   settings: AuditSettings,

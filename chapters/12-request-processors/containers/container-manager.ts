@@ -1,7 +1,6 @@
 /**
- * Deletes what has outlived its purpose: containers that were left by their last child, and nodes with a time to live
- * that nobody changed for that long. It looks once in a while, and asks for each deletion as a client would, so that it
- * becomes a transaction like any other.
+ * Deletes containers whose last child is gone, and TTL nodes that have not been modified within their TTL. It scans
+ * periodically and submits each deletion as a request, so that it becomes an ordinary transaction.
  *
  * @apache server.ContainerManager
  */
@@ -13,7 +12,7 @@ import { ttlMsOf } from '#01-data-model/ephemeral-owner.js';
 export interface ContainerSettings {
   readonly containerCheckIntervalMs: number;
   readonly containerMaxPerMinute: number;
-  /** A container that never had a child is deleted after this time; 0: never. */
+  /** A container that never had a child is deleted after this time. 0 means never. */
   readonly containerMaxNeverUsedIntervalMs: number;
 }
 
@@ -26,7 +25,7 @@ export class ContainerManager {
   private readonly requestDeletion: (path: string) => void;
   private timer: Timer | null = null;
 
-  /** @param requestDeletion asks for it; a node that has a child again meanwhile stays */
+  /** @param requestDeletion submits the deletion, which fails if the node has gained a child in the meantime */
   constructor(clock: Clock, tree: DataTree, settings: ContainerSettings, requestDeletion: (path: string) => void) {
     this.clock = clock;
     this.tree = tree;
@@ -45,7 +44,7 @@ export class ContainerManager {
     this.timer = null;
   }
 
-  /** Not faster than the limit: many deletions at once would hold up everybody else's writes. */
+  /** Rate-limits the deletions, because a burst would delay clients' writes. */
   private deleteThrottled(paths: readonly string[], next = 0): void {
     const path = paths[next];
     if (path === undefined) {

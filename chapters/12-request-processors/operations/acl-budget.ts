@@ -1,6 +1,6 @@
 /**
- * The ACLs that the steps of one multi have produced so far. An `auth` entry of 16 bytes can expand to 64 KiB, so the
- * total is checked while the steps are prepared, not only at the end.
+ * Limits the total size of the ACLs that the steps of one multi produce. An `auth` entry of 16 bytes can expand to 64
+ * KiB, so the total is checked while the steps are prepared, not only at the end.
  */
 import type { AccessControl } from '#03-acl/access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -16,7 +16,7 @@ export class AclBudget {
     this.access = access;
   }
 
-  /** @throws {KeeperException} InvalidACL: the total is over the limit */
+  /** @throws {KeeperException} InvalidACL if the total exceeds the limit */
   add({ record }: TxnBody): void {
     if (record === null || !('acl' in record) || record.acl === null) return;
     this.lists.push(record.acl);
@@ -25,7 +25,7 @@ export class AclBudget {
     if (this.approximateBytes > 2 * this.checkedBytes) this.check();
   }
 
-  /** @throws {KeeperException} InvalidACL: the total is over the limit */
+  /** @throws {KeeperException} InvalidACL if the total exceeds the limit */
   check(): void {
     this.checkedBytes = this.approximateBytes;
     this.access.checkLength(this.lists);

@@ -5,7 +5,7 @@ import type { WriteOperation } from '#12-request-processors/operations/operation
 import { requireValidPath } from '#12-request-processors/operations/request-path.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
 
-/** Changes nothing, but makes the multi around it fail when the version is another. Only allowed there. */
+/** Changes nothing, but fails the enclosing multi if the version does not match. Valid only inside a multi. */
 export const check: WriteOperation<CheckVersionRequest> = {
   kind: 'write',
   opcode: OpCode.check,

@@ -1,7 +1,4 @@
-/**
- * The four ways to create a node: create, create2 (the same with the stat in its reply), and one each for containers
- * and for nodes with a time to live.
- */
+/** The four create operations: create, create2 (which also returns the stat), createContainer and createTTL. */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { CONTAINER_OWNER, MAX_TTL_MS, ttlOwner } from '#01-data-model/ephemeral-owner.js';
 import { parentPath } from '#01-data-model/node-path.js';
@@ -41,8 +38,8 @@ export const create2: WriteOperation<CreateRequest> = {
 };
 
 /**
- * A node that the server deletes when its last child has gone. The opcode alone makes it one: of the flags, only whether
- * it gets a number counts.
+ * Creates a node that the server deletes after its last child is deleted. The opcode alone makes it a container; the
+ * flags determine only whether it is sequential.
  */
 export const createContainer: WriteOperation<CreateRequest> = {
   kind: 'write',
@@ -55,7 +52,7 @@ export const createContainer: WriteOperation<CreateRequest> = {
   writeReply: writeCreate2Response,
 };
 
-/** A node that the server deletes when it has no children, and was not changed for a while. */
+/** Creates a node that the server deletes once it has no children and has not been modified within its TTL. */
 export const createTtl: WriteOperation<CreateTTLRequest> = {
   kind: 'write',
   opcode: OpCode.createTTL,
@@ -77,17 +74,17 @@ function writeCreate2Response(result: TxnResult, reply: BinaryOutputArchive): vo
   if (result.stat) Create2Response.write(reply, { path: result.path, stat: result.stat });
 }
 
-/** With the flags of a container it is an ordinary node all the same: the opcode decides. */
+/** The container flag is ignored here: only the createContainer opcode creates a container. */
 function prepareRegularCreate(context: TxnContext, request: CreateRequest): CreateTxn {
   const mode = modeOf(request.flags);
   rejectTtlMode(context, mode);
   if (!isEphemeral(mode)) return prepareCreate(context, request, NO_SESSION);
-  // Of a session that only one server knows, nobody would hear the end.
+  // A local session cannot own an ephemeral node, because the other servers would never learn that it ended.
   context.state.sessions.check(context.session.id);
   return prepareCreate(context, request, context.session.id);
 }
 
-/** What all kinds have in common; `ephemeral` is written for ordinary nodes only. */
+/** The logic shared by all create operations. `ephemeral` is serialized only for create and create2. */
 function prepareCreate(
   { state, session, identities, zxid, timeMs }: TxnContext,
   request: CreateRequest,
@@ -112,12 +109,15 @@ function prepareCreate(
   return { path, data: request.data, acl, ephemeral, parentCVersion };
 }
 
-/** Ten digits; of a negative number (after 2^31 creates) the sign is one of them, or the eleventh. */
+/**
+ * Zero-pads to ten characters. After 2^31 creates the counter is negative, and the sign takes one of the ten or adds an
+ * eleventh.
+ */
 export function sequenceSuffix(cversion: number): string {
   return cversion < 0 ? `-${String(-cversion).padStart(9, '0')}` : String(cversion).padStart(10, '0');
 }
 
-/** Of a request that has no time to live. */
+/** Rejects a TTL mode in a request that has no TTL field. */
 function rejectTtlMode({ state }: TxnContext, mode: CreateMode): void {
   if (isTtl(mode))
     throw KeeperException.of(state.tree.hasExtendedTypes ? ErrorCode.BadArguments : ErrorCode.Unimplemented);
@@ -129,7 +129,7 @@ function modeOf(flags: number): CreateMode {
   return flags;
 }
 
-/** Before the suffix is known, a path need not be valid yet: "/queue/" may become "/queue/0000000007". */
+/** A path can be fully validated only with its sequence suffix: "/queue/" may become "/queue/0000000007". */
 function requirePathWithParent(requestedPath: string | null): string {
   const path = requirePath(requestedPath);
   if (!path.includes('/') || path.includes('\0')) throw KeeperException.of(ErrorCode.BadArguments);

@@ -5,8 +5,8 @@ import { deletionRecord } from '#12-request-processors/operations/delete.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 
 /**
- * Deletes a container or a node with a time to live whose time has come. Only the server itself asks for it. What was
- * true when it looked may not be any more: a child may have come in between.
+ * Deletes an empty container or an expired TTL node. Only the server itself issues this request. The node is checked
+ * again, because a child may have been created since the scan.
  */
 export const deleteContainer: WriteOperation<{ readonly path: string }> = {
   kind: 'write',

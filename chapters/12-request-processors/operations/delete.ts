@@ -28,7 +28,7 @@ export const deleteNode: WriteOperation<DeleteRequest> = {
   writeReply() {},
 };
 
-/** The change record of a node that the transaction `zxid` deletes. */
+/** Creates the change record for a node that the transaction `zxid` deletes. */
 export function deletionRecord(node: Readonly<ChangeRecord>, zxid: Zxid): ChangeRecord {
   const record = nextRecord(node, zxid);
   record.exists = false;

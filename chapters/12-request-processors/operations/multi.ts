@@ -1,9 +1,9 @@
 /**
- * Several writes as one transaction: all of them happen, or none. Each step is prepared on top of the ones before it,
- * as if they were done already. When one fails, the change records of the others are taken back, and the transaction
- * that goes into the log has its error: whoever applies that does none of the steps.
+ * The multi operation: several writes in one atomic transaction. Each step is prepared as if the earlier steps had
+ * already been applied. If one fails, the change records of the others are rolled back and the logged transaction
+ * contains the error, so that applying it changes nothing.
  *
- * A failed multi is still answered with error 0: each step has its own result.
+ * A failed multi is still answered with error code 0 in the header, because each step has its own result.
  */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -47,13 +47,14 @@ export const multi: WriteOperation<MultiStep[]> = {
   },
 };
 
-/** Without it, it is no multi: none of the steps is even tried. */
+/** If any step is not a supported write, the whole request is malformed and no step is attempted. */
 const isWrite = ({ type }: MultiStep): boolean => stepOperations.has(type);
 
 /**
- * What a step is, as its type and its flags say together: here, and only here, flags make a container.
- * @throws {KeeperException} MarshallingError: there is no such step, and so no such multi; a wrong path, on the other
- *   hand, fails its step
+ * Derives a step's type from its opcode and flags. Unlike in a plain create, the flags can make the node a container.
+ *
+ * @throws {KeeperException} MarshallingError if the step is malformed, which fails the whole request; an invalid path
+ * fails only its own step
  */
 function normalizeStep(step: MultiStep): MultiStep {
   requirePath(step.record.path);
@@ -74,7 +75,7 @@ function normalizeStep(step: MultiStep): MultiStep {
   }
 }
 
-/** What can't be understood inside a step fails the whole. */
+/** A marshalling error in any step fails the whole request. */
 const isMarshallingError = (body: TxnBody): boolean =>
   body.type === OpCode.error && body.record.err === ErrorCode.MarshallingError;
 

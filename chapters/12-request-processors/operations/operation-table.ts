@@ -1,7 +1,4 @@
-/**
- * Which operation an opcode stands for. An operation that is not in this table does not exist: the client is told
- * Unimplemented.
- */
+/** Maps opcodes to operations. A request with any other opcode is answered with Unimplemented. */
 import { ArchiveError, type BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { MultiTypeError } from '#06-network-protocol/multi.js';
@@ -46,19 +43,20 @@ const operationTable: ReadonlyMap<number, Operation> = new Map(
   operations.map((operation) => [operation.opcode, operation]),
 );
 
-/** Whether such a request gets a transaction, also when it fails. */
+/** Whether a request with this opcode gets a transaction, even if it fails. */
 export const isWrite = (opcode: number): boolean => operationTable.get(opcode)?.kind === 'write';
 
 export interface DecodedRequest {
   readonly operation: Operation;
-  /** As the operation's `decode` gives it. */
+  /** The body, as returned by the operation's `decode`. */
   readonly record: unknown;
 }
 
 /**
- * Reads the body of a request. One that can't be read is an operation too: it fails, but in its turn, and as a write
- * it gets its number in history like every other that fails.
- * @returns null when there is no such operation
+ * Decodes a request body. A malformed request becomes an operation that fails, so that its error is sent in FIFO client
+ * order. Like any failed write, a malformed one consumes a zxid.
+ *
+ * @returns null if the opcode is unknown
  */
 export function decodeRequest(opcode: number, archive: BinaryInputArchive): DecodedRequest | null {
   const operation = operationTable.get(opcode);
@@ -83,7 +81,7 @@ const malformedWrite: WriteOperation<null> = {
   writeReply() {},
 };
 
-/** Stands for what another server may know, and this one does not. */
+/** Stands in for a write that another server supports but this one does not. */
 export const unimplementedWrite: WriteOperation<null> = {
   ...malformedWrite,
   prepare() {

@@ -1,8 +1,8 @@
 /**
- * An operation: all that the processors need to know about one opcode. They themselves know none.
+ * The description of one opcode. The request processors are generic, and get all opcode-specific behavior from here.
  *
- * A read is answered from the tree. A write is turned into a transaction (`prepare`), which is made durable and
- * applied to the tree like every other (`applyTxn`); the result makes the reply.
+ * A read is answered from the tree. A write is turned into a transaction (`prepare`), which is made durable and applied
+ * to the tree (`applyTxn`). Its reply is built from the result.
  */
 
 import type { TxnResult } from '#01-data-model/apply-txn.js';
@@ -16,42 +16,44 @@ import type { PrimaryState, ServerState } from '#12-request-processors/server-st
 
 export type Operation = ReadOperation | WriteOperation;
 
-/** Who asks. */
+/** The client that sent a request. */
 export interface ClientContext {
   readonly session: Session;
-  /** What the client had proved to be when it asked. */
+  /** The client's authenticated identities when the request arrived. */
   readonly identities: Identities;
-  /** Hears of changes, if the request sets a watch. */
+  /** Receives the events of any watch that the request sets. */
   readonly watcher: Watcher;
 }
 
-/** @typeParam R the request's record */
+/** @typeParam R the decoded request body */
 export interface ReadOperation<R = unknown> {
   readonly kind: 'read';
   readonly opcode: number;
-  /** The connection of its client closes when it is answered. */
+  /** If set, the connection is closed after the reply. */
   readonly session?: 'ends';
-  /** The number of its reply, where that is not the one of the request. */
+  /** The xid of the reply, if it differs from the request's. */
   readonly replyXid?: number;
-  /** It is done however busy the server is. */
+  /** Exempt from failing with ThrottledOp. */
   readonly isNeverThrottled?: true;
-  /** It waits until this server knows all that its leader knew when it was asked. */
+  /** Waits until this server has applied everything that the leader had committed when it received the request. */
   readonly awaitsLeader?: true;
-  /** @throws {ArchiveError} the bytes are no such record */
+  /** @throws {ArchiveError} if the body is malformed */
   decode(archive: BinaryInputArchive): unknown;
   /**
-   * Done before the reply is begun: events that it causes stand before the reply.
-   * @throws {KeeperException} the request fails; what was done until then stays
+   * Runs before the reply is started, so that any watch events it causes precede the reply.
+   *
+   * @throws {KeeperException} if the request fails; its effects so far are not undone
    */
   beforeReply?(state: ServerState, record: R, client: ClientContext): void;
   /**
-   * Writes the body of the reply.
-   * @throws {KeeperException} the request fails; what is written so far is dropped
+   * Writes the reply body.
+   *
+   * @throws {KeeperException} if the request fails; the partial body is discarded
    */
   writeReply(state: ServerState, record: R, reply: BinaryOutputArchive, client: ClientContext): void;
 }
 
-/** What a write is decided by, besides the state: the number and time that its transaction will have. */
+/** The context for preparing a write: the server state, the client, and the transaction's zxid and timestamp. */
 export interface TxnContext {
   readonly state: PrimaryState;
   readonly session: Session;
@@ -63,17 +65,21 @@ export interface TxnContext {
 export interface WriteOperation<R = unknown> {
   readonly kind: 'write';
   readonly opcode: number;
-  /** What it does to the session of its client. The connection then is ready for requests, or closes. */
+  /**
+   * Set if the write opens or closes the session. On completion, the connection finishes its handshake or is closed.
+   */
   readonly session?: 'begins' | 'ends';
-  /** It is done however busy the server is. */
+  /** Exempt from failing with ThrottledOp. */
   readonly isNeverThrottled?: true;
-  /** @throws {ArchiveError} the bytes are no such record */
+  /** @throws {ArchiveError} if the body is malformed */
   decode(archive: BinaryInputArchive): unknown;
   /**
-   * Checks the request against the tree plus all that is under way, decides what it does, and notes the change records.
-   * @throws {KeeperException} the request fails, and its change records are taken back
+   * Validates the request against the tree and the outstanding changes, adds its change records, and returns its
+   * transaction.
+   *
+   * @throws {KeeperException} if the request fails, in which case its change records are rolled back
    */
   prepare(context: TxnContext, record: R): TxnBody;
-  /** Writes the body of the reply. */
+  /** Writes the reply body. */
   writeReply(result: TxnResult, reply: BinaryOutputArchive): void;
 }

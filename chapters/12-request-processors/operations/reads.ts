@@ -1,6 +1,4 @@
-/**
- * The operations that only look. Each is a few lines: find the node, check who asks, set the watch, write the answer.
- */
+/** The read operations. Each typically looks up the node, checks its ACL, sets the watch and writes the reply. */
 
 import type { Buffer } from 'node:buffer';
 import type { DataNode } from '#01-data-model/data-node.js';
@@ -38,7 +36,7 @@ import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/replies/r
 import { childListBytes } from '#12-request-processors/replies/reply-size.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
 
-/** A node that is not there can be watched too: the watch tells of its creation. */
+/** Sets the watch even if the node does not exist, so that it fires when the node is created. */
 export const exists: ReadOperation<ExistsRequest> = {
   kind: 'read',
   opcode: OpCode.exists,
@@ -116,7 +114,7 @@ export const getAllChildrenNumber: ReadOperation<GetAllChildrenNumberRequest> = 
   },
 };
 
-/** Those of the client's own session. */
+/** Lists the ephemeral nodes of the client's own session. */
 export const getEphemerals: ReadOperation<GetEphemeralsRequest> = {
   kind: 'read',
   opcode: OpCode.getEphemerals,
@@ -128,12 +126,12 @@ export const getEphemerals: ReadOperation<GetEphemeralsRequest> = {
   },
 };
 
-/** More than any client reads in one reply; what a request may ask for is far more than it has bytes itself. */
+/** Exceeds what any client accepts in one reply. A limit is needed because a small request can ask for a huge reply. */
 const MAX_MULTI_READ_BYTES = 0x400_0000;
 
 /**
- * Reads of several nodes at one moment. Each succeeds or fails for itself; with a write among them, none is done. None of
- * them sets a watch, asked or not.
+ * Reads several nodes atomically. Each read succeeds or fails independently, but a write among them fails the whole
+ * request. Watch flags are ignored.
  */
 export const multiRead: ReadOperation<MultiStep[]> = {
   kind: 'read',
@@ -165,7 +163,7 @@ export const whoAmI: ReadOperation<null> = {
   },
 };
 
-/** On one server there is nothing to catch up with: the order of the requests does it all. */
+/** A standalone server has no leader to catch up with, so FIFO client order is all that a sync needs there. */
 export const sync: ReadOperation<SyncRequest> = {
   kind: 'read',
   opcode: OpCode.sync,
@@ -176,7 +174,7 @@ export const sync: ReadOperation<SyncRequest> = {
   },
 };
 
-/** Says that the client lives; being sent was enough. */
+/** A heartbeat. Receiving it has already touched the session, so there is nothing more to do. */
 export const ping: ReadOperation<null> = {
   kind: 'read',
   opcode: OpCode.ping,

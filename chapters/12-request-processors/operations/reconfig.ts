@@ -7,10 +7,10 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { nextRecord } from '#12-request-processors/outstanding-changes.js';
 
-/** Of the node that shows the configuration: its writes are not counted. */
+/** The configuration node's version stays at -1 instead of counting writes. */
 const CONFIG_NODE_VERSION = -1;
 
-/** Changes who is a member of the ensemble. A server that is alone has none. */
+/** Changes the ensemble's membership. Always fails on a standalone server. */
 export const reconfig: WriteOperation<ReconfigRequest> = {
   kind: 'write',
   opcode: OpCode.reconfig,

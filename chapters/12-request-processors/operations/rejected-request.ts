@@ -1,8 +1,8 @@
-/** A request that fails for a reason that is known before anybody decides about it. */
+/** Rejection of a request before it reaches PrepRequestProcessor. */
 import { type ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Request } from '#12-request-processors/request.js';
 
-/** @returns what takes the place of the request: its client is told in its turn, and nothing gets a number in history */
+/** Returns a substitute request that fails with `code` in FIFO client order and consumes no zxid. */
 export function toRejectedRequest(request: Request, code: ErrorCode): Request {
   const fail = (): never => {
     throw KeeperException.of(code);

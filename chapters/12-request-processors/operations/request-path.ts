@@ -1,10 +1,11 @@
-/** Paths as requests have them: anything may come. */
+/** Validation of the untrusted paths in requests. */
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { validatePath } from '#06-network-protocol/znode/paths.js';
 
 /**
- * The path of a write.
- * @throws {KeeperException} BadArguments: no path, or not a valid one
+ * Validates the path of a write.
+ *
+ * @throws {KeeperException} BadArguments if the path is null or invalid
  */
 export function requireValidPath(path: string | null): string {
   if (path === null || validatePath(path) !== null) throw KeeperException.of(ErrorCode.BadArguments);
@@ -12,8 +13,9 @@ export function requireValidPath(path: string | null): string {
 }
 
 /**
- * The path of a read. It need not be valid: there simply is no node of that name.
- * @throws {KeeperException} MarshallingError: no path at all
+ * Checks the path of a read. An invalid path is accepted, since it just matches no node.
+ *
+ * @throws {KeeperException} MarshallingError if the path is null
  */
 export function requirePath(path: string | null): string {
   if (path === null) throw KeeperException.of(ErrorCode.MarshallingError);

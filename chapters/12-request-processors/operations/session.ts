@@ -6,8 +6,8 @@ import { deletionRecord } from '#12-request-processors/operations/delete.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 
 /**
- * Ends a session: a client asked for it, or nobody has heard of the client for too long. The transaction names the
- * ephemeral nodes that go with it, so that every server deletes the same ones, in the same order.
+ * Closes a session, at its client's request or because it has expired. The transaction lists the session's ephemeral
+ * nodes, so that every server deletes the same nodes in the same order.
  */
 export const closeSession: WriteOperation<null> = {
   kind: 'write',
@@ -23,20 +23,21 @@ export const closeSession: WriteOperation<null> = {
       state.changes.add(deletionRecord(state.changes.require(path), zxid));
     }
     state.sessions.setClosing(session.id);
-    // Without the list, each server deletes what it finds: servers before 3.6 can't read it, and none reads a very long one.
+    // Servers before 3.6 cannot read the list, and no Apache server can read a very long one. Without it, each server
+    // looks up the nodes itself.
     const includesPaths = state.closeSessionTxnEnabled && serializedBytes(paths) <= MAX_LIST_BYTES;
     return { type: OpCode.closeSession, record: includesPaths ? { paths2Delete: paths } : null };
   },
   writeReply() {},
 };
 
-/** What Apache's servers believe of one entry, with the usual `jute.maxbuffer`. */
+/** Keeps the log entry within what Apache's server accepts with the default `jute.maxbuffer`. */
 const MAX_LIST_BYTES = 0xf_0000;
 
 const serializedBytes = (paths: readonly string[]): number =>
   paths.reduce((bytes, path) => bytes + 4 + Buffer.byteLength(path, 'utf8'), 0);
 
-/** Asked for by the server itself, when a client that has no session connects. */
+/** Issued by the server itself when a client connects without a session. */
 export const createSession: WriteOperation<null> = {
   kind: 'write',
   opcode: OpCode.createSession,

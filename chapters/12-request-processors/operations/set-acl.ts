@@ -6,7 +6,7 @@ import { requireValidPath } from '#12-request-processors/operations/request-path
 import { nextVersion } from '#12-request-processors/operations/versions.js';
 import { nextRecord } from '#12-request-processors/outstanding-changes.js';
 
-/** The version that a client expects is that of the ACL, not of the data. */
+/** The expected version in the request is the ACL version, not the data version. */
 export const setAcl: WriteOperation<SetACLRequest> = {
   kind: 'write',
   opcode: OpCode.setACL,

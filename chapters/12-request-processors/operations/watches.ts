@@ -1,6 +1,4 @@
-/**
- * The operations that are about watches alone.
- */
+/** The operations that manage watches. */
 import { setWatches as restoreWatches } from '#02-watch/set-watches.js';
 import { WatcherType } from '#02-watch/watch-manager.js';
 import {
@@ -18,7 +16,7 @@ import type { ReadOperation } from '#12-request-processors/operations/operation.
 const ADD_PERSISTENT = 0;
 const ADD_PERSISTENT_RECURSIVE = 1;
 
-/** What a client that comes back had set on its last connection. */
+/** Restores the watches that a reconnecting client had on its previous connection. */
 export const setWatches: ReadOperation<SetWatches> = {
   kind: 'read',
   opcode: OpCode.setWatches,
@@ -35,7 +33,10 @@ export const setWatches2: ReadOperation<SetWatches2> = {
   writeReply() {},
 };
 
-/** The node need not be there, nor readable: events of a node that the client may not read are not told. */
+/**
+ * The node does not have to exist or be readable. Events for nodes that the client may not read are filtered out on
+ * delivery.
+ */
 export const addWatch: ReadOperation<AddWatchRequest> = {
   kind: 'read',
   opcode: OpCode.addWatch,
@@ -44,7 +45,7 @@ export const addWatch: ReadOperation<AddWatchRequest> = {
     const { path, mode } = request;
     const isPersistent = mode === ADD_PERSISTENT;
     if (!isPersistent && mode !== ADD_PERSISTENT_RECURSIVE) throw KeeperException.of(ErrorCode.MarshallingError);
-    // Without a path there is nothing to hear of, and Apache's servers take it.
+    // Apache's server accepts a null path, so treat it as a no-op.
     if (path !== null && isPersistent) watches.addPersistent(path, watcher);
     else if (path !== null) watches.addRecursive(path, watcher);
     ErrorResponse.write(reply, { err: ErrorCode.OK });

@@ -7,14 +7,14 @@
 import type { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 
-/** Copying anything up to this length is cheaper than keeping track of it. */
+/** Up to this length, copying a buffer is cheaper than tracking a reference to it. */
 export const MAX_COPIED_BYTES = 0x1000;
-/** An archive that is already this long, as for a multiRead of thousands of nodes, copies less. */
+/** Beyond this length, as in a multiRead of thousands of nodes, the lower copy threshold applies. */
 const LONG_ARCHIVE_BYTES = 0x4_0000;
 const MAX_COPIED_TO_LONG_ARCHIVE_BYTES = 0x100;
 
 interface Reference {
-  /** Where the bytes belong among the copied bytes. */
+  /** The offset in the copied bytes at which these bytes are inserted. */
   readonly position: number;
   readonly bytes: Uint8Array;
 }

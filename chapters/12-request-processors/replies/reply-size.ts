@@ -1,6 +1,6 @@
 /**
- * Estimates how long the reply to a read will be, without running the read. A read that waits behind a write is answered
- * the moment that write commits, so the connection has to know beforehand how much it has taken on (`ReplyBudget`).
+ * Estimates the size of a read's reply without running the read. A read that waits behind a write is answered as soon
+ * as that write commits, so the connection must know in advance how much output it owes (`ReplyBudget`).
  */
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -10,7 +10,7 @@ import type { SessionId } from '#06-network-protocol/ids.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 
-/** A header and a stat, and the request itself while it waits. */
+/** Covers the header, a stat, and the queued request itself. */
 const BYTES_PER_REPLY = 256;
 const STAT_BYTES = 68;
 const LENGTH_BYTES = 4;

@@ -1,4 +1,4 @@
-/** A create is refused because of a node that nobody can see yet. */
+/** A scenario in which a create fails because of a node that is not visible to reads yet. */
 
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -8,16 +8,16 @@ const SYNC_MS = 40;
 const SECOND_CREATE_DELAY_MS = 10;
 
 export const notThereYet: Scenario = {
-  title: 'Refused because of a node that is not there yet',
+  title: 'NodeExists for a node that is not visible yet',
   description:
-    'A sync of the disk takes 40 ms. w1 creates /payout/leader. 10 ms later, while that is on its way to the disk, w2 creates the same node, and w3 asks whether it is there.',
+    'An fsync takes 40 ms. w1 creates /payout/leader. 10 ms later, during the fsync, w2 creates the same node and w3 checks whether it exists.',
   clients: ['w1', 'w2', 'w3'],
   choices: { power: ['stays', 'fails'] },
   shows: { disk: true },
   async run({ zoo, choice, connect, wait, narrate }) {
     await zoo.start();
     const [w1, w2, w3] = await Promise.all(['w1', 'w2', 'w3'].map(connect));
-    if (w1 === undefined || w2 === undefined || w3 === undefined) throw new Error('there are three workers');
+    if (w1 === undefined || w2 === undefined || w3 === undefined) throw new Error('expected three workers');
     await w1.create('/payout');
     zoo.machine.disk.faults.syncMs = [SYNC_MS, SYNC_MS];
     const create = (client: typeof w1, name: string): Promise<string> =>
@@ -26,7 +26,7 @@ export const notThereYet: Scenario = {
         (error: unknown) => (error instanceof KeeperException ? errorCodeName(error.code) : String(error)),
       );
     const first = create(w1, 'w1');
-    // Who does not wait for its answers is not waited for with the whole server, either.
+    // A pipelined request makes the server fsync asynchronously, so that it keeps serving the other clients.
     w1.sync('/payout').catch(() => {});
     await wait(SECOND_CREATE_DELAY_MS);
     const second = create(w2, 'w2');

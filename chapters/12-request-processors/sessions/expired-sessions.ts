@@ -1,13 +1,13 @@
 /**
- * Sessions that have expired, until their end is under way. To end one takes a look at all changes that are under way. So
- * when thousands expire at once, some are ended now, and some with each batch that is done: one at least, however busy the
- * server is.
+ * A queue of expired sessions whose closeSession has not been submitted yet. Preparing a closeSession scans all
+ * outstanding changes, so when thousands of sessions expire together, the work is spread over batches. At least one
+ * session is closed per batch, however busy the server is.
  */
 import type { Session } from '#11-session-buckets/session-tracker.js';
 
-/** Up to so many changes under way, a session is ended at once. */
+/** With at most this many outstanding changes, an expired session is closed immediately. */
 const MAX_CHANGES = 1000;
-/** What ending sessions may cost between two batches. */
+/** The work budget for closing sessions between two batches. */
 const MAX_CHANGES_SCANNED_PER_BATCH = 100_000;
 
 export class ExpiredSessions {
@@ -16,8 +16,8 @@ export class ExpiredSessions {
   private readonly pending = new Set<Session>();
 
   /**
-   * @param changes those that are under way
-   * @param closeSession makes the transaction that closes a session
+   * @param changes the outstanding changes
+   * @param closeSession submits the closeSession request for a session
    */
   constructor(changes: { readonly count: number }, closeSession: (session: Session) => void) {
     this.changes = changes;
@@ -29,7 +29,7 @@ export class ExpiredSessions {
     if (this.changes.count <= MAX_CHANGES) this.closeBatch();
   }
 
-  /** To be called after each batch. */
+  /** Call after each batch. */
   closeBatch(): void {
     let scanned = 0;
     for (const session of this.pending) {
@@ -39,7 +39,10 @@ export class ExpiredSessions {
     }
   }
 
-  /** Its client is back: it will make the nodes of that session anew, and must not find them. */
+  /**
+   * Closes a pending session immediately. Needed when its client reconnects, since it may re-create the same ephemeral
+   * nodes.
+   */
   closeNow(session: Session): void {
     if (this.pending.delete(session)) this.closeSession(session);
   }

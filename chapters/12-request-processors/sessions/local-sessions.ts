@@ -1,10 +1,11 @@
 /**
- * Sessions that only this server knows. They cost no transaction when they begin and when they end, so that an ensemble can
- * have very many clients that only read. What they can't have is an ephemeral node: all servers have to know when that goes.
- * Before a client makes its first one, its session becomes one of the ensemble, and keeps its number.
+ * Local sessions, which exist only on this server. Opening and closing one needs no transaction, so an ensemble can
+ * support very many clients that only read. A local session cannot own an ephemeral node, because all servers must
+ * learn when to delete it. Before its first ephemeral create, the session is upgraded to a global session with the same
+ * ID.
  *
- * This stands before the chain of the role, and does for these sessions what the ensemble does for all others. They end with
- * the role: a client that comes back later, or to another server, is told that its session has expired.
+ * This class wraps the role's chain and manages the lifecycle of local sessions. They end with the role: a client that
+ * reconnects after that, or to another server, is told that its session has expired.
  *
  * @apache server.quorum.UpgradeableSessionTracker, server.quorum.QuorumZooKeeperServer
  */
@@ -29,7 +30,7 @@ export interface LocalSessionsDependencies {
   readonly log: Log;
   readonly serverId: bigint;
   readonly tickTimeMs: number;
-  /** Whether a session may become one of the ensemble; otherwise it never has an ephemeral node. */
+  /** Whether a local session may be upgraded to a global one. If not, its ephemeral creates fail. */
   readonly isUpgradingEnabled: boolean;
   readonly history: SessionHistory;
   readonly owner: ChainOwner;
@@ -41,7 +42,7 @@ export class LocalSessions implements RequestChain {
   private readonly chain: RequestChain;
   private readonly final: FinalRequestProcessor;
 
-  /** @param chain that of the role */
+  /** @param chain the role's chain */
   constructor(dependencies: LocalSessionsDependencies, chain: RequestChain) {
     const { clock, serverId, tickTimeMs, history, owner } = dependencies;
     const firstId = firstSessionIdAfter(history, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
@@ -93,7 +94,7 @@ export class LocalSessions implements RequestChain {
   submit(request: Request): void {
     const { session, operation } = request;
     if (!this.isLocal(session)) {
-      // The ensemble can't know that one of these has ended.
+      // The leader cannot know that a local session has ended, so its writes are rejected here.
       const isExpired = session.isClosing && operation.kind === 'write' && operation.session !== 'ends';
       this.chain.submit(isExpired ? toRejectedRequest(request, ErrorCode.SessionExpired) : request);
     } else if (operation.session === 'begins') this.handleCreateSession(request);
@@ -110,18 +111,18 @@ export class LocalSessions implements RequestChain {
     this.final.completeWrite(request, null);
   }
 
-  /** Its client is answered when all that it has asked for before is. */
+  /** Handled as a read, so that the reply follows those to the client's earlier requests. */
   private handleCloseSession(request: Request): void {
     this.chain.submit({ ...request, operation: closeLocalSession, awaitsCommit: false });
     this.localSessions.setClosing(request.session.id);
     this.localSessions.remove(request.session.id);
   }
 
-  /** A chain that can't make a session known refuses what needs it. */
+  /** If the chain does not support upgrades, it rejects the request itself. */
   private upgrade(session: Session): void {
     if (!this.chain.upgradeSession) return;
     this.dependencies.log.info(
-      `session 0x${hex(session.id)} becomes one of the ensemble: it is to have an ephemeral node`,
+      `upgrading local session 0x${hex(session.id)} to a global session to create an ephemeral node`,
     );
     this.localSessions.remove(session.id);
     this.chain.upgradeSession(session);
@@ -160,7 +161,7 @@ export class LocalSessions implements RequestChain {
 
   private expire(session: Session): void {
     const { log, owner } = this.dependencies;
-    log.info(`local session 0x${hex(session.id)} expired: nothing came for more than ${session.timeoutMs} ms`);
+    log.info(`local session 0x${hex(session.id)} expired: timeout of ${session.timeoutMs} ms exceeded`);
     owner.state.stats.sessionsExpired++;
     this.localSessions.remove(session.id);
     owner.closeSessionConnection(session.id);

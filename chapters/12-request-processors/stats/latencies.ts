@@ -1,29 +1,36 @@
 /**
- * How long requests took, from their arrival to the moment when their replies leave, in milliseconds. Replies leave
- * together, so one look at the clock tells how long each of them took. And requests come together: what came with the same bytes
- * counts as one in the `spread`.
+ * Request latencies in milliseconds, measured from a request's arrival until its reply is flushed. Replies are flushed
+ * in batches, so one clock reading serves the whole batch. Requests that arrived in the same chunk are recorded in
+ * `spread` with a single weighted sample.
  */
 
 import type { Clock } from '#00-introduction/world.js';
 import { Summary } from '#runtime/summary.js';
 
 export class Latencies extends Summary {
-  /** Of the last reply; 0 before there was one. */
+  /** The latency of the last reply, or 0 if there has been none. */
   lastMs = 0;
-  /** When it left, in monotonic milliseconds. */
+  /** When the last reply was flushed, on the monotonic clock. */
   lastReplyMs = 0;
 
-  /** Of the replies that have not left yet: how many there are, and when their requests came. */
+  /** The number of unflushed replies, and aggregates of their requests' arrival times. */
   private pendingCount = 0;
   private receivedSumMs = 0;
   private earliestReceivedMs = 0;
   private latestReceivedMs = 0;
-  /** For the `spread`: when they came, and how many at a time. The arrays keep their length; the first `arrivals` count. */
+  /**
+   * Distinct arrival times and their request counts, for `spread`. The arrays are reused; only the first `arrivals`
+   * entries are valid.
+   */
   private readonly arrivalTimesMs: number[] = [];
   private readonly arrivalCounts: number[] = [];
   private arrivals = 0;
 
-  /** A reply was written. It counts once `onRepliesFlushed` is called. @param receivedMs when its request came */
+  /**
+   * Registers a reply, whose latency is recorded by the next `onRepliesFlushed`.
+   *
+   * @param receivedMs when its request arrived
+   */
   onReplyWritten(receivedMs: number): void {
     if (this.pendingCount === 0 || receivedMs < this.earliestReceivedMs) this.earliestReceivedMs = receivedMs;
     if (this.pendingCount === 0 || receivedMs > this.latestReceivedMs) this.latestReceivedMs = receivedMs;
@@ -43,7 +50,7 @@ export class Latencies extends Summary {
     }
   }
 
-  /** All that was written has left. */
+  /** Records the latencies of all replies written since the last call. */
   onRepliesFlushed(clock: Pick<Clock, 'monotonicMs'>): void {
     if (this.pendingCount === 0) return;
     const nowMs = clock.monotonicMs();

@@ -1,20 +1,21 @@
 /**
- * How much is under way: the requests of clients that the processors have, and the bytes of the large ones. What the
- * server asks of itself does not count, so that no limit can keep it from its own work.
+ * Counts the client requests in the request processors, and the bytes of large requests. Internal requests are not
+ * counted, so that no limit can block the server's own work.
  *
  * @apache server.ZooKeeperServer#getInProcess, server.ZooKeeperServer#getLargeRequestBytes
  */
 
-/** All that matters here about a request. */
 interface CountedRequest {
   readonly requester: object | null;
   readonly largeBytes: number;
 }
 
 export class RequestsInProcess {
-  /** Requests that went to the processors and were not answered yet. */
+  /** Requests that have been admitted but not yet answered. */
   count = 0;
-  /** Bytes of large requests that were read and not answered yet, wherever they are. */
+  /**
+   * The total size of large requests that have been read but not yet answered, including those in the throttler queue.
+   */
   largeBytes = 0;
 
   onStarted({ requester }: CountedRequest): void {
@@ -26,7 +27,7 @@ export class RequestsInProcess {
     this.largeBytes -= request.largeBytes;
   }
 
-  /** It was read, and never started. */
+  /** Called for a request that was read but dropped before it started. */
   onDropped(request: CountedRequest): void {
     this.largeBytes -= request.largeBytes;
   }

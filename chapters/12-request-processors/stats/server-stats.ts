@@ -1,5 +1,5 @@
 /**
- * Counters of what a server has done, for those who look after it.
+ * The server's counters and latency statistics, for monitoring.
  *
  * @apache server.ServerStats
  */
@@ -14,32 +14,32 @@ export class ServerStats {
   packetsReceived = 0;
   packetsSent = 0;
   bytesReceived = 0;
-  /** Of replies and events; -1 before there was one. */
+  /** Sizes of replies and watch events, or -1 before the first one. */
   lastResponseBytes = -1;
   minResponseBytes = -1;
   maxResponseBytes = -1;
-  /** Requests that were answered from the tree alone. */
+  /** Requests answered without a transaction. */
   reads = 0;
-  /** Requests that were dropped because nobody waited for them any more. */
+  /** Stale requests dropped by the throttler. */
   staleRequestsDropped = 0;
-  /** Requests that waited for so long that they were not done. */
+  /** Requests that failed with ThrottledOp. */
   throttledOps = 0;
-  /** Requests whose connection was closed because there were too many large ones. */
+  /** Requests whose connection was closed because of `largeRequestMaxBytes`. */
   largeRequestsRejected = 0;
-  /** Clients that were let in to get a session, new or their own. */
+  /** Connect requests, for new or existing sessions, that passed the connection throttle. */
   connectRequests = 0;
-  /** Clients that came back to their session. */
+  /** Reconnections to an existing session. */
   sessionsResumed = 0;
   sessionsExpired = 0;
-  /** Proofs and log-ins that were not accepted. */
+  /** Failed auth requests and SASL exchanges. */
   authFailures = 0;
-  /** Clients that asked for a session when too many others did. */
+  /** Connect requests rejected by the connection throttle. */
   connectionsThrottled = 0;
-  /** Connections that were one too many, from one address or in all. */
+  /** Connections rejected because of `maxClientCnxns` or `maxCnxns`. */
   connectionsRejected = 0;
-  /** Connections that were closed because they had no session for too long. */
+  /** Connections closed because they were without a session for too long. */
   sessionlessExpired = 0;
-  /** Connections that have ended, whoever has ended them. */
+  /** Connections closed by either side. */
   connectionsClosed = 0;
   readonly watchEvents = new WatchEventStats();
   readonly readLatencies = new Latencies(new SlidingWindowHistogram());
@@ -56,7 +56,7 @@ export class ServerStats {
     this.updateLatencies.onRepliesFlushed(clock);
   }
 
-  /** Of reads and updates together, in milliseconds. */
+  /** Reads and writes combined, in milliseconds. */
   get latencies(): Summary {
     const all = new Summary();
     for (const { count, sum, min, max } of [this.readLatencies, this.updateLatencies]) all.addAll(count, sum, min, max);

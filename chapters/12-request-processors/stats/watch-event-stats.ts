@@ -1,5 +1,6 @@
 /**
- * How many were told of each event. One that wakes hundreds for a change is what slows a server down, and those who watch.
+ * Measures how many watchers each event notifies. A change that notifies hundreds (the herd effect) slows down both the
+ * server and its clients.
  *
  * @apache server.ServerMetrics#NODE_CHANGED_WATCHER
  */
@@ -13,13 +14,13 @@ export class WatchEventStats {
   readonly deleted = new Summary();
   readonly changed = new Summary();
   readonly children = new Summary();
-  /** The event that somebody was told of last, and how many were: all of them are told one after the other. */
+  /** The most recent event and its watcher count. All notifications for one event are consecutive. */
   private type = 0;
   private path = '';
   private zxid = NO_ZXID;
   private notifiedCount = 0;
 
-  /** One more was told. */
+  /** Counts one notification. */
   record(type: number, path: string, zxid: Zxid): void {
     if (zxid !== this.zxid || type !== this.type || path !== this.path) {
       this.flush();
@@ -30,7 +31,7 @@ export class WatchEventStats {
     this.notifiedCount++;
   }
 
-  /** To be called before the numbers are looked at. */
+  /** Call before reading the summaries. */
   flush(): void {
     if (this.notifiedCount > 0) this.summaryOf(this.type)?.add(this.notifiedCount);
     this.notifiedCount = 0;

@@ -151,7 +151,7 @@ test('closing it twice is closing it once', async () => {
 test('a wrong key is named, and leaves nothing behind', async () => {
   const starting = startServer({ config: { tickTime: 'soon' }, quiet: true });
   await expect(starting).rejects.toThrow(ConfigError);
-  await expect(starting).rejects.toThrow('config.tickTime is "soon", but must be a whole number from 1 to 107374182');
+  await expect(starting).rejects.toThrow('config.tickTime is "soon", but must be an integer from 1 to 107374182');
   expect(readdirSync(folder)).toEqual([]);
 });
 
@@ -168,13 +168,13 @@ test('keys of zoo.cfg may be numbers and booleans', async () => {
 });
 
 test.each([
-  [null, 'startServer: an object is needed, not null'],
-  [{ prot: 2181 }, 'startServer: "prot" is unknown; known are port, host, dataDir, config, authSchemes, quiet, log'],
+  [null, 'startServer: expected an object, not null'],
+  [{ prot: 2181 }, 'startServer: unknown option "prot"; valid options are port, host, dataDir, config, authSchemes, quiet, log'],
   [{ dataDir: '' }, 'dataDir must be the path of a folder'],
-  [{ port: {} }, 'port must be a text, a number, true or false, not an object'],
-  [{ config: 'zoo.cfg' }, 'config: an object is needed, not a string'],
-  [{ config: { tickTime: null } }, 'config: tickTime must be a text, a number, true or false, not null'],
-  [{ config: { tickTime: true } }, 'config.tickTime is "true", but must be a whole number'],
+  [{ port: {} }, 'port must be a string, a number, true or false, not an object'],
+  [{ config: 'zoo.cfg' }, 'config: expected an object, not a string'],
+  [{ config: { tickTime: null } }, 'config: tickTime must be a string, a number, true or false, not null'],
+  [{ config: { tickTime: true } }, 'config.tickTime is "true", but must be an integer'],
 ])('%j is refused, and leaves nothing behind', async (options, message) => {
   const starting = startServer(options as StartServerOptions);
   await expect(starting).rejects.toThrow(ConfigError);

@@ -53,7 +53,7 @@ describe('what the plays show', () => {
   test('an acknowledged write is lost only without a sync', async () => {
     expect((await outcomes('crash-loses-unsynced-write', { forceSync: 'no' })).size).toBe(2);
     expect([...(await outcomes('crash-loses-unsynced-write', { forceSync: 'yes' })).keys()]).toEqual([
-      '/payout/config is there',
+      '/payout/config exists',
     ]);
   });
 
@@ -102,7 +102,7 @@ describe('what the plays show', () => {
     expect(event?.atMs).toBeLessThan(16_010);
     const log = run.frames.at(-1)?.files.flatMap(({ lines }) => lines);
     expect(log?.some((line) => /closeSession .*\/payout\/leader/.test(line))).toBe(true);
-    expect(textOf(run.entries)).toContain('hears: Expired');
+    expect(textOf(run.entries)).toContain('state: Expired');
   });
 
   test('chunks are other than packets, and hold the same', async () => {

@@ -1,14 +1,14 @@
 /**
- * How a session begins, and how it goes on over another connection: the numbers and passwords of sessions, what a server
- * decides about a client that connects, and what it answers.
+ * The session handshake: how session IDs and passwords are generated, how a server decides on a ConnectRequest, and how
+ * it responds.
  *
- *     ConnectRequest → decideHandshake → ask elsewhere   the connection is closed without a word
- *                                      → expired         an answer that says so, then the connection is closed
- *                                      → new             a transaction, and when it is durable, the answer
- *                                      → resumed         the answer
+ *     ConnectRequest → decideHandshake → ask elsewhere   close the connection without a response
+ *                                      → expired         respond, then close the connection
+ *                                      → new             log a transaction, and respond once it is durable
+ *                                      → resumed         respond
  *
- * Invariants: no two sessions have the same number, whichever servers made them and however their clocks were set; a
- * client that is told that its session is over will never find it alive.
+ * Invariants: session IDs are unique, across servers and regardless of clock changes; a session that has been reported
+ * as expired is never found alive again.
  *
  * @apache server.ZooKeeperServer#processConnectRequest
  */
@@ -17,17 +17,19 @@ import type { ConnectRequest, ConnectResponse } from '#05-jute/records/proto.js'
 import { SESSION_PASSWORD_BYTES } from '#06-network-protocol/handshake.js';
 import { NO_SESSION, type SessionId, sessionId, type Zxid } from '#06-network-protocol/ids.js';
 
-// ------------------------------------------------------------------------------- the number of a session
+// ------------------------------------------------------------------------------------------- session IDs
 
-/** The number that marks a container node as its owner. No session may have it. */
+/** The `ephemeralOwner` value that marks a container node. No session may have this ID. */
 const RESERVED_FOR_CONTAINERS = -0x8000000000000000n;
 
 /**
- * The number of the first session that a server makes: 8 bits with the server's id at the top, 40 bits with the time of
- * its start below them, and 16 zeros to count in. It is a signed number of 64 bits.
+ * Returns the ID of the first session that a server creates. The ID is a signed 64-bit integer: from the top, 8 bits of
+ * server ID, 40 bits of start time, and a 16-bit counter that starts at 0.
  *
- * Two numbers are never given, and the next one is taken instead: `NO_SESSION` and `RESERVED_FOR_CONTAINERS`.
- * @param startMs milliseconds since 1970; of what is before the point, the low 40 bits are used
+ * Two IDs are reserved: `NO_SESSION` and `RESERVED_FOR_CONTAINERS`. If the result would be one of them, the next ID is
+ * returned instead.
+ *
+ * @param startMs Unix time in milliseconds, possibly fractional; the low 40 bits of its integer part are used
  * @param serverId 0 to 255
  * @apache server.SessionTrackerImpl#initializeNextSessionId
  * @lab 09.1
@@ -37,8 +39,9 @@ export function firstSessionId(startMs: number, serverId: number): SessionId {
 }
 
 /**
- * The number after this one. The top byte is still the server's id, even where the 56 bits below it are all used up and
- * begin again with 0. The two numbers that are never given are passed over.
+ * Returns the session ID that follows `id`. The top byte always remains the server ID, even when the low 56 bits
+ * overflow and wrap around to 0. The two reserved IDs are skipped.
+ *
  * @lab 09.1
  */
 export function nextSessionId(id: SessionId): SessionId {
@@ -46,33 +49,39 @@ export function nextSessionId(id: SessionId): SessionId {
 }
 
 /**
- * The server that made the session: 0 to 255.
+ * Returns the ID of the server that created the session: 0 to 255.
+ *
  * @lab 09.1
  */
 export function serverIdOf(id: SessionId): number {
   throw new Error('lab 09.1 is not written yet: serverIdOf');
 }
 
-/** What a server finds in its data when it starts. */
+/** What a server learns about earlier sessions when it loads its database. */
 export interface SessionHistory {
-  /** The sessions that are open, by number, with their time-outs. In the data of an ensemble, those of other servers, too. */
+  /**
+   * The timeouts of the open sessions, by session ID. In an ensemble, this includes sessions created by other servers.
+   */
   readonly sessionTimeoutsMs: ReadonlyMap<SessionId, number>;
   /**
-   * Of the sessions that began or ended in the logs, the largest number that each server has given, by the server's id.
-   * That session may be closed. An open one that is older than the logs may have a larger number.
+   * By server ID, the highest session ID among the sessions that were created or closed in the transaction logs. That
+   * session may be closed. An open session that predates the logs may have a higher ID.
    */
   readonly lastSessions: ReadonlyMap<number, SessionId>;
-  /** The time of the youngest transaction, milliseconds since 1970; 0 when there is none. */
+  /** The timestamp of the latest transaction in Unix milliseconds, or 0 if there is none. */
   readonly lastTimeMs: number;
 }
 
 /**
- * The number of the first session after a start. A clock may have been set back since the last one, so the data are asked,
- * too: the number is that of the present, or of the first millisecond after the youngest transaction, if that is later.
- * And it is larger than all that this server is known to have given, to sessions that are open or closed.
+ * Returns the first session ID to use after a start. The clock may have been set back since the previous start, so the
+ * history counts too: the ID is based on the current time or on the millisecond after the latest transaction, whichever
+ * is later. It must also be higher than every ID that this server is known to have issued, whether the session is open
+ * or closed.
  *
- * The numbers of other servers do not matter. There may be as many as there are clients in the ensemble.
- * @param nowMs milliseconds since 1970
+ * IDs issued by other servers do not affect the result. The history may contain as many sessions as the ensemble has
+ * clients.
+ *
+ * @param nowMs Unix time in milliseconds
  * @param serverId 0 to 255
  * @lab 09.2
  */
@@ -80,25 +89,27 @@ export function firstSessionIdAfter(history: SessionHistory, nowMs: number, serv
   throw new Error('lab 09.2 is not written yet: firstSessionIdAfter');
 }
 
-// ----------------------------------------------------------------------------- the password of a session
+// ------------------------------------------------------------------------------------- session passwords
 
-/** Every server mixes this into the seed. It is no secret: it stands in Apache ZooKeeper's source, too. */
+/** Every server mixes this constant into the seed. It is not a secret: it appears in Apache ZooKeeper's source. */
 const SESSION_SALT = 0xb3415c00n;
 
-// The linear congruential generator of java.util.Random, as its documentation gives it.
+// The documented parameters of java.util.Random's linear congruential generator.
 const MULTIPLIER = 0x5deece66dn;
 const INCREMENT = 0xbn;
 const STATE_BITS = 48;
 
 /**
- * A session's password, 16 bytes. It is computed from the session's number, so that every server knows it without being
- * told. It keeps clients from taking over each other's sessions by accident, not by intent: who knows the number can
- * compute it.
+ * Returns a session's 16-byte password. It is derived from the session ID, so every server can compute it without
+ * communication. It prevents accidental session takeover, not deliberate attacks: anyone who knows the ID can compute
+ * it.
  *
- * It is what Java's `java.util.Random` gives as its first four numbers when its seed is the session's number, xor
- * `SESSION_SALT`. That generator has a state of `STATE_BITS` bits. In the beginning the state is the seed, xor
- * `MULTIPLIER`, cut to its low bits. For each number the state becomes state × `MULTIPLIER` + `INCREMENT`, cut again, and
- * the number is the upper 32 of its 48 bits. Of each number the lowest byte comes first.
+ * The password consists of the first four 32-bit values from a `java.util.Random` seeded with the session ID xor
+ * `SESSION_SALT`. That generator has a state of `STATE_BITS` bits. The initial state is the seed xor `MULTIPLIER`,
+ * truncated to its low `STATE_BITS` bits. To produce a value, the state is updated to state × `MULTIPLIER` +
+ * `INCREMENT` and truncated again; the value is the upper 32 of its 48 bits. Each value is written in little-endian
+ * byte order.
+ *
  * @apache server.ZooKeeperServer#generatePasswd
  * @lab 09.3
  */
@@ -107,9 +118,10 @@ export function sessionPassword(id: SessionId): Buffer {
 }
 
 /**
- * Whether this is the password of that session, the whole of it and nothing else. Session 0, which means "none", has no
- * password.
- * @param password as a client sent it: of any length, and null when it sent none
+ * Returns whether `password` is exactly the session's password, with no bytes missing or added. Session ID 0 means "no
+ * session" and has no valid password.
+ *
+ * @param password as sent by the client: any length, or null if it sent none
  * @lab 09.3
  */
 export function isSessionPassword(id: SessionId, password: Buffer | null): boolean {
@@ -118,38 +130,39 @@ export function isSessionPassword(id: SessionId, password: Buffer | null): boole
 
 // ------------------------------------------------------------------------------------------ the decision
 
-/** What the decision needs of a session. */
+/** A session as seen by the handshake. */
 export interface KnownSession {
-  /** Its end is decided, though not durable yet. */
+  /** The session is being closed, although the closeSession transaction is not durable yet. */
   readonly isClosing: boolean;
 }
 
-/** What the decision needs of the server. */
+/** The server as seen by the handshake. */
 export interface HandshakeServer<S extends KnownSession> {
-  /** The newest transaction that this server has applied. */
+  /** The zxid of the last transaction that this server has applied. */
   readonly lastZxid: Zxid;
   readonly minSessionTimeoutMs: number;
   readonly maxSessionTimeoutMs: number;
-  /** It has lost the other servers, and answers reads from what it knows. */
+  /** The server has lost its quorum and serves reads from its local, possibly stale, data. */
   readonly isReadOnly: boolean;
-  /** @returns undefined: this server knows of no such session */
+  /** @returns undefined if this server does not know the session */
   session(id: SessionId): S | undefined;
 }
 
-/** Why a client has to try another server. */
+/** Why a client must try another server. */
 export type RejectionReason = 'server is behind' | 'server is read-only';
 
 export type HandshakeDecision<S extends KnownSession> =
-  /** This server can't say: the client has to try another one. */
+  /** This server cannot serve the client, which must try another one. */
   | { readonly kind: 'ask elsewhere'; readonly because: RejectionReason }
-  /** The session that the client wants back is over, or it is not the client's. */
+  /** The requested session is unknown or closing, or the password is wrong. */
   | { readonly kind: 'expired' }
   | { readonly kind: 'new'; readonly timeoutMs: number }
   | { readonly kind: 'resumed'; readonly session: S; readonly timeoutMs: number };
 
 /**
- * The time-out that a session gets: what its client asks for, but not less than the server's least, nor more than its
- * most. Anything may be asked for, 0 and negative numbers as well.
+ * Returns the session timeout: the requested value, limited to the range from the server's minimum to its maximum. A
+ * client may request any value, including 0 and negative numbers.
+ *
  * @lab 09.4
  */
 export function negotiatedTimeoutMs(
@@ -160,17 +173,19 @@ export function negotiatedTimeoutMs(
 }
 
 /**
- * What becomes of a client that connects. Nothing is changed by the decision.
+ * Decides how to handle a ConnectRequest, without side effects. The first rule that applies wins:
  *
- * 1. A server that is read-only takes only clients that say they are content with that (`request.readOnly`), and gives
- *    back no session: only the servers that it has lost know whether that is still open.
- * 2. A server that has not applied a transaction that the client has seen sends it away. The client would see the past.
- *    And it may come with a session of which this server has not heard yet, or whose end it knows only by mistake.
- * 3. A client that comes without a session gets a new one.
- * 4. A client that wants a session back gets it, with the time-out that it asks for now, if the server knows the session,
- *    it is not closing, and the password is right. To all others the session is over.
+ * 1. A read-only server sends the client elsewhere if it does not accept read-only mode (`request.readOnly`), or if it
+ *    wants to resume a session: only the quorum knows whether that session is still open.
+ * 2. A server that has not applied a transaction that the client has seen sends the client elsewhere. Otherwise the
+ *    client would read stale data, and the server might wrongly report a session as expired because its own state is
+ *    out of date.
+ * 3. A client without a session gets a new one.
+ * 4. A client that asks to resume a session succeeds if the server knows the session, it is not closing, and the
+ *    password is correct. The timeout is negotiated again from this request. Otherwise the session is reported as
+ *    expired.
  *
- * @param request as the client sent it: any number may be in it
+ * @param request as sent by the client: its fields may hold any value
  * @lab 09.4
  */
 export function decideHandshake<S extends KnownSession>(
@@ -180,14 +195,15 @@ export function decideHandshake<S extends KnownSession>(
   throw new Error('lab 09.4 is not written yet: decideHandshake');
 }
 
-// -------------------------------------------------------------------------------------------- the answer
+// ------------------------------------------------------------------------------------------ the response
 
 /**
- * What the client is told, unless it is sent elsewhere: that is done without an answer. The version of the protocol is
- * 0. The session's number is given with its password and its time-out. For a session that is over all of them are zeros,
- * 16 of them in place of the password: by a time-out of 0 the client knows.
- * @param session the new or resumed session; null: it has expired
- * @param isReadOnly whether this server only answers reads
+ * Builds the ConnectResponse. (A client that is sent elsewhere gets none.) The protocol version is 0, and the response
+ * carries the session's ID, password and timeout. For an expired session all three are zero, with 16 zero bytes as the
+ * password; the client recognizes expiry by the timeout of 0.
+ *
+ * @param session the new or resumed session, or null if it has expired
+ * @param isReadOnly whether this server serves only reads
  * @apache server.ZooKeeperServer#finishSessionInit
  * @lab 09.5
  */

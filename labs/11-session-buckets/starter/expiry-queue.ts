@@ -1,27 +1,27 @@
 /**
- * Expires thousands of things without a timer for each. Time is cut into intervals, and a thing that expires within an
- * interval waits in the bucket of that interval's end. Being used moves it to a later bucket; whatever is still in a
- * bucket when its time comes has expired, all of it at once.
+ * A queue that expires thousands of elements without a timer for each. Time is divided into intervals, and an element
+ * whose deadline falls in an interval is stored in the bucket for that interval's end. Activity moves an element to a
+ * later bucket. When a bucket is due, everything still in it expires together.
  *
- * Invariants: an element is in exactly one bucket; it expires up to one interval late, never early.
+ * Invariants: each element is in exactly one bucket; it expires up to one interval late, and never early.
  *
- * The queue has no clock: the caller says what time it is. Times are monotonic milliseconds, with fractions.
+ * The queue has no clock: the caller passes in the current time, in monotonic milliseconds that may be fractional.
  *
  * @apache server.ExpiryQueue
  */
 export class ExpiryQueue<E> {
   private readonly intervalMs: number;
-  /** By the time when they are due. */
+  /** Keyed by due time. */
   private readonly buckets = new Map<number, Set<E>>();
-  /** When each element is due. */
+  /** The due time of each element's bucket. */
   private readonly bucketOf = new Map<E, number>();
-  /** The bucket that is due next; those before it are gone. */
+  /** The due time of the next bucket. All earlier buckets have been polled. */
   private nextBucketMs: number;
-  /** Out of their bucket already, and still to be told of: what `expireDue` has before it. */
+  /** Elements that `expireDue` has taken from their bucket but not yet reported. */
   private expiring = new Set<E>();
 
   /**
-   * @param intervalMs the width of a bucket, a whole number
+   * @param intervalMs the width of a bucket, an integer
    * @param nowMs monotonic milliseconds
    */
   constructor(intervalMs: number, nowMs: number) {
@@ -30,9 +30,10 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * The bucket of a time: the end of the interval in which the time lies. An interval holds its beginning and not its
-   * end, so the bucket is always later than the time, and what waits there can't expire early.
-   * @param timeMs monotonic milliseconds, with fractions; a server runs for months
+   * Returns the bucket for a time: the end of the interval that contains it. An interval includes its start and
+   * excludes its end, so the bucket is always strictly later than the time, and no element expires early.
+   *
+   * @param timeMs monotonic milliseconds, possibly fractional, and large because a server runs for months
    * @returns a multiple of the interval
    * @apache server.ExpiryQueue#roundToNextInterval
    * @lab 11.1
@@ -42,12 +43,13 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Puts the element, new or not, where it will expire `timeoutMs` from now; sooner than before, if the time-out has
-   * become shorter. Called for each request and each ping of each client: what it costs must not depend on how many
-   * elements there are.
-   * @param timeoutMs 0 or more, so the bucket is never one that is gone
-   * @param nowMs monotonic milliseconds, so not before a time at which something was taken out
-   * @returns false when it is too late: `expireDue` has taken the element out, and is about to tell of it
+   * Adds the element, or moves it, so that it expires `timeoutMs` from now. That may be earlier than before if the
+   * timeout has become shorter. This is called for every request and ping of every client, so its cost must not depend
+   * on the number of elements.
+   *
+   * @param timeoutMs 0 or more, so the target bucket has never been polled already
+   * @param nowMs monotonic milliseconds, so never earlier than the time of a previous poll
+   * @returns false if it is too late: `expireDue` has taken the element from its bucket and is about to report it
    * @apache server.ExpiryQueue#update
    * @lab 11.2
    */
@@ -56,7 +58,9 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Takes the element out: it will not expire. Those in the same bucket stay there. Harmless when it is not in the queue.
+   * Removes the element, so that it will not expire. Other elements in its bucket are unaffected. Does nothing if the
+   * element is not in the queue.
+   *
    * @apache server.ExpiryQueue#remove
    * @lab 11.3
    */
@@ -65,9 +69,10 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * How long the caller may sleep.
-   * @param nowMs monotonic milliseconds; the caller may have slept too long
-   * @returns milliseconds until `poll` may have something; 0 when it may have now, never less
+   * Returns how long the caller may sleep.
+   *
+   * @param nowMs monotonic milliseconds; the caller may have overslept
+   * @returns milliseconds until `poll` may return elements; 0 if it may do so now, and never negative
    * @apache server.ExpiryQueue#getWaitTime
    * @lab 11.4
    */
@@ -76,10 +81,11 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Takes out the bucket that is due next, if its time has come. A clock that jumped ahead has passed several buckets:
-   * then the next call takes the next one, and `waitMs` is 0 until all of them are gone.
+   * Removes the next bucket if it is due. After a clock jump several buckets may be due: each call removes one, and
+   * `waitMs` returns 0 until all of them have been removed.
+   *
    * @param nowMs monotonic milliseconds
-   * @returns what was in the bucket; these elements are no longer in the queue
+   * @returns the bucket's elements, which are no longer in the queue
    * @apache server.ExpiryQueue#poll
    * @lab 11.4
    */
@@ -88,25 +94,27 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Expires everything whose time has come, bucket by bucket, earliest first, however far the clock has jumped.
+   * Expires all due elements, bucket by bucket and earliest first, however far the clock has jumped.
    *
-   * A bucket expires as a whole: from then on nothing brings its elements back, and `update` says so. `onExpired` may call
-   * `remove`, though, for any element, since the end of one may be the end of another: what was removed before its turn
-   * is not told of. When an element is told of, the queue has forgotten it.
+   * A bucket expires atomically: from that moment, `update` cannot renew the elements that are waiting to be reported,
+   * and returns false for them. However, `onExpired` may call `remove` for any element, because one expiry may cause
+   * another element to be closed. An element that is removed before its turn is not reported. By the time `onExpired`
+   * is called for an element, the queue no longer holds any record of it.
+   *
    * @param nowMs monotonic milliseconds
-   * @param onExpired called once for each element
+   * @param onExpired called once for each expired element
    * @lab 11.5
    */
   expireDue(nowMs: number, onExpired: (element: E) => void): void {
     throw new Error('lab 11.5 is not written yet: ExpiryQueue.expireDue');
   }
 
-  /** How many elements wait in a bucket. */
+  /** The number of elements in all buckets. */
   get size(): number {
     return this.bucketOf.size;
   }
 
-  /** Bucket times and what they hold, earliest first: for people. */
+  /** The buckets' due times and contents, earliest first, for diagnostics. */
   entries(): [number, ReadonlySet<E>][] {
     return [...this.buckets.entries()].sort(([a], [b]) => a - b);
   }

@@ -1,11 +1,11 @@
 /**
- * Between the moment a transaction is decided and the moment it is in the tree, the next requests must already see
- * what it will have done: two clients that set version 3 at the same time can't both succeed. So the first processor
- * decides on the tree *plus* these records, one for each node that a transaction under way touches. The last processor
- * says what has arrived in the tree.
+ * The effects of transactions that are prepared but not yet applied to the tree. Later requests must see those effects:
+ * if two clients concurrently set a node at version 3, only one may succeed. PrepRequestProcessor therefore validates
+ * against the tree *plus* these change records, one for each node that an outstanding transaction touches. Records are
+ * released once their transaction has been applied.
  *
- * Invariants: records stand in the order of their zxids; by path one finds the newest; what was refused has left no
- * record.
+ * Invariants: records are in zxid order; a lookup by path returns the newest record; a rejected request leaves no
+ * records.
  *
  * @apache server.ZooKeeperServer#outstandingChanges
  */
@@ -23,15 +23,15 @@ export { type ChangeRecord, newRecord, nextRecord } from '#12-request-processors
 
 export class OutstandingChanges {
   private readonly tree: DataTree;
-  /** Oldest first. Those before `head` are in the tree already. */
+  /** Oldest first. Records before `head` have already been applied. */
   private records: ChangeRecord[] = [];
   private head = 0;
-  /** By path. */
+  /** The newest record for each path. */
   private readonly newest = new PathMap<ChangeRecord>();
-  /** What stood in `newest` before each record of the request that is being decided; undefined: nothing. */
+  /** The undo log of the request being prepared: for each of its records, the previous entry in `newest`, if any. */
   private replaced: (ChangeRecord | undefined)[] = [];
 
-  /** The digest of the tree after all that is under way; null when digests are switched off. */
+  /** The tree digest after all outstanding transactions, or null if digests are disabled. */
   private readonly digestSum: AdHash | null;
 
   constructor(tree: DataTree) {
@@ -40,9 +40,10 @@ export class OutstandingChanges {
   }
 
   /**
-   * The node as the next transaction will find it: as the newest record of its path says, or else as it is in the tree. The
-   * caller changes nothing in it: `nextRecord` makes a copy to be changed.
-   * @returns undefined when there will be no such node, be it that a transaction under way deletes it
+   * Returns the node as the next transaction will see it: the newest record for the path or, if there is none, the
+   * node's state in the tree. The caller does not modify the result; `nextRecord` makes a modifiable copy.
+   *
+   * @returns undefined if the node will not exist, including when an outstanding transaction deletes it
    * @apache server.PrepRequestProcessor#getRecordForPath
    * @lab 12.1
    */
@@ -58,8 +59,9 @@ export class OutstandingChanges {
   }
 
   /**
-   * Notes what the request that is being decided does to a node. From now on `find` gives this record, until there is a
-   * newer one, or the transaction is in the tree.
+   * Records a change made by the request being prepared. `find` returns this record until a newer one is added for the
+   * path or the transaction is applied to the tree.
+   *
    * @lab 12.1
    */
   add(record: ChangeRecord): void {
@@ -67,12 +69,14 @@ export class OutstandingChanges {
   }
 
   /**
-   * Notes that a child of the node comes (1) or goes (-1). The `cversion` counts the children that came: the next sequence
-   * number is made of it. It has 32 bits, and wraps. The `pzxid` is that of this transaction.
+   * Records that a child of the node is created (1) or deleted (-1). The `cversion` counts only creations, because the
+   * next sequence number is derived from it. It is a signed 32-bit integer and wraps around. In both cases, `pzxid`
+   * becomes this transaction's zxid.
    *
-   * A multi may bring many children to one node. Its own record of the parent may be changed, since all its records stay
-   * or go together; one of an earlier transaction never.
-   * @param parent as `require` gives it
+   * A multi may create many children of one node. A transaction may modify its own record of the parent in place,
+   * because all its records are kept or rolled back together. It must never modify a record of an earlier transaction.
+   *
+   * @param parent as returned by `require`
    * @lab 12.1
    */
   addToChildCount(parent: Readonly<ChangeRecord>, zxid: Zxid, difference: 1 | -1): void {
@@ -80,12 +84,13 @@ export class OutstandingChanges {
   }
 
   /**
-   * Decides one request, which either adds its records, or leaves none: when `prepare` throws a KeeperException, all that
-   * it has added is taken back, so that the next request finds what it would have found without this one. What it costs must
-   * not depend on how many are under way.
-   * @param prepare checks the request, adds its records, and returns its transaction
-   * @returns the transaction of `prepare`; when it throws a KeeperException, an `error` transaction with that code
-   * @throws whatever else `prepare` throws
+   * Prepares one request atomically. If `prepare` throws a KeeperException, all records that it added are rolled back,
+   * so that the next request sees the same state as if this one had never been made. The cost must not depend on the
+   * number of outstanding transactions.
+   *
+   * @param prepare validates the request, adds its records and returns its transaction
+   * @returns the transaction from `prepare` or, if it throws a KeeperException, an `error` transaction with that code
+   * @throws any other error that `prepare` throws
    * @apache server.PrepRequestProcessor#pRequest
    * @lab 12.2
    */
@@ -94,13 +99,15 @@ export class OutstandingChanges {
   }
 
   /**
-   * Decides the steps of a multi, within `decide`: all of them, or none. Each step is prepared on top of those before it.
-   * When one fails, the records of all steps are taken back, and no more are prepared.
-   * @param prepare the same for one step
-   * @returns a transaction for each step. When one fails: its own is an `error` with its code, those before it stay as they
-   * are (what applies a multi that has an error in it does none of them), and those after it are `error` with
-   * RuntimeInconsistency
-   * @throws whatever else `prepare` throws
+   * Prepares the steps of a multi atomically. It is called from within `decide`. Each step sees the changes of the
+   * steps before it. If a step throws a KeeperException, the records of all steps are rolled back and the remaining
+   * steps are not prepared.
+   *
+   * @param prepare validates one step, adds its records and returns its transaction
+   * @returns one transaction per step. A failed step gets an `error` transaction with its code. The steps before it
+   * keep their transactions (a multi that contains an error is never applied), and the steps after it get an `error`
+   * transaction with RuntimeInconsistency
+   * @throws any other error that `prepare` throws
    * @apache server.PrepRequestProcessor#rollbackPendingChanges
    * @lab 12.3
    */
@@ -109,9 +116,11 @@ export class OutstandingChanges {
   }
 
   /**
-   * Transactions up to `zxid` are in the tree now: their records have done their work. Where a later transaction has a
-   * newer record, that one stays. Called for each transaction: what it costs must not depend on how many are under way, and
-   * what is kept must not grow with how many have gone by, even if some are under way all the time.
+   * Releases the records of all transactions up to and including `zxid`, which have been applied to the tree. A newer
+   * record for the same path from a later transaction is kept. This is called for every transaction, so its cost must
+   * not depend on the number of outstanding transactions. Memory use must not grow with the number of completed
+   * transactions, even if there are always some outstanding.
+   *
    * @apache server.FinalRequestProcessor#processRequest
    * @lab 12.4
    */
@@ -120,9 +129,10 @@ export class OutstandingChanges {
   }
 
   /**
-   * The ephemeral nodes that a session will own once all that is under way is done: what goes with the session when it
-   * ends.
-   * @returns paths, each once; their order is free
+   * Returns the ephemeral nodes that a session will own after all outstanding transactions are applied. These are the
+   * nodes to delete when the session closes.
+   *
+   * @returns paths without duplicates, in any order
    * @apache server.PrepRequestProcessor#pRequest2Txn
    * @lab 12.5
    */
@@ -131,18 +141,20 @@ export class OutstandingChanges {
   }
 
   /**
-   * The digest of the tree after the transaction that was decided last. To be asked for once after each that did not fail.
-   * @returns null when digests are switched off
+   * Returns the tree digest after the most recently prepared transaction. Call it exactly once for each successful
+   * transaction.
+   *
+   * @returns null if digests are disabled
    */
   digestAfter(zxid: Zxid): TxnDigest | null {
     const { records, digestSum } = this;
-    // Backwards: of several records of one node, the last one says how it will be.
+    // Iterate backward, because a node's last record holds its final state.
     for (let i = records.length - 1; i >= this.head; i--) {
       const record = records[i] as ChangeRecord;
       if (record.zxid !== zxid) break;
-      // Only once for each node: a multi may write one of them thousands of times.
+      // Only once per node, since a multi may write the same node thousands of times.
       const before = digestSum !== null && record.isLast ? recordBeforeTxn(record) : null;
-      // With digests or without: else a node that is written without a break would keep its whole past.
+      // Unlink even if digests are disabled, or a continuously written node would retain its entire history.
       record.previous = null;
       if (digestSum === null || !record.isLast) continue;
       record.digest = record.exists ? nodeDigest(record.path, record.data, record) : 0;
@@ -152,7 +164,7 @@ export class OutstandingChanges {
     return digestSum === null ? null : { version: DIGEST_VERSION, treeDigest: digestSum.value };
   }
 
-  /** Hands the digests of the nodes that a transaction has changed to the tree, which has them as they are in its records. */
+  /** Passes the digests computed for a transaction's nodes to the tree, so that it does not compute them again. */
   transferDigests(zxid: Zxid): void {
     if (this.digestSum === null) return;
     for (let i = this.head; i < this.records.length; i++) {
@@ -162,15 +174,17 @@ export class OutstandingChanges {
     }
   }
 
-  /** How many records there are. */
+  /** The number of outstanding records. */
   get count(): number {
     return this.records.length - this.head;
   }
 }
 
 /**
- * What the node was before the transaction of a record: the transaction's own records in between are not the last ones.
- * @returns null: it was not there
+ * Returns the node's record from before this transaction, and marks the transaction's intermediate records as
+ * superseded.
+ *
+ * @returns null if the node did not exist
  */
 function recordBeforeTxn({ previous, zxid }: ChangeRecord): ChangeRecord | null {
   let before = previous;

@@ -33,7 +33,7 @@ test('case 1, as the page plays it, to its end', async () => {
 
   expect(await verbs.runSimulation(desk, open, null)).toBe(fenceAfter('    npm run bug 1 run'));
   expect(await verbs.guessInvariant(desk, open, null)).toBe(fenceAfter('    npm run bug 1 promise'));
-  expect(await verbs.guessInvariant(desk, open, 3)).toMatch(/No, this one is kept:[\s\S]*Got +it is still there/);
+  expect(await verbs.guessInvariant(desk, open, 3)).toMatch(/No, this one is kept:[\s\S]*Got +it is still open/);
   expect(await verbs.guessInvariant(desk, open, 1)).toBe(fenceAfter('    npm run bug 1 promise 1'));
   expect(verbs.guessLine(desk, open, 2)).toContain('No: what stands here is right.');
   expect(verbs.guessLine(desk, open, 70)).toContain('No: all of remove is right.');

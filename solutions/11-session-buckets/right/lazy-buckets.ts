@@ -1,12 +1,13 @@
 /**
- * Buckets that are not tidied up: a touch only writes down the new time, and the element stays in its old bucket. When
- * that bucket is due, whoever has a later time moves on to the bucket of that time. A touch then costs one entry in a map,
- * and a session is moved once per time-out and not once per interval; what is in the buckets is not what people expect.
+ * An answer with lazy buckets: an update only records the new due time, and leaves the element in its old bucket. When
+ * that bucket is due, elements with a later due time move to the bucket for that time. An update then costs one map
+ * write, and a session moves once per timeout instead of once per interval. In exchange, the buckets do not show the
+ * true due times.
  */
 export class ExpiryQueue<E> {
   private readonly intervalMs: number;
   private readonly dueMs = new Map<E, number>();
-  /** Everybody is in one bucket at least that is not later than their time. */
+  /** Every element is in at least one bucket that is no later than its due time. */
   private readonly buckets = new Map<number, Set<E>>();
   private nextBucketMs: number;
   private expiring = new Set<E>();

@@ -161,7 +161,7 @@ describe('a transcript', () => {
       'alice -> server  connection refused',
     ]);
     expect(zoo.formatTranscript()).toContain(
-      'log error: stopping: nothing can be acknowledged any more (DiskError: cannot sync /data/version-2/log.1',
+      'log error: shutting down after a fatal error (DiskError: cannot sync /data/version-2/log.1',
     );
   });
 

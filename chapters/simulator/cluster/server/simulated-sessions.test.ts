@@ -180,7 +180,7 @@ describe('a frozen machine', () => {
       zoo.machine.freeze(TIMEOUT_MS + 1000);
       await zoo.simulation.runFor(3 * TIMEOUT_MS);
       expect([alice.state, alice.sessionId, exists(zoo, '/alice')]).toEqual(['SyncConnected', sessionId, true]);
-      expect(zoo.formatTranscript()).toContain('not a word from the server');
+      expect(zoo.formatTranscript()).toContain('no data from the server');
     }
   });
 
@@ -323,7 +323,7 @@ test('nodes with a time to live are not taken for those of a session when extend
   log.append({ header, body: { type: OpCode.createTTL, record }, digest: null });
   log.commitNow();
   log.close();
-  await expect(zoo.settle(zoo.restart())).rejects.toThrow('/ttl has a time to live: set extendedTypesEnabled=true');
+  await expect(zoo.settle(zoo.restart())).rejects.toThrow('/ttl is a TTL node: set extendedTypesEnabled=true');
 });
 
 test('a connection that breaks while watches are set again loses no event', async () => {
