@@ -1,12 +1,13 @@
 /**
- * The package `zoowalk`: a ZooKeeper server to start inside a program or a test, and a client for any ZooKeeper.
+ * The entry point of the `zoowalk` package: a ZooKeeper server that can be embedded in a program or a test, and a
+ * client for any ZooKeeper server.
  *
  *     import { connect, startServer } from 'zoowalk';
  *
- * What is exported here is what programs may rely on; everything else may change.
+ * These exports are the public API. Everything else is internal and may change.
  */
 
-// Where one begins. The order of the lines is that of the API page.
+// The client and the server. The API page lists the exports in this order.
 
 export { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
 export { ANY_VERSION, ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -16,7 +17,7 @@ export {
   startServer,
 } from '#commands/server/start-server.node.js';
 
-// What is built on the client.
+// Recipes built on the client.
 
 export { protectedCreate } from '#13-curator/protected-create.js';
 export { retry } from '#13-curator/retry.js';
@@ -36,7 +37,7 @@ export { Balancer } from '#23-load-balancing/balancer.js';
 export { NoInstanceError } from '#23-load-balancing/instance-pool.js';
 export { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service-discovery.js';
 
-// Several servers that are one.
+// Ensembles.
 
 export {
   type RunningEnsemble,
@@ -45,7 +46,7 @@ export {
   startEnsemble,
 } from '#commands/server/start-ensemble.node.js';
 
-// What these take, return and throw.
+// Parameter, result and error types.
 
 export { DiskError, type Log, NetworkError } from '#00-introduction/world.js';
 export type { AuthClient, AuthIds, AuthScheme } from '#03-acl/auth-scheme.js';

@@ -1,8 +1,8 @@
 /**
- * Where the command `zoowalk` begins. Bundled, this is dist/zoowalk.js.
+ * The entry point of the `zoowalk` command, bundled as dist/zoowalk.js.
  *
- * In a checkout of the project whose sources are newer than that bundle, or for a lab, the bundle runs the sources in
- * its place, in the same process.
+ * In a checkout whose sources are newer than the bundle, or when a lab is selected, the bundle loads the sources
+ * instead and runs them in the same process.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -15,7 +15,7 @@ const isBundle = basename(self) === 'zoowalk.js';
 const project = fileURLToPath(new URL('..', import.meta.url));
 const chapters = join(project, 'chapters');
 
-// A reader of the output that goes away (`zoowalk … | head`) is no reason to stop.
+// Keep running if the reader closes the pipe, as in `zoowalk … | head`.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 
 const { main } = await programToRun();
@@ -30,7 +30,7 @@ async function programToRun(): Promise<typeof program> {
   return import(pathToFileURL(join(chapters, 'commands/main.node.ts')).href);
 }
 
-/** Whether Node was started with a condition such as `lab-15`, which puts the learner's file in the place of ours. */
+/** Whether Node was started with an import condition such as `lab-15`, which substitutes the learner's file. */
 function isForLab(): boolean {
   return /(?:--conditions|-C)[= ]lab-/.test(`${process.execArgv.join(' ')} ${process.env.NODE_OPTIONS ?? ''}`);
 }

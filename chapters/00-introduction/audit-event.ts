@@ -1,10 +1,10 @@
-/** Who did what on a server: an entry of its audit log. */
+/** An entry in a server's audit log, and its text format. */
 import { printable } from '#runtime/printable.js';
 
-/** In the order of Apache's fields, and with their names; what does not apply is left out. */
+/** The fields have Apache's names and order. Fields that do not apply are omitted. */
 export interface AuditEvent {
   readonly session?: string;
-  /** Whom the client has said to be, with commas between several names. Null: the server itself. */
+  /** The client's identities, separated by commas, or null for an action of the server itself. */
   readonly user: string | null;
   readonly ip?: string | undefined;
   readonly operation: string;
@@ -15,7 +15,8 @@ export interface AuditEvent {
 }
 
 /**
- * As Apache's server writes it: `session=0x1…	user=w1	ip=…`, with a tab between two fields.
+ * Formats an event as Apache's server does: tab-separated fields such as `session=0x1…`, `user=w1` and `ip=…`.
+ *
  * @apache audit.AuditEvent
  */
 export function formatAuditEvent(event: AuditEvent): string {

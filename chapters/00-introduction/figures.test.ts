@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulations that it describes. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { crashLosesUnsyncedWrite } from '#00-introduction/scenarios/crash-loses-unsynced-write.js';
@@ -27,14 +27,14 @@ async function startedServer(seed: number): Promise<SimulatedServer> {
   return zoo;
 }
 
-/** How often each of them came, the most frequent first. */
+/** Counts each distinct outcome, most frequent first. */
 function counted(outcomes: readonly string[]): [outcome: string, count: number][] {
   const counts = new Map<string, number>();
   for (const outcome of outcomes) counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
   return [...counts].sort(([, one], [, other]) => other - one);
 }
 
-test('by the clock', () => {
+test('electing a leader by wall-clock time', () => {
   const startWallMs = Date.UTC(2026, 0, 1, 2);
   const simulation = new Simulation({ seed: 7, startWallMs });
   const machines = ['w1', 'w2', 'w3'].map((name) => simulation.machine(name));
@@ -49,10 +49,10 @@ test('by the clock', () => {
   );
 });
 
-describe('by asking', () => {
+describe('detecting a failure with a ping', () => {
   const QUESTION_MS = 1000;
 
-  /** @returns what `w1` sees, and when `w2` was asked */
+  /** @returns what `w1` observes, and when `w2` received the ping */
   async function ask(fault: (simulation: Simulation, w2: SimulatedMachine) => void) {
     const simulation = new Simulation({ seed: 7 });
     Object.assign(simulation.network.conditions, IDEAL_NETWORK);
@@ -83,7 +83,7 @@ describe('by asking', () => {
     return run;
   }
 
-  test('five faults', async () => {
+  test('five scenarios, as observed by the sender', async () => {
     const runs = [
       await ask(() => {}),
       await ask((_, w2) => w2.crash()),
@@ -99,8 +99,8 @@ describe('by asking', () => {
   });
 });
 
-describe('by writing it down', () => {
-  /** What is in the file after the power was cut, run by run; null when there is no file. */
+describe('recording the leader in a file', () => {
+  /** The file's contents after a power loss, for each seed; null if the file does not exist. */
   function afterPowerCut(before: string, write: (file: DiskFile, machine: SimulatedMachine) => void) {
     return seeds(1000).map((seed) => {
       const machine = new Simulation({ seed }).machine('w1');
@@ -117,20 +117,20 @@ describe('by writing it down', () => {
     });
   }
 
-  test('without a sync', () => {
+  test('without fsync', () => {
     const contents = afterPowerCut('w3\n', () => {}).map((content) => `${content}`);
     const rows = counted(contents.map((content) => content.replaceAll('\n', '\\n').replaceAll('\0', '\\0')));
     expect(table('| content | runs |')).toEqual(rows.map(([content, runs]) => [`\`${content}\``, `${runs}`]));
     expect(prose).toContain(`seeds 0 to 999, gave ${rows.length} different contents`);
   });
 
-  test('with a sync, of the file alone or of its folder too', () => {
+  test('with an fsync of the file, with and without one of its directory', () => {
     expect(counted(afterPowerCut('w3\n', (file) => file.syncNow()).map(String))).toEqual([['w3\nw1\n', 1000]]);
     const missing = afterPowerCut('', (file) => file.syncNow()).filter((content) => content === null);
     expect(prose).toContain(`the file itself is missing in ${missing.length} of the thousand runs`);
   });
 
-  test('with a sync that fails, and another', () => {
+  test('with a failed fsync followed by a successful one', () => {
     const contents = afterPowerCut('w3\n', (file, { disk }) => {
       disk.faults.failSyncs = 1;
       expect(() => file.syncNow()).toThrow('i/o error');
@@ -142,8 +142,8 @@ describe('by writing it down', () => {
   });
 });
 
-describe('a hundred runs of a scenario', () => {
-  /** As the panel plays it. */
+describe('scenario outcomes over 100 seeds', () => {
+  /** Runs the scenario with the same settings as the page's simulation panel. */
   async function outcomes(scenario: Scenario, value = ''): Promise<string[]> {
     const choice = (): string => value;
     const options = { network: { ...IDEAL_NETWORK, ...scenario.network }, config: scenario.config?.(choice) ?? {} };
@@ -157,25 +157,28 @@ describe('a hundred runs of a scenario', () => {
     return results;
   }
 
-  test('who leads', async () => {
+  test('how often each worker becomes the leader', async () => {
     const times = new Map(counted(await outcomes(threeWorkers)));
-    const [w1, w2, w3] = ['w1', 'w2', 'w3'].map((name) => times.get(`${name} leads`));
+    const [w1, w2, w3] = ['w1', 'w2', 'w3'].map((name) => times.get(`${name} is the leader`));
     expect(times.size).toBe(3);
     expect(prose).toContain(`\`w1\` got it ${w1} times, \`w2\` ${w2} times, \`w3\` ${w3} times.`);
   });
 
-  test('what an acknowledgement is worth', async () => {
-    const gone = (await outcomes(crashLosesUnsyncedWrite, 'no')).filter((outcome) => outcome.endsWith('gone')).length;
+  test('how often a crash loses an acknowledged write', async () => {
+    const gone = (await outcomes(crashLosesUnsyncedWrite, 'no')).filter((outcome) => outcome.endsWith('lost')).length;
     expect(prose).toContain(`it was gone ${gone} times with \`forceSync=no\`, and never with \`forceSync=yes\``);
     expect(prose).toContain(`In each of the ${gone} runs`);
-    expect(counted(await outcomes(crashLosesUnsyncedWrite, 'yes'))).toEqual([['/payout/config is there', 100]]);
+    expect(counted(await outcomes(crashLosesUnsyncedWrite, 'yes'))).toEqual([['/payout/config exists', 100]]);
   });
 });
 
-describe('a leader that is gone', () => {
+describe('leader failure', () => {
   type Hear = (what: string) => void;
 
-  /** `w1` has led for five seconds when a fault comes. @returns after how many seconds something is heard, and what */
+  /**
+   * Injects a fault after `w1` has been the leader for five seconds.
+   * @returns each event that follows, with the seconds since the fault
+   */
   async function afterFault(fault: (zoo: SimulatedServer, hear: Hear) => void, seed = 7): Promise<[string, string][]> {
     const zoo = await startedServer(seed);
     const { simulation } = zoo;
@@ -200,7 +203,7 @@ describe('a leader that is gone', () => {
     return heard;
   }
 
-  test.each([1, 7, 8])('cut off, seed %i', async (seed) => {
+  test.each([1, 7, 8])('network partition, seed %i', async (seed) => {
     const heard = await afterFault(({ simulation }) => simulation.network.isolate('w1'), seed);
     expect(heard.map(([, what]) => what)).toEqual(['w1: Disconnected', 'session expired', 'w2 leads', 'w1: Expired']);
     const times = heard.map(([seconds]) => seconds);
@@ -209,7 +212,7 @@ describe('a leader that is gone', () => {
     expect(prose).toContain(`"w1 hears of it after about ${lost} s, w2 becomes the leader after about ${led} s."`);
   });
 
-  test('frozen', async () => {
+  test('process pause', async () => {
     const heard = await afterFault(({ simulation }, hear) => {
       const w1 = simulation.machine('w1');
       w1.world.clock.schedule(1000, () => hear('w1 works'));
@@ -221,7 +224,7 @@ describe('a leader that is gone', () => {
   });
 });
 
-test('how one request travels', async () => {
+test('the trace of a single request', async () => {
   const zoo = await startedServer(7);
   const w1 = await zoo.settle(zoo.connect('w1'));
   await zoo.settle(w1.create('/payout'));
@@ -243,15 +246,15 @@ test('how one request travels', async () => {
   expect(prose).toContain(`what the ${arrows[0]?.split(' ')[1]} bytes are`);
 });
 
-describe('the simulation', () => {
-  test('stops a program that asks the real computer', async () => {
+describe('the simulator', () => {
+  test('rejects code that reads the real clock', async () => {
     const simulation = new Simulation({ seed: 7 });
     simulation.schedule(1, () => Date.now());
     const error: unknown = await simulation.runUntilIdle().catch((reason: unknown) => reason);
     expect(source).toContain(`\`\`\`text\n${error}\n\`\`\``);
   });
 
-  test('has so many events', async () => {
+  test('processes the stated number of events', async () => {
     const thousands = async (seed: number) => `${Math.round((await runSampleSimulation(seed)).length / 1000)}000`;
     expect(prose).toContain(`some ${await thousands(7)} events with seed 7 and some ${await thousands(8)} with seed 8`);
     const zoo = await startedServer(7);
@@ -262,12 +265,12 @@ describe('the simulation', () => {
     expect(prose).toContain(`one simulated day, some ${Math.round(aDay / 10_000)}0 000 events`);
   });
 
-  test('takes its time for a sync', () => {
+  test('has the stated fsync latency', () => {
     expect(prose).toContain(`The simulated \`sync\` takes between ${HEALTHY_DISK.syncMs.join(' and ')} ms.`);
   });
 });
 
-test('a server whose sync fails', async () => {
+test('a server stops when fsync fails', async () => {
   const zoo = await startedServer(7);
   const w1 = await zoo.settle(zoo.connect('w1'));
   zoo.machine.disk.faults.failSyncs = 1;

@@ -1,22 +1,23 @@
 /**
- * Invariants: what must be true whatever the peers do. A false one is a bug in this program, never bad input.
+ * Runtime assertions for invariants: conditions that must hold whatever a peer does. A violation is always a bug in
+ * this program, never bad input.
  *
- * Each has a name, so that a test, a log line and the text can speak of the same thing. Checking one is cheap and
- * stays on in production: a server that has found itself wrong stops before it acknowledges anything more.
+ * Each invariant has a name that tests, log lines and the book share. The checks are cheap and stay enabled in
+ * production, so that a server with inconsistent state stops before it acknowledges anything else.
  */
 
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
   readonly invariant: string;
   constructor(invariant: string) {
-    super(`invariant broken: ${invariant}`);
+    super(`invariant violated: ${invariant}`);
     this.invariant = invariant;
   }
 }
 
 /**
- * @param name kebab-case, as it stands in the chapter's table
- * @throws {InvariantViolation} when `condition` is false
+ * @param name the kebab-case name listed in the chapter's table of invariants
+ * @throws {InvariantViolation} if `condition` is false
  */
 export function invariant(name: string, condition: boolean): asserts condition {
   if (!condition) throw new InvariantViolation(name);

@@ -1,6 +1,6 @@
 /**
- * Tonight's payout. Several equal workers are up, so that a broken machine does not stop the money. But only one may pay:
- * the leader, and that is who has created the node /payout/leader in ZooKeeper.
+ * A worker for the nightly payout job. Several identical workers run so that the job survives a machine failure, but
+ * only the leader may make payments. The leader is the worker that created the znode /payout/leader in ZooKeeper.
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -11,11 +11,11 @@ import { hasErrorCode } from '#13-curator/retry-loop.js';
 const LEADER_PATH = '/payout/leader';
 
 export class PayoutWorker {
-  /** `w1`, `w2`, `w3`. */
+  /** The worker's name, such as `w1`. */
   private readonly name: string;
-  /** Its client, connected to ZooKeeper. */
+  /** The worker's connected ZooKeeper client. */
   private readonly zoo: ZooKeeper;
-  /** Whether it is the leader, as far as it has heard. */
+  /** Whether this worker is the leader, according to the last notification it received. */
   private isLeader = false;
 
   constructor(name: string, zoo: ZooKeeper) {
@@ -23,7 +23,7 @@ export class PayoutWorker {
     this.zoo = zoo;
   }
 
-  /** Waits for its turn, and then pays as long as it may. */
+  /** Waits to become the leader, then makes payments for as long as that is safe. */
   async run(pay: () => Promise<void>): Promise<void> {
     await this.waitForLeadership();
     this.isLeader = true;
@@ -35,13 +35,15 @@ export class PayoutWorker {
   }
 
   /**
-   * Tries to become the leader: creates the node LEADER, with the worker's name as its data.
+   * Tries to become the leader by creating the znode `LEADER_PATH`, with the worker's name as its data.
    *
    *     await this.zoo.create(path, data, { mode: CreateMode.ephemeral });
    *
-   * An ephemeral node goes by itself when the program that created it is gone. If the node is there already, `create` throws
-   * an error, and `hasErrorCode(error, ErrorCode.NodeExists)` is true. Throw every other error again.
-   * @returns whether this worker is the leader now
+   * ZooKeeper deletes an ephemeral znode when the session that created it ends, for example because the worker crashed.
+   * If the znode already exists, `create` throws an error for which `hasErrorCode(error, ErrorCode.NodeExists)` is
+   * true. Rethrow any other error.
+   *
+   * @returns whether this worker became the leader
    * @lab 00.1
    */
   async tryToLead(): Promise<boolean> {
@@ -55,8 +57,9 @@ export class PayoutWorker {
   }
 
   /**
-   * Comes back when this worker is the leader. It tries; as long as somebody else leads, it awaits `this.waitUntilNoLeader()` and
-   * tries again.
+   * Resolves once this worker is the leader. It tries to become the leader, and each time it finds that another worker
+   * is the leader, it awaits `this.waitUntilNoLeader()` and tries again.
+   *
    * @lab 00.2
    */
   async waitForLeadership(): Promise<void> {
@@ -64,15 +67,17 @@ export class PayoutWorker {
   }
 
   /**
-   * Whether it may make the next payment: only when it can be sure that nobody else is the leader. `this.isLeader` is what it has
-   * heard last. `this.zoo.status` is 'connected', 'suspended' while ZooKeeper does not answer, or 'lost'.
+   * Returns whether this worker may make the next payment, which it may only if it can be sure that no other worker is
+   * the leader. `this.isLeader` reflects the last notification it received. `this.zoo.status` is 'connected',
+   * 'suspended' (while ZooKeeper is not responding) or 'lost'.
+   *
    * @lab 00.3
    */
   mayPay(): boolean {
     return this.isLeader && this.zoo.status === 'connected';
   }
 
-  /** Comes back when there is no leader. ZooKeeper tells it of each change, so it need not ask again and again. */
+  /** Resolves when there is no leader. It uses a watch, so it does not have to poll. */
   private async waitUntilNoLeader(): Promise<void> {
     for await (const _ of this.zoo.changes(LEADER_PATH)) {
       if ((await this.zoo.exists(LEADER_PATH)) === null) return;

@@ -1,4 +1,4 @@
-/** What a program may expect of a World, whichever it got. */
+/** Contract tests that run against both the real and the simulated `World`. */
 
 import { Buffer } from 'node:buffer';
 import fs from 'node:fs';
@@ -13,9 +13,9 @@ import { isLinux } from '#testing/harness/platform.node.js';
 
 interface Place {
   readonly world: World;
-  /** An empty folder. */
+  /** An empty directory. */
   readonly folder: string;
-  /** Lets the world go on until the promise is settled. */
+  /** Runs the world until the promise settles. */
   readonly settle: <T>(promise: Promise<T>) => Promise<T>;
 }
 
@@ -33,7 +33,7 @@ const PLACES: Record<string, () => Place> = {
   },
 };
 
-/** The code and the message of what is thrown, without the folder. */
+/** Returns the message of the `DiskError` that `run` throws, with the test directory removed from it. */
 function failureOf({ folder }: Place, run: () => unknown): string {
   try {
     run();
@@ -45,7 +45,7 @@ function failureOf({ folder }: Place, run: () => unknown): string {
 }
 
 describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
-  test('an echo comes back, and both ends are closed once, last', async () => {
+  test('echoes data, and reports the close exactly once on each side', async () => {
     const { world, settle } = makePlace();
     const told: string[] = [];
     const { address, close } = await settle(listenForEcho(world, told));
@@ -71,7 +71,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     expect(told.sort()).toEqual(['client null', 'server null']);
   });
 
-  test('a writer is told when its peer is slow, and when it may go on', async () => {
+  test('signals back-pressure while the peer does not read, and drained when it does', async () => {
     const { world, settle } = makePlace();
     const total = 4 << 20;
     let received = 0;
@@ -117,7 +117,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     await settle(listener.close());
   });
 
-  test('after `end` no data comes, while what was written is still sent', async () => {
+  test('`end` flushes pending writes and stops delivering data', async () => {
     const { world, settle } = makePlace();
     const total = 8 << 20;
     const told: string[] = [];
@@ -158,7 +158,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     expect(told).toEqual([`server has ${total}`]);
   });
 
-  test('an end that does not read gets its last words through', async () => {
+  test('a side that has paused reading still delivers its final write when it ends the connection', async () => {
     const { world, settle } = makePlace();
     const listener = await settle(
       world.network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
@@ -187,7 +187,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     expect([text, error]).toEqual(['last words', null]);
   });
 
-  test('failures of the network have the same codes and words', async () => {
+  test('network errors have the same codes and messages', async () => {
     const { world, settle } = makePlace();
     const listener = await settle(world.network.listen({ host: '127.0.0.1', port: 0 }, () => {}));
     const again = world.network.listen({ ...listener.address }, () => {});
@@ -200,11 +200,11 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     );
     expect(error).toMatchObject({ name: 'NetworkError', code: 'ECONNREFUSED' });
     expect(error?.message).toMatch(
-      /^cannot connect to .*: connection refused; nothing listens there \(ECONNREFUSED\)$/,
+      /^cannot connect to .*: connection refused; no server is listening on that port \(ECONNREFUSED\)$/,
     );
   });
 
-  test('timers, ends of turns and promises come in the same order', async () => {
+  test('runs promises first, then end-of-turn callbacks, then timers', async () => {
     const { world, settle } = makePlace();
     const order: string[] = [];
     await settle(
@@ -222,7 +222,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     expect(order).toEqual(['promise', 'end of turn', 'end of turn, second', 'timer']);
   });
 
-  test('files hold what was written', async () => {
+  test('reads back what was written, across truncate and rename', async () => {
     const { world, folder, settle } = makePlace();
     const { disk } = world;
     disk.makeDirectories(`${folder}/a/b`);
@@ -298,7 +298,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     );
   });
 
-  test('a file that is closed while it writes finishes that, and then refuses', async () => {
+  test('closing a file completes the in-flight write and rejects later operations', async () => {
     const { world, folder, settle } = makePlace();
     const file = world.disk.open(`${folder}/f`, 'create');
     const written = file.write(Buffer.from('x'), 0);
@@ -311,8 +311,8 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     expect(() => file.sizeBytes()).toThrow(DiskError);
   });
 
-  // The simulator has the error codes of Linux.
-  test.skipIf(!isLinux)('failures of the disk have the same codes and words', () => {
+  // The simulator uses Linux error codes.
+  test.skipIf(!isLinux)('disk errors have the same codes and messages', () => {
     const place = makePlace();
     const { world, folder } = place;
     const { disk } = world;

@@ -1,12 +1,12 @@
 /**
- * The World: everything that a server or a client touches outside itself.
+ * The `World` interface: all the I/O and nondeterminism that a server or client depends on.
  *
- * There are two kinds of them. `realWorld` (real-world.node.ts) is Node's own clock, sockets and files. A machine of a
- * `Simulation` (simulation.ts) is one process, one seed, and no real time: a test can delay, break, crash and lose,
- * and run the same thing again. The page on the site runs the simulated one.
+ * There are two implementations. `realWorld` (real-world.node.ts) uses Node's clock, sockets and files. A machine in a
+ * `Simulation` (simulation.ts) runs in virtual time, driven by a seed, so a test can inject delays, partitions, crashes
+ * and data loss, and reproduce the run exactly. The site's pages use the simulated one.
  *
- * Code that is handed a `World` can't tell which one it got. That is the whole point, and one test runs both to see to
- * it (world-contract.node.test.ts).
+ * Code that receives a `World` must not be able to tell the two apart. world-contract.node.test.ts runs the same tests
+ * against both.
  */
 import type { Buffer } from 'node:buffer';
 import type { AuditEvent } from '#00-introduction/audit-event.js';
@@ -22,27 +22,27 @@ export interface World {
 // ---------------------------------------------------------------------------------------------- time
 
 export interface Clock {
-  /** Milliseconds since an arbitrary start. Never goes back: use it for time-outs. */
+  /** Milliseconds since an arbitrary origin. Never decreases, so use it for timeouts. */
   monotonicMs(): number;
 
-  /** Milliseconds since 1970, as the machine believes them. May jump in both directions: use it for time stamps. */
+  /** Milliseconds since the Unix epoch, by this machine's clock. May jump either way, so use it only for timestamps. */
   wallMs(): number;
 
   /**
-   * Calls `run` once, `delayMs` milliseconds from now or a little later; never early by `monotonicMs`.
-   * @param isBackground whether the program may end before that when it has nothing else to do. Default: it waits
+   * Calls `run` once, after at least `delayMs` milliseconds as measured by `monotonicMs`.
+   * @param isBackground if true, the timer does not keep the process alive. Default: false
    */
   schedule(delayMs: number, run: () => void, isBackground?: boolean): Timer;
 
   /**
-   * Calls `run` once, when everything that has already arrived in this turn of the event loop has been handled.
-   * This is how many small pieces of work become one system call.
+   * Calls `run` once, after all I/O that arrived in this turn of the event loop has been handled. Use it to batch many
+   * small operations into one system call.
    */
   atEndOfTurn(run: () => void): void;
 }
 
 export interface Timer {
-  /** After this the callback is not called any more. Harmless when it was called already. */
+  /** Prevents the callback from running. Does nothing if it has already run. */
   cancel(): void;
 }
 
@@ -55,68 +55,74 @@ export interface Address {
 
 export interface Network {
   /**
-   * Accepts connections at an address; port 0 picks a free one, and the host '' means every address of this machine.
-   * @param backlog how many may wait to be accepted. Default: as many as is usual
-   * @throws {NetworkError} (as a rejection) `EADDRINUSE` and the like
+   * Listens for connections. Port 0 picks a free port, and the host '' binds all local addresses.
+   * @param backlog the maximum number of connections waiting to be accepted. Default: the platform's default
+   * @throws {NetworkError} as a rejection, for example with the code `EADDRINUSE`
    */
   listen(address: Address, accept: (connection: Connection) => void, backlog?: number): Promise<Listener>;
 
-  /** Opens a connection. The handler's `opened` or `closed` tells how it went; nothing is called before this returns. */
+  /**
+   * Opens a connection. The result is reported through the handler's `opened` or `closed`, never before this call
+   * returns.
+   */
   connect(address: Address, handler: ConnectionHandler): Connection;
 }
 
 export interface Listener {
   readonly address: Address;
-  /** Stops accepting. Connections that are open stay open. */
+  /** Stops accepting connections. Established connections stay open. */
   close(): Promise<void>;
 }
 
 export interface Connection {
   readonly local: Address;
-  /** Where the bytes come from; before an outgoing connection is open, the address that was asked for. */
+  /** The peer's address. Until an outgoing connection is established, this is the address passed to `connect`. */
   readonly remote: Address;
-  /** With TLS: the certificate that the peer has presented, if any, in DER. */
+  /** On a TLS connection, the DER-encoded certificate that the peer presented, if any. */
   readonly peerCertificate?: Buffer | null;
 
-  /** Bytes written that the operating system has not taken yet. Grows when the peer does not read. */
+  /** The number of written bytes that the operating system has not accepted yet. Grows if the peer does not read. */
   readonly unsentBytes: number;
 
-  /** Tells an accepted connection who handles it. To be called before the `accept` callback returns. */
+  /** Sets the handler of an accepted connection. Must be called before the `accept` callback returns. */
   setHandler(handler: ConnectionHandler): void;
 
   /**
-   * Sends bytes, in order. What is written before the connection is open is kept until then; what is written after it
-   * was ended or closed, by whomever, goes nowhere.
-   * @returns true when the bytes were taken and the caller may reuse their memory;
-   *          false when the connection holds on to it until `drained` or `closed`.
+   * Sends bytes in order. Writes are buffered until the connection is established, and discarded after either side has
+   * ended or closed it.
+   * @returns true if the caller may reuse the buffer; false if the connection retains it until `drained` or `closed`
    */
   write(bytes: Uint8Array): boolean;
 
-  /** Stops and restarts reading; the peer is slowed down by TCP. */
+  /** Pauses reading until `resume`. TCP flow control then applies back-pressure to the peer. */
   pause(): void;
   resume(): void;
 
   /** Keeps the connection writable after the peer has finished sending. The caller must then end it itself. */
   allowHalfOpen?(): void;
 
-  /** Sends what was written, then closes. No `data` comes any more. A peer that does not read can delay it for ever. */
+  /**
+   * Flushes pending writes, then closes. No more `data` is delivered. A peer that does not read can delay the close
+   * indefinitely.
+   */
   end(): void;
 
-  /** Closes at once; what was not sent is lost. */
+  /** Closes immediately and discards unsent data. */
   destroy(): void;
 }
 
-/** What these throw is not caught: it ends the program, as a broken invariant should. */
+/** Exceptions from these callbacks are not caught. They terminate the process, as an invariant violation should. */
 export interface ConnectionHandler {
-  /** An outgoing connection is open. */
+  /** Called when an outgoing connection is established. */
   opened?(): void;
-  /** Bytes arrived. The chunk is only valid during the call: copy what must stay. */
+  /** Called with received bytes. The chunk is valid only during the call, so copy anything you need to keep. */
   data(chunk: Buffer): void;
-  /** `unsentBytes` is back at 0 after it was above. */
+  /** Called when `unsentBytes` drops back to 0. */
   drained?(): void;
   /**
-   * The connection is gone, for whatever reason. Called exactly once, last, and never from inside another call.
-   * @param error null when either side closed it in good order; otherwise a `NetworkError`
+   * Called when the connection has closed for any reason. It is called exactly once, after all other callbacks, and
+   * never reentrantly.
+   * @param error null after an orderly close by either side; otherwise a `NetworkError`
    */
   closed(error: Error | null): void;
 }
@@ -133,37 +139,38 @@ export class NetworkError extends Error {
 // ---------------------------------------------------------------------------------------------- disk
 
 /**
- * A file system as far as a database needs one. Paths are absolute, with `/`.
+ * The file system operations that a database needs. Paths are absolute and use `/` as the separator.
  *
- * Nothing is durable before it is synced: bytes need `DiskFile.sync`, and a new, renamed or removed *name* needs
- * `syncDirectory` on its folder. A call that returns no promise blocks the event loop for as long as the disk takes, so
- * it suits start-up and tools. An ensemble member that serves clients changes the disk only through the other calls.
+ * Nothing is durable until it has been fsynced: file contents need `DiskFile.sync`, and a created, renamed or removed
+ * directory entry needs `syncDirectory` on its directory. Methods that do not return a promise block the event loop, so
+ * they are meant for startup and tools. An ensemble member that is serving clients modifies the disk only through the
+ * asynchronous methods.
  *
- * Every call may fail with a `DiskError`.
+ * Any method may fail with a `DiskError`.
  */
 export interface Disk {
   exists(path: string): boolean;
-  /** Names (not paths) in a folder, sorted. */
+  /** Returns the sorted names (not paths) of a directory's entries. */
   list(directory: string): string[];
   makeDirectories(directory: string): void;
   /**
-   * Opens a file; `create` makes it, and empties it when it is there.
-   * @param permissionsFrom another file: a new one is closed to all whom that is closed to
+   * Opens a file. The mode `create` creates the file, or truncates it if it exists.
+   * @param permissionsFrom another file; a newly created file gets permissions that are no broader than that file's
    */
   open(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): DiskFile;
   readFile(path: string): Buffer;
-  /** A file that has the new name already is replaced, in one step. */
+  /** Renames a file, atomically replacing any existing file at `to`. */
   rename(from: string, to: string): void;
   /** Removes a file. */
   remove(path: string): void;
-  /** Makes the names in a folder survive a power cut. A new folder's own name is in the folder above. */
+  /** Fsyncs a directory, so that its entries survive a power loss. For a new directory, also fsync its parent. */
   syncDirectory(directory: string): void;
 
   // The same operations, without blocking the event loop.
   listAsync(directory: string): Promise<string[]>;
   /** The length of a file in bytes. */
   sizeAsync(path: string): Promise<number>;
-  /** @param range the part to read; the result is shorter where the file ends. Default: the whole file */
+  /** @param range the bytes to read; the result is shorter if the file ends first. Default: the whole file */
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer>;
   openAsync(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): Promise<DiskFile>;
   renameAsync(from: string, to: string): Promise<void>;
@@ -171,8 +178,8 @@ export interface Disk {
   syncDirectoryAsync(directory: string): Promise<void>;
 
   /**
-   * Packs bytes as a whole gzip file, beside other work, as writing is; several of them, one behind the other, are one too.
-   * The memory must not change until the promise settles.
+   * Compresses bytes into a complete gzip member without blocking the event loop. Concatenated members form a valid
+   * gzip file. The buffer must not be modified until the promise settles.
    */
   gzip(bytes: Uint8Array): Promise<Uint8Array>;
 }
@@ -186,30 +193,30 @@ export interface ByteRange {
 export interface DiskFile {
   readonly path: string;
   sizeBytes(): number;
-  /** Reads at most `into.length` bytes. @returns how many; 0 at the end of the file */
+  /** Reads up to `into.length` bytes. @returns the number of bytes read; 0 at the end of the file */
   read(into: Uint8Array, positionBytes: number): number;
-  /** The same, without blocking the event loop. */
+  /** Like `read`, but does not block the event loop. */
   readAsync(into: Uint8Array, positionBytes: number): Promise<number>;
-  /** Writes all bytes, before it returns. */
+  /** Writes all the bytes, blocking until done. */
   writeNow(bytes: Uint8Array, positionBytes: number): void;
-  /** Writes all bytes without stopping the caller; the memory must not change until the promise settles. */
+  /** Writes all the bytes without blocking. The buffer must not be modified until the promise settles. */
   write(bytes: Uint8Array, positionBytes: number): Promise<void>;
   /**
-   * Makes everything written so far survive a power cut (fdatasync). When it fails, nobody knows what is durable, and
-   * trying again does not mend it: the operating system may have forgotten the data.
+   * Makes all earlier writes survive a power loss (fdatasync). After a failure it is unknown which data is durable, and
+   * a retry does not help, because the operating system may already have dropped the dirty pages.
    */
   sync(): Promise<void>;
-  /** The same, and waits for it. */
+  /** Like `sync`, but blocks until done. */
   syncNow(): void;
-  /** Cuts the end off, or adds zeroes. */
+  /** Truncates the file, or extends it with zeros. */
   truncate(sizeBytes: number): void;
-  /** What is under way is finished first. Harmless when the file is closed already. */
+  /** Closes the file once in-flight operations have completed. Does nothing if it is already closed. */
   close(): void;
 }
 
 export class DiskError extends Error {
   override readonly name = 'DiskError';
-  /** The operating system's name for it: ENOENT, ENOSPC, EIO, EACCES … */
+  /** The operating system's error code, such as ENOENT, ENOSPC, EIO or EACCES. */
   readonly code: string;
   readonly path: string;
   constructor(code: string, path: string, message = `${code}: ${path}`) {
@@ -222,7 +229,7 @@ export class DiskError extends Error {
 // -------------------------------------------------------------------------------- randomness, logging
 
 export interface Random {
-  /** A whole number from 0 up to, not including, `bound` (at most 2^32). */
+  /** Returns an integer from 0 (inclusive) to `bound` (exclusive). `bound` is at most 2^32. */
   integer(bound: number): number;
 }
 
@@ -230,6 +237,6 @@ export interface Log {
   info(message: string): void;
   warn(message: string, cause?: unknown): void;
   error(message: string, cause?: unknown): void;
-  /** Who did what, on a server that keeps an audit log. Default: a line of `info`. */
+  /** Records an event on a server with audit logging enabled. If absent, the event is logged with `info`. */
   audit?(event: AuditEvent): void;
 }

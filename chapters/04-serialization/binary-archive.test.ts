@@ -14,7 +14,7 @@ import { thrownBy } from '#testing/harness/thrown-by.js';
 type Write = (archive: BinaryOutputArchive) => void;
 type Read = (archive: BinaryInputArchive) => unknown;
 
-/** A value, how it is written, and how it is read again. */
+/** A value, with the functions that write it and read it back. */
 interface Item {
   readonly value: unknown;
   readonly write: Write;
@@ -38,7 +38,7 @@ const long = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));
 const text = fc.string({ maxLength: 20 });
 
-/** Values of a kind, and how such a value is written and read. */
+/** Pairs each generated value with its write and read functions. */
 function itemOf<T>(values: fc.Arbitrary<T>, write: (to: BinaryOutputArchive, value: T) => void, read: Read) {
   return values.map((value): Item => ({ value, write: (to) => write(to, value), read }));
 }
@@ -108,7 +108,7 @@ function writeAll(list: readonly Item[], capacityBytes?: number): Buffer {
   }, capacityBytes);
 }
 
-describe('what is written', () => {
+describe('the encoding', () => {
   test.each<[string, Write, string]>([
     ['a byte', (to) => to.writeByte(-2), 'fe'],
     ['true', (to) => to.writeBoolean(true), '01'],
@@ -117,25 +117,25 @@ describe('what is written', () => {
     ['a long', (to) => to.writeLong(-2n), 'fffffffffffffffe'],
     ['the smallest long', (to) => to.writeLong(-(2n ** 63n)), '8000000000000000'],
     ['a long from a number', (to) => to.writeLongNumber(-2), 'fffffffffffffffe'],
-    ['a time', (to) => to.writeLongNumber(1_767_225_600_000), '0000019b76daa800'],
+    ['a timestamp', (to) => to.writeLongNumber(1_767_225_600_000), '0000019b76daa800'],
     ['a float', (to) => to.writeFloat(1.5), '3fc00000'],
     ['a double', (to) => to.writeDouble(-1.5), 'bff8000000000000'],
     ['a string', (to) => to.writeString('ab'), '000000026162'],
-    ['no string', (to) => to.writeString(null), 'ffffffff'],
+    ['a null string', (to) => to.writeString(null), 'ffffffff'],
     ['an empty string', (to) => to.writeString(''), '00000000'],
     ['a buffer', (to) => to.writeBuffer(Buffer.from([1, 2])), '000000020102'],
-    ['no buffer', (to) => to.writeBuffer(null), 'ffffffff'],
+    ['a null buffer', (to) => to.writeBuffer(null), 'ffffffff'],
     ['an empty buffer', (to) => to.writeBuffer(Buffer.alloc(0)), '00000000'],
-    ['bytes as they are', (to) => to.writeRaw(Buffer.from([1, 2])), '0102'],
+    ['raw bytes', (to) => to.writeRaw(Buffer.from([1, 2])), '0102'],
     ['a vector', (to) => to.writeVector([1, 2], (a, e) => a.writeByte(e)), '000000020102'],
-    ['no vector', (to) => to.writeVector(null, () => {}), 'ffffffff'],
+    ['a null vector', (to) => to.writeVector(null, () => {}), 'ffffffff'],
     ['an empty vector', (to) => to.writeVector([], () => {}), '00000000'],
   ])('%s', (_name, write, hex) => {
     expect(writtenHex(write)).toBe(hex);
     proves('JU-01', 'JU-03');
   });
 
-  test('is read again, whatever it is, one thing after the other', () => {
+  test('any sequence of values round-trips', () => {
     fc.assert(
       fc.property(items, (list) => {
         const archive = new BinaryInputArchive(writeAll(list));
@@ -146,7 +146,7 @@ describe('what is written', () => {
     proves('JU-01');
   });
 
-  test('is the same however small the memory was at first', () => {
+  test('does not depend on the initial capacity', () => {
     fc.assert(
       fc.property(items, fc.integer({ min: 0, max: 64 }), (list, capacityBytes) => {
         expect(writeAll(list, capacityBytes)).toEqual(writeAll(list, 4096));
@@ -154,7 +154,7 @@ describe('what is written', () => {
     );
   });
 
-  test('can be written over where a length is known only later', () => {
+  test('can be patched when a length is known only later', () => {
     const archive = new BinaryOutputArchive(4);
     archive.writeInt(0);
     archive.writeLong(0n);
@@ -166,8 +166,8 @@ describe('what is written', () => {
   });
 });
 
-describe('the memory of a writer', () => {
-  test('is used again after a reset', () => {
+describe('the output buffer', () => {
+  test('is reused after a reset', () => {
     const archive = new BinaryOutputArchive(16);
     archive.writeLong(1n);
     const before = archive.bytes().buffer;
@@ -178,7 +178,7 @@ describe('the memory of a writer', () => {
     expect(archive.bytes()).toEqual(written((to) => to.writeLong(2n)));
   });
 
-  test('is left to its reader when it is replaced', () => {
+  test('is not modified after replaceMemory, so earlier views stay valid', () => {
     const archive = new BinaryOutputArchive(8);
     archive.writeLong(1n);
     const kept = archive.bytes();
@@ -189,27 +189,27 @@ describe('the memory of a writer', () => {
   });
 });
 
-describe('what is read', () => {
-  test('a number beyond 2^53 loses its last bits as a number, not as a bigint', () => {
+describe('decoding', () => {
+  test('a long above 2^53 loses precision as a number but not as a bigint', () => {
     const hex = '0020000000000001';
     expect(readHex(hex, (from) => from.readLong())).toBe(2n ** 53n + 1n);
     expect(readHex(hex, (from) => from.readLongNumber())).toBe(2 ** 53);
   });
 
-  test('every byte but 0 is true', () => {
+  test('any nonzero byte is true', () => {
     expect(readHex('ff', (from) => from.readBoolean())).toBe(true);
     expect(readHex('02', (from) => from.readBoolean())).toBe(true);
     expect(readHex('00', (from) => from.readBoolean())).toBe(false);
   });
 
-  test('a buffer is a copy: its source may be written over', () => {
+  test('readBuffer returns a copy, so the input may be overwritten', () => {
     const memory = written((to) => to.writeBuffer(Buffer.from('abc')));
     const buffer = new BinaryInputArchive(memory).readBuffer();
     memory.fill(0);
     expect(buffer?.toString()).toBe('abc');
   });
 
-  test('only the piece of memory that was given', () => {
+  test('reads only the given range', () => {
     const memory = Buffer.from('000000010000000200000003', 'hex');
     const archive = new BinaryInputArchive(memory, 4, 8);
     expect(archive.readInt()).toBe(2);
@@ -218,7 +218,7 @@ describe('what is read', () => {
     expect(archive.readInt()).toBe(3);
   });
 
-  test('other memory after a reset, longs and doubles too', () => {
+  test('after a reset, longs and doubles are read from the new buffer', () => {
     const first = written((to) => to.writeLong(1n));
     const second = written((to) => {
       to.writeLong(2n);
@@ -231,8 +231,8 @@ describe('what is read', () => {
   });
 });
 
-describe('bytes that end early', () => {
-  test('are an error at whichever byte they end, and nothing beyond is read', () => {
+describe('truncated input', () => {
+  test('is an error at any truncation point, and nothing past the end is read', () => {
     fc.assert(
       fc.property(items, fc.integer({ min: 1, max: 1000 }), (list, missing) => {
         const whole = writeAll(list);
@@ -246,14 +246,14 @@ describe('bytes that end early', () => {
     );
   });
 
-  test('the error says where, and how much there is', () => {
+  test('reports the offset and the number of bytes remaining', () => {
     const archive = new BinaryInputArchive(Buffer.alloc(6));
     archive.readInt();
     expect(errorOf(() => archive.readLong()).message).toBe('8 bytes expected at offset 4, 2 left');
     expect(archive.position).toBe(4);
   });
 
-  test('a vector whose count is false costs no memory', () => {
+  test('a vector with an inflated count does not allocate for it', () => {
     const error = errorOf(() => readHex('7fffffff00000001', (from) => from.readVector((archive) => archive.readInt())));
     expect(error.reason).toBe('end-of-data');
     proves('JU-05');
@@ -267,7 +267,7 @@ describe('lengths', () => {
     return new BinaryInputArchive(memory, 0, memory.length, maxElementBytes);
   };
 
-  test.each([-2, -0x8000_0000, 51, 0x7fff_ffff])('%i is refused where 50 are allowed', (lengthBytes) => {
+  test.each([-2, -0x8000_0000, 51, 0x7fff_ffff])('rejects %i when the limit is 50', (lengthBytes) => {
     for (const read of [(a: BinaryInputArchive) => a.readString(), (a: BinaryInputArchive) => a.readBuffer()]) {
       const error = errorOf(() => read(limited(lengthBytes, 50)));
       expect(error.reason).toBe('unreasonable-length');
@@ -276,18 +276,18 @@ describe('lengths', () => {
     proves('JU-03');
   });
 
-  test('the longest that is allowed is taken', () => {
+  test('accepts a length equal to the limit', () => {
     expect(limited(50, 50).readBuffer()?.length).toBe(50);
     expect(limited(50, 50).readString()?.length).toBe(50);
   });
 
-  test('of vectors have no limit but the end of the data, and are not negative', () => {
+  test("a vector's count is limited only by the end of the data, and must not be below -1", () => {
     expect(limited(60, 50).readVector((archive) => archive.readByte())?.length).toBe(60);
     expect(errorOf(() => limited(-2, 50).readVector(() => 0)).reason).toBe('unreasonable-length');
     proves('JU-05');
   });
 
-  test('are limited to twice the size of a frame unless told otherwise', () => {
+  test('the default limit is twice the maximum frame size', () => {
     expect(DEFAULT_MAX_BUFFER_BYTES).toBe(1_048_575);
     const memory = Buffer.alloc(4 + DEFAULT_MAX_ELEMENT_BYTES + 1);
     memory.writeInt32BE(2_097_150);

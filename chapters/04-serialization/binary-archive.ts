@@ -1,5 +1,5 @@
 /**
- * Jute's binary form: values one after the other. No tags, no padding: the reader must know what comes.
+ * Jute's binary encoding. Values are concatenated without tags or padding, so the reader must know the schema.
  *
  *     boolean, byte      1 byte
  *     int, long          4, 8 bytes, big-endian
@@ -13,13 +13,13 @@ import { lowerInt, upperInt } from '#04-serialization/long-halves.js';
 
 const TWO_POW_32 = 0x1_0000_0000;
 
-/** `jute.maxbuffer`: the size of a frame that a server accepts unless told otherwise. */
+/** The default of `jute.maxbuffer`: the largest frame that a server accepts. */
 export const DEFAULT_MAX_BUFFER_BYTES = 0xfffff;
 
-/** The limit of one string or buffer: `jute.maxbuffer` plus as much again for what wraps it. */
+/** The size limit for one string or buffer: twice `jute.maxbuffer`, to leave room for enclosing records. */
 export const DEFAULT_MAX_ELEMENT_BYTES = 2 * DEFAULT_MAX_BUFFER_BYTES;
 
-/** The bytes are not what the reader was told to expect. */
+/** The input is truncated or contains an invalid length. */
 export class ArchiveError extends Error {
   override readonly name = 'ArchiveError';
   readonly reason: 'end-of-data' | 'unreasonable-length';
@@ -30,41 +30,42 @@ export class ArchiveError extends Error {
 }
 
 /**
- * Writes values. The memory is reused: `reset` and write again. `bytes()` is a view, good until the next write.
+ * Serializes values into a growable buffer, which `reset` lets you reuse. `bytes()` returns a view that is valid until
+ * the next write.
  *
  * @apache jute.BinaryOutputArchive
  */
 export class BinaryOutputArchive {
-  /** Where the next byte goes; also how many were written. */
+  /** The offset of the next write, which is also the number of bytes written. */
   position = 0;
   private buffer: Buffer;
   private view: DataView;
 
-  /** @param capacityBytes first size of the memory; it doubles when needed */
+  /** @param capacityBytes the initial size of the buffer, which grows as needed */
   constructor(capacityBytes = 1024) {
     this.buffer = Buffer.allocUnsafe(capacityBytes);
     this.view = viewOf(this.buffer);
   }
 
-  /** A view of what was written. Valid until the next write. */
+  /** Returns a view of the bytes written, valid until the next write. */
   bytes(): Buffer {
     return this.buffer.subarray(0, this.position);
   }
 
   /**
-   * The memory itself, of which the first `position` bytes were written: for who reads a part of them, without a view for
-   * each. After the next write it may be another one.
+   * The underlying buffer, whose first `position` bytes are valid. It lets callers read parts of the output without
+   * allocating a view for each. Any write may replace the buffer.
    */
   get writtenTo(): Buffer {
     return this.buffer;
   }
 
-  /** Forgets what was written, keeps the memory. */
+  /** Discards the output and keeps the buffer for reuse. */
   reset(): void {
     this.position = 0;
   }
 
-  /** Gives up the memory (someone else still reads it) and starts with new one. */
+  /** Starts over with a new buffer. Use it when other code still holds a reference to the old one. */
   replaceMemory(capacityBytes: number): void {
     this.buffer = Buffer.allocUnsafe(capacityBytes);
     this.view = viewOf(this.buffer);
@@ -96,7 +97,7 @@ export class BinaryOutputArchive {
     this.position += 8;
   }
 
-  /** A long that fits a JavaScript number, such as a time in milliseconds. */
+  /** Writes a long from a JavaScript number, such as a timestamp in milliseconds. */
   writeLongNumber(value: number): void {
     this.ensureCapacity(8);
     this.view.setInt32(this.position, Math.floor(value / TWO_POW_32));
@@ -117,8 +118,8 @@ export class BinaryOutputArchive {
   }
 
   /**
-   * The length in bytes, an int, and then the bytes, which `writeJuteString` writes. Null has the length -1 and no bytes,
-   * which is not the same as an empty string.
+   * Writes the string's length in bytes as an int, followed by the bytes that `writeJuteString` produces. Null is
+   * written as the length -1 with no bytes, which is distinct from the empty string.
    *
    * @lab 04.2
    */
@@ -127,7 +128,7 @@ export class BinaryOutputArchive {
       this.writeInt(-1);
       return;
     }
-    // The most that it can need: to measure it first takes as long as to write it.
+    // Reserve the worst case, because measuring the string would take as long as writing it.
     this.ensureCapacity(4 + 3 * value.length);
     const start = this.position + 4;
     const end = writeJuteString(this.buffer, start, value);
@@ -136,7 +137,7 @@ export class BinaryOutputArchive {
   }
 
   /**
-   * The length, an int, and then the bytes. Null has the length -1.
+   * Writes the length as an int, followed by the bytes. Null is written as the length -1.
    *
    * @lab 04.2
    */
@@ -149,7 +150,7 @@ export class BinaryOutputArchive {
     this.writeRaw(value);
   }
 
-  /** Bytes as they are, without a length. */
+  /** Writes bytes without a length prefix. */
   writeRaw(value: Uint8Array): void {
     this.ensureCapacity(value.length);
     this.buffer.set(value, this.position);
@@ -157,7 +158,8 @@ export class BinaryOutputArchive {
   }
 
   /**
-   * The count, an int, and then the elements, each as `writeElement` writes it. Null has the count -1.
+   * Writes the element count as an int, followed by each element, using `writeElement`. Null is written as the count
+   * -1.
    *
    * @lab 04.2
    */
@@ -170,21 +172,21 @@ export class BinaryOutputArchive {
     for (const value of values) writeElement(this, value);
   }
 
-  /** Writes an int over an earlier one: a length that is known only now. */
+  /** Overwrites an int written earlier, typically a length that was not known at the time. */
   patchInt(position: number, value: number): void {
     this.view.setInt32(position, value);
   }
 
-  /** The same for a long. */
+  /** Overwrites a long written earlier. */
   patchLong(position: number, value: bigint): void {
     this.view.setInt32(position, upperInt(value));
     this.view.setInt32(position + 4, lowerInt(value));
   }
 
   /**
-   * Makes sure that `bytes` more bytes fit behind `position`. When they don't, the memory is replaced by a larger one:
-   * what was written stays, and a long row of small writes costs no more for each byte than a short one. The view is
-   * always one of the memory.
+   * Ensures that there is room for `bytes` more bytes after `position`. If there is not, replaces `buffer` with a
+   * larger one that keeps the bytes already written. The amortized cost per byte must be constant, however long a
+   * series of small writes is. `view` must always be a view of the current `buffer`.
    *
    * @lab 04.1
    */
@@ -199,16 +201,16 @@ export class BinaryOutputArchive {
 }
 
 /**
- * Reads what a `BinaryOutputArchive` wrote. Every read is checked against the end of the data, and every length
- * against a limit, because the bytes come from a peer or a disk that may send anything.
+ * Deserializes the output of a `BinaryOutputArchive`. The input comes from a peer or a disk and cannot be trusted, so
+ * every read is checked against the end of the data and every length against a limit.
  *
- * All that is read goes through `consume`, so that a subclass may fetch more bytes there. `skipIfNext` is a short cut for
- * what is in memory already.
+ * All reads go through `consume`, where a subclass can fetch more input. The exception is `skipIfNext`, a fast path
+ * that looks only at bytes that are already buffered.
  *
  * @apache jute.BinaryInputArchive
  */
 export class BinaryInputArchive {
-  /** The next byte to read. */
+  /** The offset of the next byte to read. */
   position: number;
   protected buffer: Buffer;
   protected end: number;
@@ -216,8 +218,8 @@ export class BinaryInputArchive {
   private view: DataView | null = null;
 
   /**
-   * @param buffer where the data is; only `start` to `end` is read
-   * @param maxElementBytes the longest string or buffer that is believed
+   * @param buffer the input; only the range from `start` to `end` is read
+   * @param maxElementBytes the maximum accepted length of a string or buffer
    */
   constructor(buffer: Buffer, start = 0, end = buffer.length, maxElementBytes = DEFAULT_MAX_ELEMENT_BYTES) {
     this.buffer = buffer;
@@ -226,7 +228,7 @@ export class BinaryInputArchive {
     this.maxElementBytes = maxElementBytes;
   }
 
-  /** Reads another piece of memory from now on. */
+  /** Switches to a new input range. */
   reset(buffer: Buffer, start: number, end: number): void {
     if (buffer !== this.buffer) this.view = null;
     this.buffer = buffer;
@@ -258,7 +260,7 @@ export class BinaryInputArchive {
     return this.dataView().getBigInt64(offset);
   }
 
-  /** A long that is known to fit a JavaScript number, such as a time in milliseconds. Larger ones lose their last bits. */
+  /** Reads a long as a JavaScript number, such as a timestamp in milliseconds. Values beyond 2^53 lose precision. */
   readLongNumber(): number {
     const offset = this.consume(8);
     return this.buffer.readInt32BE(offset) * TWO_POW_32 + this.buffer.readUInt32BE(offset + 4);
@@ -275,9 +277,9 @@ export class BinaryInputArchive {
   }
 
   /**
-   * What `writeString` wrote.
+   * Reads a value written by `writeString`.
    *
-   * @throws {ArchiveError} unreasonable-length, end-of-data
+   * @throws {ArchiveError} with the reason `unreasonable-length` or `end-of-data`
    * @lab 04.4
    */
   readString(): string | null {
@@ -288,9 +290,9 @@ export class BinaryInputArchive {
   }
 
   /**
-   * What `writeBuffer` wrote. A copy: the archive's memory may be used for something else by its owner, soon.
+   * Reads a value written by `writeBuffer`. Returns a copy, because the owner of the input buffer may reuse it.
    *
-   * @throws {ArchiveError} unreasonable-length, end-of-data
+   * @throws {ArchiveError} with the reason `unreasonable-length` or `end-of-data`
    * @lab 04.4
    */
   readBuffer(): Buffer | null {
@@ -301,24 +303,26 @@ export class BinaryInputArchive {
   }
 
   /**
-   * What `writeVector` wrote; `readElement` reads one element. A count that lies, however large, costs no more time and
-   * memory than what is really there.
+   * Reads a value written by `writeVector`, calling `readElement` for each element. The count is untrusted: however
+   * large it is, time and memory must be proportional to the data actually present.
    *
-   * @throws {ArchiveError} unreasonable-length when the count is negative and not -1; what `readElement` throws
+   * @throws {ArchiveError} with the reason `unreasonable-length` if the count is negative and not -1. Errors from
+   * `readElement` propagate.
    * @lab 04.5
    */
   readVector<T>(readElement: (archive: this) => T): T[] | null {
     const count = this.readInt();
     if (count === -1) return null;
-    if (count < 0) throw new ArchiveError('unreasonable-length', `Unreasonable length = ${count} of a vector`);
+    if (count < 0) throw new ArchiveError('unreasonable-length', `Unreasonable length = ${count} for a vector`);
     const values: T[] = [];
     for (let i = 0; i < count; i++) values.push(readElement(this));
     return values;
   }
 
   /**
-   * Moves past the next bytes when they are these: cheaper than to read what nearly always is the same.
-   * @returns false when they are not; then nothing has moved
+   * Skips the next bytes if they equal `expected`. This is cheaper than decoding a value that is almost always the
+   * same.
+   * @returns false, leaving the position unchanged, if they differ
    */
   skipIfNext(expected: Uint8Array): boolean {
     const { buffer, position } = this;
@@ -329,10 +333,11 @@ export class BinaryInputArchive {
   }
 
   /**
-   * Moves past the next `bytes` bytes and says where in `buffer` they begin. The data ends at `end`; what the memory
-   * holds behind it belongs to somebody else. A subclass may put other memory in place before it says where they are.
+   * Advances past the next `bytes` bytes and returns the offset in `buffer` at which they start. The input stops at
+   * `end`: any bytes of `buffer` beyond that belong to other data. A subclass's override may replace `buffer` before it
+   * returns the offset.
    *
-   * @throws {ArchiveError} end-of-data when there are fewer; then nothing has moved
+   * @throws {ArchiveError} with the reason `end-of-data` if fewer bytes remain; the position is then unchanged
    * @lab 04.3
    */
   protected consume(bytes: number): number {
@@ -345,9 +350,10 @@ export class BinaryInputArchive {
   }
 
   /**
-   * Reads the length of a string or buffer: -1 to `maxElementBytes`.
+   * Reads the length of a string or buffer, which must be from -1 to `maxElementBytes`, inclusive.
    *
-   * @throws {ArchiveError} unreasonable-length, `Unreasonable length = -2`; end-of-data
+   * @throws {ArchiveError} with the reason `unreasonable-length` and a message like `Unreasonable length = -2` if it is
+   * out of range, or with the reason `end-of-data`
    * @lab 04.4
    */
   private readLength(): number {
@@ -367,7 +373,7 @@ export class BinaryInputArchive {
 // -------------------------------------------------------------------------------------------------- strings
 
 /**
- * How many bytes `writeJuteString` writes for a string.
+ * Returns the number of bytes that `writeJuteString` writes for a string.
  *
  * @lab 04.2
  */
@@ -381,13 +387,13 @@ export function juteStringByteLength(value: string): number {
 }
 
 /**
- * Writes the bytes of a string, without its length, from `start` on. There must be room.
+ * Encodes a string into `buffer` at offset `start`, without a length prefix. The caller ensures that there is room.
  *
- * Each UTF-16 unit (`charCodeAt`) is encoded on its own: below 0x80 as one byte, below 0x800 as two, else as three, with
- * the bits as UTF-8 has them. For most text that is UTF-8. A character beyond U+FFFF is two units, and so becomes two
- * times three bytes where UTF-8 has four.
+ * Each UTF-16 code unit (`charCodeAt`) is encoded separately, using the bit layout of UTF-8: one byte below 0x80, two
+ * bytes below 0x800, and three bytes otherwise. For most text the result is UTF-8. A character above U+FFFF consists of
+ * two code units, so it takes six bytes where UTF-8 takes four.
  *
- * @returns where it ends
+ * @returns the offset just past the last byte written
  * @lab 04.2
  */
 export function writeJuteString(buffer: Buffer, start: number, value: string): number {
@@ -409,8 +415,8 @@ export function writeJuteString(buffer: Buffer, start: number, value: string): n
 }
 
 /**
- * Reads the bytes of a string. They are taken for plain UTF-8, so a character beyond U+FFFF does not come back: Apache's
- * reader and ours both show U+FFFD twice, once for each half. Other bytes that are not UTF-8 become U+FFFD, too.
+ * Decodes a string as standard UTF-8. A character above U+FFFF therefore does not round-trip: like Apache's reader,
+ * this returns one U+FFFD for each of its two surrogates. Other invalid UTF-8 also decodes to U+FFFD.
  */
 export function readJuteString(buffer: Buffer, start: number, end: number): string {
   for (let offset = start; offset < end; offset++) {
@@ -419,7 +425,7 @@ export function readJuteString(buffer: Buffer, start: number, end: number): stri
   return buffer.toString('latin1', start, end);
 }
 
-/** JavaScript's decoder shows half a character as three U+FFFD, one for each byte. Java's shows one. */
+/** JavaScript decodes an encoded surrogate as three U+FFFD, one per byte. This yields a single one, as Java does. */
 function readUtf8(buffer: Buffer, start: number, end: number): string {
   let text = '';
   let offset = start;
@@ -435,7 +441,7 @@ function readUtf8(buffer: Buffer, start: number, end: number): string {
   return text + buffer.toString('utf8', offset, end);
 }
 
-/** Where a code unit from U+D800 to U+DFFF begins: 0xed, then 0xa0 to 0xbf. */
+/** Returns the offset of the next encoded surrogate (U+D800 to U+DFFF: 0xed, then 0xa0 to 0xbf), or -1. */
 function findSurrogate(buffer: Buffer, start: number, end: number): number {
   for (let offset = start; offset < end - 1; offset++) {
     if (buffer[offset] === 0xed && isContinuation(buffer[offset + 1]) && (buffer[offset + 1] as number) >= 0xa0)

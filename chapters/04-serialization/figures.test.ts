@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the code and the runs that it tells of. */
+/** Checks the figures in this chapter's text against the code and the simulations that it describes. */
 import { Buffer } from 'node:buffer';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -37,7 +37,7 @@ function written(write: Write): Buffer {
   return Buffer.from(archive.bytes());
 }
 
-/** What cells of a table say of bytes, such as `2f70…6967` or "8 bytes", as an expression for all their hex digits. */
+/** Converts table cells that describe bytes, such as `2f70…6967` or "8 bytes", to a regex for the full hex string. */
 function digits(cells: readonly (string | undefined)[]): RegExp {
   const parts = cells.join('').replace(/[`, ]/g, '');
   return new RegExp(`^${parts.replace(/(\d)bytes/g, (_, count) => '..'.repeat(Number(count))).replaceAll('…', '.*')}$`);
@@ -64,7 +64,7 @@ describe('the create of /payout/config', () => {
     entry = zoo.machine.world.disk.readFile(path).subarray(from, to);
   });
 
-  it('is sent in the bytes of the text', () => {
+  it('matches the hex dump in the text', () => {
     const dump = /```text\n(00000046[\s\S]*?)```/.exec(TEXT.source)?.[1];
     expect(dump?.replace(/\s/g, '')).toBe(request.toString('hex'));
     const rows = TEXT.table('| offset | bytes | meaning |');
@@ -74,19 +74,19 @@ describe('the create of /payout/config', () => {
     }
   });
 
-  it('is written into the log in the same form', () => {
+  it('has the same encoding in the transaction log', () => {
     const common = request.subarray(12, -4);
     expect(entry.includes(common)).toBe(true);
     expect(TEXT.prose).toContain(`path, data and ACL are the ${common.length} bytes that the client had sent`);
   });
 
-  it('is so long on each part of its way', () => {
+  it('has the stated size at each hop', () => {
     expect(TEXT.source).toContain(`c->>n: ${request.length} bytes`);
     expect(TEXT.source).toContain(`s->>d: ${entry.length} bytes`);
     expect(TEXT.source).toContain(`s->>n: ${reply.length} bytes`);
   });
 
-  it('is read whole or not at all', () => {
+  it('fails to decode if it is truncated anywhere', () => {
     const body = request.subarray(12);
     const readFirst = (bytes: number) => CreateRequest.read(new BinaryInputArchive(body, 0, bytes));
     const reasons = new Set(Array.from(body, (_, bytes) => errorOf(() => readFirst(bytes)).reason));
@@ -96,7 +96,7 @@ describe('the create of /payout/config', () => {
     expect(TEXT.prose).toContain(`with the reason \`${[...reasons]}\` each time`);
   });
 
-  it('is put together by the frame parser', () => {
+  it('is reassembled by the frame parser from single bytes', () => {
     const parser = new FrameParser(1000);
     const found = Array.from(request, (byte) => {
       parser.push(Buffer.of(byte));
@@ -112,7 +112,7 @@ describe('the create of /payout/config', () => {
 });
 
 describe('the archive', () => {
-  it('writes what the text says of its calls', () => {
+  it('produces the bytes that the text shows for each call', () => {
     const calls = [...TEXT.prose.matchAll(/`(write\w+\([^`]*\))` gives `([0-9a-f ]+)`/g)];
     expect(calls).toHaveLength(9);
     for (const [, call, bytes] of calls) {
@@ -121,7 +121,7 @@ describe('the archive', () => {
     }
   });
 
-  it('grows as the text says', () => {
+  it('grows through the stated capacities', () => {
     const archive = new BinaryOutputArchive(16);
     const sizes = new Set<number>();
     for (let count = 0; count < 200; count++) {
@@ -135,7 +135,7 @@ describe('the archive', () => {
     );
   });
 
-  it('writes and reads characters as the text says', () => {
+  it('encodes and decodes non-ASCII characters as stated', () => {
     const jute = (text: string | null): string => spaced(written((archive) => archive.writeString(text)).subarray(4));
     expect(TEXT.table('| | bytes of `💰` |')).toEqual([
       ['UTF-8', `\`${spaced(Buffer.from('💰'))}\``],
@@ -148,14 +148,14 @@ describe('the archive', () => {
     }
   });
 
-  it('reads longs as the text says', () => {
+  it('decodes large longs as stated', () => {
     const bytes = written((archive) => archive.writeLong(2n ** 53n + 1n));
     const exact = new BinaryInputArchive(bytes).readLong();
     const near = new BinaryInputArchive(bytes).readLongNumber();
     expect(TEXT.prose).toContain(`\`readLong\` gives \`${exact}n\`, \`readLongNumber\` gives ${near}.`);
   });
 
-  it('does not believe a length or a count', () => {
+  it('rejects an invalid length or count with the stated message', () => {
     const { message } = errorOf(() => new BinaryInputArchive(written((to) => to.writeInt(-2))).readString());
     expect(TEXT.prose).toContain(`both say \`${message}\``);
     expect(TEXT.prose).toContain(`for what wraps it, ${formatThousands(DEFAULT_MAX_ELEMENT_BYTES)} in all`);
@@ -165,7 +165,7 @@ describe('the archive', () => {
   });
 });
 
-it('a buffer that was copied, and one that was not', async () => {
+it("readBuffer's copy survives buffer reuse, and a subarray does not", async () => {
   const simulation = new Simulation({ seed: 7 });
   Object.assign(simulation.network.conditions, IDEAL_NETWORK);
   const { network } = simulation.machine('w1').world;
@@ -182,8 +182,8 @@ it('a buffer that was copied, and one that was not', async () => {
   expect(TEXT.source).toContain(`\nreadBuffer   ${copy}\nsubarray     ${view}\n`);
 });
 
-describe('requests that are not as they should be', () => {
-  it('false counts and lengths', async () => {
+describe('malformed requests', () => {
+  it('invalid counts and lengths', async () => {
     const body = written((archive) => CreateRequest.write(archive, createRequest(CONFIG, { acl: [] })));
     const changed = (at: number, value: number): Buffer => {
       const bytes = Buffer.from(body);
@@ -216,7 +216,7 @@ describe('requests that are not as they should be', () => {
   });
 });
 
-it('numbers in a log that are text', () => {
+it('the lengths in the sample log lines are ASCII text read as an int', () => {
   for (const [number, bytes] of TEXT.table('| in the log | as bytes | who it was |')) {
     const hex = /`([0-9a-f ]+)`/.exec(bytes ?? '')?.[1]?.replaceAll(' ', '') ?? '';
     expect(number).toBe(String(Buffer.from(hex, 'hex').readInt32BE()));
@@ -242,7 +242,7 @@ const requestOf = (type: number, write: Write): Buffer =>
     write(archive);
   });
 
-/** Sends requests as they are. @returns the error codes of the replies */
+/** Sends raw request frames. @returns the error codes of the replies */
 async function errorsOf(zoo: SimulatedServer, ...requests: Buffer[]): Promise<number[]> {
   const session = { sessionId: NO_SESSION, passwd: Buffer.alloc(16), timeOut: 6000 };
   const connect = { protocolVersion: 0, lastZxidSeen: NO_ZXID, ...session, readOnly: false };

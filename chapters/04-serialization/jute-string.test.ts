@@ -6,7 +6,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const GUARD = 0xee;
 
-/** The bytes of a string, written in the middle of other memory that must not change. */
+/** Encodes a string between guard bytes, and asserts that the guards are unchanged. */
 function written(text: string): Buffer {
   const lengthBytes = juteStringByteLength(text);
   const memory = Buffer.alloc(lengthBytes + 4, GUARD);
@@ -15,7 +15,7 @@ function written(text: string): Buffer {
   return memory.subarray(2, lengthBytes + 2);
 }
 
-/** Reads bytes that lie between other ones, which would change the result if they were read too. */
+/** Decodes bytes placed between others that would change the result if the decoder read out of range. */
 function readBytes(bytes: Uint8Array): string {
   const memory = Buffer.concat([Buffer.from([0xe2]), bytes, Buffer.from([0x82, 0xac])]);
   return readJuteString(memory, 1, 1 + bytes.length);
@@ -23,7 +23,7 @@ function readBytes(bytes: Uint8Array): string {
 
 const readHex = (hex: string): string => readBytes(Buffer.from(hex, 'hex'));
 
-/** Any UTF-16, halves of characters alone included. */
+/** Arbitrary UTF-16, including lone surrogates. */
 const anyText = fc
   .array(
     fc.oneof(
@@ -36,7 +36,7 @@ const anyText = fc
 
 const isHalf = (text: string): boolean => /[\ud800-\udfff]/.test(text);
 
-describe('strings are written one UTF-16 unit at a time', () => {
+describe('strings are encoded one UTF-16 code unit at a time', () => {
   test.each([
     ['', ''],
     ['\0', '00'],
@@ -52,7 +52,7 @@ describe('strings are written one UTF-16 unit at a time', () => {
     proves('JU-02');
   });
 
-  test('which is UTF-8 where no unit is half a character', () => {
+  test('the result is UTF-8 if the string has no surrogates', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         fc.pre(!isHalf(text));
@@ -64,8 +64,8 @@ describe('strings are written one UTF-16 unit at a time', () => {
   });
 });
 
-describe('strings are read as UTF-8', () => {
-  test('each half of a character becomes U+FFFD, and the rest stays', () => {
+describe('strings are decoded as UTF-8', () => {
+  test('each surrogate becomes U+FFFD, and other characters are preserved', () => {
     fc.assert(
       fc.property(anyText, (text) => {
         expect(readBytes(written(text))).toBe(text.replace(/[\ud800-\udfff]/g, '\ufffd'));
@@ -74,11 +74,11 @@ describe('strings are read as UTF-8', () => {
     proves('JU-02');
   });
 
-  test('a character of four bytes comes back whole', () => {
+  test('a four-byte character is decoded correctly', () => {
     expect(readHex('f09f9880')).toBe('😀');
   });
 
-  // What Java's decoder gives, seen with OpenJDK 17.
+  // The expected values come from Java's decoder (OpenJDK 17).
   test.each([
     ['80', '\ufffd'],
     ['c080', '\ufffd\ufffd'],
@@ -98,7 +98,7 @@ describe('strings are read as UTF-8', () => {
     expect(readHex(hex)).toBe(text);
   });
 
-  test('any bytes at all give a string', () => {
+  test('arbitrary bytes decode to a well-formed string', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         const text = readBytes(bytes);
@@ -108,7 +108,7 @@ describe('strings are read as UTF-8', () => {
     );
   });
 
-  test('a long string full of halves is no trouble', () => {
+  test('decodes a long string of lone surrogates', () => {
     expect(readBytes(written('\ud800'.repeat(300_000)))).toBe('\ufffd'.repeat(300_000));
   });
 });

@@ -7,7 +7,7 @@ test.each([
   [0x1_0000_0002n, 1, 2],
   [-0x1_0000_0000n, -1, 0],
   [0x7fff_ffff_ffff_fffen, 0x7fff_ffff, -2],
-])('%d is %d and %d', (long, upper, lower) => {
+])('splits %d into %d and %d, and recombines them', (long, upper, lower) => {
   expect([upperInt(long), lowerInt(long)]).toEqual([upper, lower]);
   expect(longOf(upper, lower)).toBe(long);
   expect(longOf(upper, lower >>> 0)).toBe(long);

@@ -1,6 +1,6 @@
 /**
- * A long as two ints, the way it is written. They pass through memory: to take a bigint apart by calculation, or to put
- * one together, makes several others, and a server does this a dozen times for each write.
+ * Conversions between a 64-bit long and its two 32-bit halves. They go through a shared typed array because bigint
+ * arithmetic allocates several temporaries, and a server converts about a dozen longs per write.
  */
 
 const long = new BigInt64Array([1n]);
@@ -19,7 +19,7 @@ export function lowerInt(value: bigint): number {
   return ints[LOWER] as number;
 }
 
-/** The long of two ints, of which only the lower 32 bits count. */
+/** Combines two halves into a long. Only the low 32 bits of each argument are used. */
 export function longOf(upper: number, lower: number): bigint {
   ints[UPPER] = upper;
   ints[LOWER] = lower;

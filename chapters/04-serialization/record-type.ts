@@ -1,16 +1,16 @@
 /**
- * A record is a plain object; its `RecordType` knows how to put it into an archive and take it out. Chapter 05
- * generates both from the .jute files, under one name: `Stat` is the type of the object, and the value `Stat` is its
- * record type.
+ * The `RecordType` interface, which serializes and deserializes one kind of record. Records themselves are plain
+ * objects. Chapter 05 generates both from the .jute files under a single name: the type `Stat` describes the object,
+ * and the value `Stat` is its `RecordType`.
  */
 import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 
 export interface RecordType<T> {
   readonly name: string;
-  /** The fields in the order of the wire: what tools print, and what `signature` is made of. */
+  /** The fields in wire order. Used to print records and to compute their `signature`. */
   readonly fields: readonly Field[];
   write(archive: BinaryOutputArchive, record: T): void;
-  /** @throws {ArchiveError} when the bytes end early or a length is unreasonable */
+  /** @throws {ArchiveError} if the input is truncated or contains an invalid length */
   read(archive: BinaryInputArchive): T;
 }
 

@@ -1,6 +1,6 @@
 /**
- * How generated code writes and reads one element of a vector or a map. Plain functions, so that no closure is made
- * for a vector; those of a record are its own `write` and `read`.
+ * The element readers and writers that generated code passes for vectors and maps. They are top-level functions, so no
+ * closure is allocated per vector. Record elements use the record's own `write` and `read`.
  */
 import type { Buffer } from 'node:buffer';
 import { ArchiveError, type BinaryInputArchive, type BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -26,10 +26,10 @@ export const readDouble = (archive: In): number => archive.readDouble();
 export const readUstring = (archive: In): string | null => archive.readString();
 export const readBuffer = (archive: In): Buffer | null => archive.readBuffer();
 
-/** What a map may have as a key: Apache keeps maps sorted, so there must be an order. */
+/** The valid map key types. Apache keeps maps sorted, so keys must be comparable. */
 export type MapKey = string | number | bigint | boolean | null;
 
-/** A count, then each key and its value, in the order of the keys. A map is never null. */
+/** Writes the entry count, then each key and value in key order. A map cannot be null. */
 export function writeMap<K extends MapKey, V>(
   archive: Out,
   map: ReadonlyMap<K, V>,
@@ -43,10 +43,10 @@ export function writeMap<K extends MapKey, V>(
   }
 }
 
-/** @throws {ArchiveError} when the count is negative or there is less than that */
+/** @throws {ArchiveError} if the count is negative or the input is truncated */
 export function readMap<K, V>(archive: In, readKey: (archive: In) => K, readValue: (archive: In) => V): Map<K, V> {
   const count = archive.readInt();
-  if (count < 0) throw new ArchiveError('unreasonable-length', `Unreasonable length = ${count} of a map`);
+  if (count < 0) throw new ArchiveError('unreasonable-length', `Unreasonable length = ${count} for a map`);
   const map = new Map<K, V>();
   for (let i = 0; i < count; i++) {
     const key = readKey(archive);
@@ -55,7 +55,7 @@ export function readMap<K, V>(archive: In, readKey: (archive: In) => K, readValu
   return map;
 }
 
-/** The order that maps are written in. */
+/** The key order in which maps are written. */
 export function compareKeys(a: MapKey, b: MapKey): number {
   if (a === b) return 0;
   if (a === null) return -1;

@@ -1,4 +1,6 @@
-/** The rows of this chapter about the language and the texts that it makes; the parts are tested one by one beside them. */
+/**
+ * Proves this chapter's facts about the Jute language and its text formats. Each component also has its own unit tests.
+ */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { KEYWORDS, tokenize } from '#05-jute/lexer.js';
@@ -33,7 +35,7 @@ function shown(type: Type): string {
 }
 
 describe('the language', () => {
-  test('has two kinds of comments, names of ASCII letters, digits and underscores, and these keywords', () => {
+  test('has line and block comments, ASCII identifiers and a fixed set of keywords', () => {
     const words = 'module class include byte boolean int long float double ustring buffer vector map';
     expect([...KEYWORDS].sort()).toEqual(words.split(' ').sort());
     const tokens = tokenize('a.jute', '// class\nA_1b /* int\n*/ z').slice(0, -1);
@@ -42,7 +44,7 @@ describe('the language', () => {
     proves('JU-09');
   });
 
-  test('has files of includes and modules, modules of classes, classes of fields, fields of types that are known', () => {
+  test('nests fields in classes, classes in modules and modules in files, and requires types to be declared before use', () => {
     const { modules } = parse(
       'include "other.jute" module a.b { class C { int i; vector<map<int,ustring>> v; } class D { C c; o.p.Known k; } }',
     );
@@ -62,7 +64,7 @@ describe('the language', () => {
   });
 });
 
-test('the text of a record has commas, signs before strings and bytes, and braces around what has parts', () => {
+test('the text format separates fields with commas, prefixes strings and buffers, and puts braces around composite values', () => {
   const acl = [{ perms: 31, id: { scheme: 'world', id: null } }];
   const request = { path: '/a,\n%}\r\0', data: Buffer.from([1, 0x7f, 0x80, 0xff]), acl, flags: -1 };
   expect(formatRecord(CreateRequest, request)).toBe(
@@ -71,7 +73,7 @@ test('the text of a record has commas, signs before strings and bytes, and brace
   proves('JU-07');
 });
 
-test('a signature names the types of all fields', () => {
+test('a signature encodes the type of every field', () => {
   expect(signature(Stat)).toBe('LStat(lllliiiliil)');
   expect(signature(CreateRequest)).toBe('LCreateRequest(sB[LACL(iLId(ss))]i)');
   proves('JU-16');

@@ -1,14 +1,15 @@
 /**
- * Longs that are more than 64 bits. The IDL has one type for all of them; TypeScript should not let a session pass
- * for a transaction, nor make anyone compute with times as `bigint`. The name of a field tells which it is.
+ * Maps `long` fields to more specific TypeScript types, by field name. The IDL has a single 64-bit type, but the
+ * compiler should reject a session ID where a zxid is expected, and times are easier to work with as `number` than as
+ * `bigint`.
  */
 
 export type LongKind =
-  /** The number of a transaction: `Zxid`. */
+  /** A transaction ID: `Zxid`. */
   | 'zxid'
-  /** The number of a session: `SessionId`. */
+  /** A session ID: `SessionId`. */
   | 'sessionId'
-  /** Milliseconds, which fit a JavaScript `number` for the next 285 000 years. */
+  /** Milliseconds, which fit in a JavaScript `number` for the next 285,000 years. */
   | 'timeMs'
   /** Anything else: `bigint`. */
   | 'plain';

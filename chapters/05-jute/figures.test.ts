@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, and the answers to its predictions, from the code that it tells of. */
+/** Checks the figures and prediction answers in this chapter's text against the code. */
 import { Buffer } from 'node:buffer';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname).source;
 
-/** The file of the text, as it stands there. */
+/** The example .jute file, extracted from the text. */
 const PAYOUT = /```text\n(\/\/ What the leader[\s\S]*?)```/.exec(TEXT)?.[1] as string;
 
 const OPTIONS = { importPrefix: './', command: 'npm run jute' };
@@ -31,7 +31,7 @@ interface Payout {
   readonly orders: string[];
 }
 
-/** The record type Payout, compiled from a version of the file. */
+/** Compiles a version of the example file and returns its `Payout` record type. */
 function payoutOf(text: string): RecordType<Payout> {
   const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
   const { outputText } = ts.transpileModule(generated(text), { compilerOptions });
@@ -59,7 +59,7 @@ function messageOf(text: string): string {
 }
 
 describe('payout.jute', () => {
-  it('becomes the code of the text', () => {
+  it('compiles to the code shown in the text', () => {
     const lines = generated(PAYOUT).trimEnd().split('\n');
     expect(TEXT).toContain(`has ${lines.length} lines. This is the middle`);
     const [head, body] = /```text\n(export const Payout[^\n]*\n) {2}…\n([\s\S]*?)```/.exec(TEXT)?.slice(1) ?? [];
@@ -67,18 +67,18 @@ describe('payout.jute', () => {
     expect(`${lines.join('\n')}\n`).toContain(body);
   });
 
-  it('has the bytes of the text', () => {
+  it('serializes to the bytes shown in the text', () => {
     const shown = /orders `o-17` and `o-18`, in a run:\n\n```text\n(.*)\n```/.exec(TEXT)?.[1];
     expect(bytesOf(payoutOf(PAYOUT), TONIGHT).toString('hex')).toBe(shown?.replaceAll(' ', ''));
   });
 
-  it('has the tokens of the text', () => {
+  it('produces the tokens shown in the text', () => {
     const rows = [...TEXT.matchAll(/^\| (\d+:\d+) \| (.*?) \| (.*?) ?\|$/gm)].map((match) => match.slice(1));
     expect(rows).toHaveLength(14);
     expect(rows).toEqual(tokenize('payout.jute', PAYOUT).slice(0, rows.length).map(tokenRow));
   });
 
-  it('has the signature of the text', () => {
+  it('has the signature shown in the text', () => {
     expect(TEXT).toContain(`\`${signature(payoutOf(PAYOUT))}\``);
   });
 });
@@ -91,7 +91,7 @@ function tokenRow({ kind, text, position, commentBefore, commentAfter }: Token):
 }
 
 describe('predictions', () => {
-  it('a class that is declared below', () => {
+  it('a class that is used before its declaration', () => {
     const text = 'module shop { class Payout { Worker worker; }\nclass Worker { ustring name; } }';
     expect(TEXT).toContain(messageOf(text).replace('payout.jute', 'below.jute'));
   });
@@ -125,7 +125,7 @@ describe('predictions', () => {
   });
 });
 
-/** How it goes to read these bytes. */
+/** Describes the outcome of decoding `bytes` as `type`. */
 function reading(type: RecordType<Payout>, bytes: Buffer): string {
   const archive = new BinaryInputArchive(bytes);
   try {
@@ -137,7 +137,7 @@ function reading(type: RecordType<Payout>, bytes: Buffer): string {
   }
 }
 
-describe('messages', () => {
+describe('error messages quoted in the text', () => {
   const inPayout = (fields: string): string => messageOf(`module shop { class Payout { ${fields} } }`);
   it.each([
     inPayout('ustring worker int batch;'),
@@ -154,7 +154,7 @@ describe('the create request of chapter 04', () => {
   const acl = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
   const request = { path: '/payout/config', data: Buffer.from('batch=100'), acl, flags: 0 };
 
-  it('is read by the calls of the text', () => {
+  it('is decoded by the calls listed in the text', () => {
     const archive = new BinaryOutputArchive();
     archive.writeInt(0);
     RequestHeader.write(archive, { xid: 2, type: 1 });
@@ -168,12 +168,12 @@ describe('the create request of chapter 04', () => {
     expect(rows).toEqual(calls);
   });
 
-  it('has the text form of the text', () => {
+  it('has the text format shown in the text', () => {
     expect(TEXT).toContain(`\n${formatRecord(CreateRequest, request)}`);
   });
 });
 
-/** Each call of the archive, with the positions before and after it, in the order in which they begin. */
+/** Records each read call on the archive, with its start and end positions, in order of invocation. */
 function notedCalls(archive: BinaryInputArchive): string[][] {
   const calls: string[][] = [];
   const noted = archive as unknown as Record<string, (...args: unknown[]) => unknown>;
@@ -181,7 +181,7 @@ function notedCalls(archive: BinaryInputArchive): string[][] {
     const own = (archive[name] as (...args: unknown[]) => unknown).bind(archive);
     noted[name] = (...args) => {
       const call = [String(archive.position), '', name];
-      // What begins where another call begins is the length that this one reads.
+      // A call that starts at the same offset as an earlier one is that call reading its length prefix.
       if (calls.some(([from]) => from === call[0])) return own(...args);
       calls.push(call);
       const result = own(...args);

@@ -1,10 +1,10 @@
 /**
- * The two halves of the compiler: from the grammar of schema.ts to a tree, and from a type in that tree to the calls
- * that write and read it. What is around them is in files of its own: tokens before, whole files, comments and imports
- * after.
+ * The core of the Jute compiler: a parser that builds the syntax tree defined in schema.ts, and a code generator that
+ * turns a type from that tree into the calls that write and read it. Tokenizing, file layout, comments and imports are
+ * handled in other files.
  *
- * A record must stand above the fields that use it. So a schema never goes round in circles, and a record always has a
- * smallest size.
+ * A record must be declared before any field that uses it. Schemas therefore have no cycles, and every record has a
+ * finite minimum size.
  */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
 import { archiveMethod, brandOf, elementFunction } from '#05-jute/codegen/typescript-types.js';
@@ -18,7 +18,7 @@ import {
 import type { SymbolTable } from '#05-jute/symbol-table.js';
 import { describeToken, type TokenReader } from '#05-jute/token-reader.js';
 
-// ------------------------------------------------------------------------------------ from the grammar to a tree
+// ------------------------------------------------------------------------------------------------------ parsing
 
 const PRIMITIVE_TYPES: ReadonlySet<string> = new Set<PrimitiveType>([
   'byte',
@@ -31,23 +31,23 @@ const PRIMITIVE_TYPES: ReadonlySet<string> = new Set<PrimitiveType>([
   'buffer',
 ]);
 
-const MODULE_SYNTAX = 'A module looks like this: module name { class … }';
-const CLASS_SYNTAX = 'A class looks like this: class Name { type name; … }';
-const FIELD_SYNTAX = 'A field looks like this: type name;';
-const VECTOR_SYNTAX = 'A vector looks like this: vector<type>';
-const MAP_SYNTAX = 'A map looks like this: map<key type, value type>';
+const MODULE_SYNTAX = 'The syntax of a module is: module name { class … }';
+const CLASS_SYNTAX = 'The syntax of a class is: class Name { type name; … }';
+const FIELD_SYNTAX = 'The syntax of a field is: type name;';
+const VECTOR_SYNTAX = 'The syntax of a vector is: vector<type>';
+const MAP_SYNTAX = 'The syntax of a map is: map<key type, value type>';
 
 /**
- * Reads modules by recursive descent: one method for each line of the grammar. A method begins at the first token of
- * what it reads, and ends behind the last one.
+ * A recursive descent parser for modules, with one method per grammar rule. Each method starts at the first token of
+ * its construct and returns after consuming the last.
  *
- * All methods throw a JuteError, at the first token that cannot stand where it stands.
+ * Every method throws a `JuteError` positioned at the first invalid token.
  */
 export class RecordParser {
   private readonly tokens: TokenReader;
   private readonly symbols: SymbolTable;
 
-  /** @param symbols the records of the files that are included; those that are read here are added */
+  /** @param symbols the records of the included files; the parser adds the records that it parses */
   constructor(tokens: TokenReader, symbols: SymbolTable) {
     this.tokens = tokens;
     this.symbols = symbols;
@@ -61,18 +61,18 @@ export class RecordParser {
     do {
       records.push(this.record(name));
     } while (this.tokens.peek().kind === 'class');
-    this.tokens.expect('}', 'Close the module, or begin the next class with the word class.');
+    this.tokens.expect('}', 'Close the module with }, or start another class.');
     return { name, comment, records };
   }
 
   /**
-   * A type: a word for one of PRIMITIVE_TYPES, `vector<type>`, `map<type, type>`, or the name of a record, which
-   * `recordType` reads.
+   * Parses a type: a keyword in `PRIMITIVE_TYPES`, `vector<type>`, `map<type, type>`, or the name of a record, which
+   * `recordType` parses.
    *
-   * The key of a map must have an order, since the entries are written in it: it is a primitive type, and not `buffer`.
-   * Another key is an error at the first token of the key.
-   * @param module the name of the module that is being read
-   * @throws {JuteError} there is none, or half of one
+   * Map entries are written in key order, so a map key must be a primitive type other than `buffer`. Any other key type
+   * is an error, reported at the first token of the key.
+   * @param module the name of the module being parsed
+   * @throws {JuteError} if the type is missing or incomplete
    * @lab 05.1
    */
   type(module: string): Type {
@@ -82,7 +82,7 @@ export class RecordParser {
     if (token.kind === 'identifier') return this.recordType(module);
     if (!PRIMITIVE_TYPES.has(token.kind)) {
       const types = [...PRIMITIVE_TYPES].join(', ');
-      throw this.tokens.unexpected(token, 'a type', `Types are ${types}, vector<…>, map<…, …> and classes.`);
+      throw this.tokens.unexpected(token, 'a type', `Valid types are ${types}, vector<…>, map<…, …> and class names.`);
     }
     this.tokens.expect(token.kind, '');
     return { kind: 'primitive', name: token.kind as PrimitiveType };
@@ -106,8 +106,8 @@ export class RecordParser {
     if (key.kind !== 'primitive' || key.name === 'buffer') {
       throw this.tokens.error(
         keyToken,
-        `found ${describeToken(keyToken)} as the key of a map, expected a number, a boolean or a ustring: the keys of a map ` +
-          'are written in their order. Use a vector of records that hold a key and a value.',
+        `found ${describeToken(keyToken)} as a map key, expected a number, a boolean or a ustring, because map entries ` +
+          'are written in key order. Use a vector of records that hold a key and a value instead.',
       );
     }
     this.tokens.expect(',', MAP_SYNTAX);
@@ -117,10 +117,12 @@ export class RecordParser {
   }
 
   /**
-   * The name of a record that is known here. With dots it is complete: `org.apache.zookeeper.data.Id`. Without, it is
-   * one of this module, never of another. The type holds the very declaration that is known, not a copy.
-   * @param module the name of the module that is being read
-   * @throws {JuteError} `symbols.unknownTypeError`, at the first token of the name
+   * Parses the name of a record that is already in `symbols`. A name with dots is fully qualified, like
+   * `org.apache.zookeeper.data.Id`. A name without dots refers to the current module, never to another one. The
+   * returned type references the declaration object from the symbol table, not a copy.
+   * @param module the name of the module being parsed
+   * @throws {JuteError} the result of `symbols.unknownTypeError`, at the first token of the name, if the record is
+   * unknown
    * @lab 05.2
    */
   recordType(module: string): Type {
@@ -133,31 +135,32 @@ export class RecordParser {
   }
 
   /**
-   * A field: a type, a name, a semicolon. What it says about itself is the comment before its first token and the one
-   * after its semicolon; most fields have one of them or none.
-   * @param module the name of the module that is being read
-   * @throws {JuteError} one of the three is missing
+   * Parses a field: a type, a name and a semicolon. The field's comment consists of the comment before its first token,
+   * followed by the comment after its semicolon. Most fields have only one of them, or neither.
+   * @param module the name of the module being parsed
+   * @throws {JuteError} if the type, the name or the semicolon is missing
    * @lab 05.3
    */
   field(module: string): FieldDeclaration {
     const first = this.tokens.peek();
     const type = this.type(module);
     const { text: name, position } = this.tokens.expect('identifier', FIELD_SYNTAX);
-    const end = this.tokens.expect(';', `Write ; after the field ${name}.`);
+    const end = this.tokens.expect(';', `Add ; after the field ${name}.`);
     return { name, position, type, comment: [...first.commentBefore, ...end.commentAfter] };
   }
 
   /**
-   * A class: the word `class`, a name, and in braces at least one field. It is known, to others, as soon as it is
-   * complete: fields of the class itself can't use it. Its comment stands before the word `class`.
-   * @param module the name of the module that is being read
-   * @returns the declaration, with the place of its name
-   * @throws {JuteError} the name is taken already (`symbols.checkNotDeclared`, at the name); it has no field (at the brace); two
-   *   fields have the same name (at the second name); something is missing
+   * Parses a class: the keyword `class`, a name, and one or more fields in braces. The class is added to `symbols` as
+   * soon as it is complete and no earlier, so its own fields cannot refer to it. Its comment is the one before the
+   * keyword `class`.
+   * @param module the name of the module being parsed
+   * @returns the declaration, whose position is that of its name
+   * @throws {JuteError} if the name is already declared (`symbols.checkNotDeclared`, at the name), if the class has no
+   * fields (at the closing brace), if two fields have the same name (at the second name), or if a token is missing
    * @lab 05.3
    */
   record(module: string): RecordDeclaration {
-    const start = this.tokens.expect('class', `A module holds at least one class: class Name { type name; … }`);
+    const start = this.tokens.expect('class', 'A module must contain at least one class: class Name { type name; … }');
     const nameToken = this.tokens.expect('identifier', CLASS_SYNTAX);
     const { text: name, position } = nameToken;
     this.symbols.checkNotDeclared(qualifiedName({ module, name }), nameToken);
@@ -181,8 +184,8 @@ export class RecordParser {
       const field = this.field(module);
       const line = fieldLines.get(field.name);
       if (line !== undefined) {
-        const hint = 'Give one of them another name.';
-        throw this.tokens.error(field, `class ${record} has a field ${field.name} already, in line ${line}. ${hint}`);
+        const hint = 'Rename one of them.';
+        throw this.tokens.error(field, `class ${record} already has a field ${field.name}, on line ${line}. ${hint}`);
       }
       fieldLines.set(field.name, field.position.line);
       fields.push(field);
@@ -191,9 +194,9 @@ export class RecordParser {
   }
 }
 
-// ------------------------------------------------------------------------------------- from a type to its calls
+// ---------------------------------------------------------------------------------------------- code generation
 
-/** The type as `RecordType.fields` tells it: `{ vector: 'ustring' }`. */
+/** Generates the type's descriptor for `RecordType.fields`, such as `{ vector: 'ustring' }`. */
 export function fieldType(type: Type): string {
   switch (type.kind) {
     case 'primitive':
@@ -208,17 +211,18 @@ export function fieldType(type: Type): string {
 }
 
 /**
- * The call that writes a field of `record` to `archive`. For fields a, b, c, d:
+ * Generates the call that writes a field of `record` to `archive`. For fields named a, b, c and d:
  *
  *     a primitive type    archive.writeString(record.a)                         see archiveMethod
  *     a record            ACL.write(archive, record.b)
  *     a vector            archive.writeVector(record.c, writeUstring)           see elementFunction
  *     a map               writeMap(archive, record.d, writeUstring, ACL.write)
  *
- * A vector and a map are handed a function for one element, `(archive, value) => …`. For a primitive type that is one of
- * elements.ts, for a record its own `write`: no closure is made for them. Only an element that is a vector or a map
- * itself needs one, `(a, value) => …` with the call that writes `value` to `a`.
- * @returns without a semicolon
+ * Vectors and maps take a function `(archive, value) => …` that writes one element. For a primitive element, pass the
+ * function from elements.ts, and for a record, its own `write`; do not generate a closure for either. Only an element
+ * that is itself a vector or a map needs a closure: `(a, value) => …`, whose body is the call that writes `value` to
+ * `a`.
+ * @returns the call, without a trailing semicolon
  * @lab 05.4
  */
 export function writeField({ name, type }: FieldDeclaration): string {
@@ -226,7 +230,7 @@ export function writeField({ name, type }: FieldDeclaration): string {
 }
 
 /**
- * @param fieldName of the field that the value is; none for an element of a vector or a map
+ * @param fieldName the name of the field that holds the value; omitted for a vector or map element
  * @lab 05.4 helper
  */
 function writeValue(type: Type, archive: string, value: string, fieldName?: string): string {
@@ -250,12 +254,14 @@ function elementWriter(type: Type): string {
 }
 
 /**
- * The expression that reads a field from `archive`: what `writeField` wrote, in the same four forms.
+ * Generates the expression that reads a field from `archive`. It is the inverse of `writeField` and has the same four
+ * forms:
  *
  *     archive.readString()     ACL.read(archive)     archive.readVector(readUstring)     readMap(archive, readUstring, ACL.read)
  *
- * An element that is a vector or a map itself needs `(a) => …`. A field that is a Zxid or a SessionId is read as a plain
- * long and gets its brand, `archive.readLong() as Zxid`: see brandOf.
+ * An element that is itself a vector or a map needs a closure, `(a) => …`. A `Zxid` or `SessionId` field is read as a
+ * plain long and cast to its branded type, as in `archive.readLong() as Zxid`; see `brandOf`.
+ *
  * @lab 05.5
  */
 export function readField({ name, type }: FieldDeclaration): string {
@@ -265,7 +271,7 @@ export function readField({ name, type }: FieldDeclaration): string {
 }
 
 /**
- * @param fieldName of the field that the value is; none for an element of a vector or a map
+ * @param fieldName the name of the field that holds the value; omitted for a vector or map element
  * @lab 05.5 helper
  */
 function readValue(type: Type, archive: string, fieldName?: string): string {

@@ -1,9 +1,9 @@
 /**
- * What is wrong with a .jute file, and where. The message begins `file:line:column:`, as editors and terminals know
- * it, and goes on with what was found, what was expected, and how to mend it.
+ * The error type for invalid .jute files. Messages start with `file:line:column:`, which editors and terminals
+ * recognize, and then say what was found, what was expected and how to fix it.
  */
 
-/** A place in a text. Both numbers begin at 1; a column is one UTF-16 unit. */
+/** A source position. Lines and columns start at 1, and columns count UTF-16 code units. */
 export interface Position {
   readonly line: number;
   readonly column: number;

@@ -1,10 +1,9 @@
 /**
- * Cuts the text of a .jute file into tokens. White space only separates; a comment hangs on the token that it
- * documents, because the compiler carries comments over into what it generates.
+ * The lexer for .jute files. Whitespace only separates tokens. Comments are attached to the token that they document,
+ * because the compiler copies them into the generated code.
  *
- * Which token is that? A comment that stands before a token, with no empty line between them, belongs to that token.
- * A comment that follows a token on the same line belongs to the token that it follows, as in `int version; // of the
- * data`. Any other comment is a remark for readers of the .jute file, and stays there.
+ * A comment before a token, with no blank line in between, is attached to that token. A trailing comment is attached to
+ * the preceding token on its line, as in `int version; // the data version`. All other comments are dropped.
  */
 import { JuteError, type Position } from '#05-jute/jute-error.js';
 
@@ -29,19 +28,19 @@ export type Punctuation = '{' | '}' | '<' | '>' | ';' | ',' | '.';
 
 export interface Token {
   readonly kind: Keyword | Punctuation | 'identifier' | 'string' | 'end of file';
-  /** As it stands in the file; of a string, what is between the quotes. */
+  /** The source text of the token. For a string, the text between the quotes. */
   readonly text: string;
   readonly position: Position;
-  /** The lines of the comment before it. */
+  /** The lines of the leading comment. */
   readonly commentBefore: readonly string[];
-  /** The lines of the comment after it, on its own line. */
+  /** The lines of the trailing comment that starts on the token's line. */
   commentAfter: readonly string[];
 }
 
 /**
- * @param path the name of the file, for messages
- * @returns the tokens; the last one is `end of file`
- * @throws {JuteError} a character that begins nothing, a comment or a string that does not end
+ * @param path the file name to use in error messages
+ * @returns the tokens, ending with `end of file`
+ * @throws {JuteError} for an invalid character, an unterminated comment, or an unterminated or empty string
  */
 export function tokenize(path: string, text: string): Token[] {
   return new Lexer(path, text).run();
@@ -60,7 +59,7 @@ class Lexer {
   private readonly path: string;
   private readonly text: string;
   private readonly tokens: Token[] = [];
-  /** Comments since the last token. */
+  /** The comments seen since the last token. */
   private comments: Comment[] = [];
   private offset = 0;
   private line = 1;
@@ -101,8 +100,8 @@ class Lexer {
       throw new JuteError(
         this.path,
         position,
-        `found ${quotedCharacter}, expected a name, a keyword or one of { } < > ; , . — names are made of the letters A to Z, ` +
-          'digits and _, and begin with a letter. Take the character out, or put it into a comment.',
+        `found ${quotedCharacter}, expected a name, a keyword or one of: { } < > ; , . Names consist of ASCII letters, ` +
+          'digits and _, and start with a letter. Remove the character or move it into a comment.',
       );
     }
     this.offset += text.length;
@@ -114,15 +113,11 @@ class Lexer {
     const end = this.text.indexOf('"', this.offset + 1);
     const endOfLine = this.text.indexOf('\n', this.offset);
     if (end === -1 || (endOfLine !== -1 && endOfLine < end)) {
-      throw new JuteError(this.path, position, 'found a string that does not end on its line. Close it with ".');
+      throw new JuteError(this.path, position, 'found an unterminated string. Close it with " on the same line.');
     }
     const value = this.text.slice(this.offset + 1, end);
     if (value === '') {
-      throw new JuteError(
-        this.path,
-        position,
-        'found an empty string, expected the name of a file between the quotes.',
-      );
+      throw new JuteError(this.path, position, 'found an empty string, expected a file name between the quotes.');
     }
     this.offset = end + 1;
     this.push('string', value, position);
@@ -140,7 +135,7 @@ class Lexer {
     const position = this.currentPosition();
     const end = this.text.indexOf('*/', this.offset + 2);
     if (end === -1) {
-      throw new JuteError(this.path, position, 'found a comment that does not end. Close it with */.');
+      throw new JuteError(this.path, position, 'found an unterminated comment. Close it with */.');
     }
     const lines = this.text.slice(this.offset + 2, end).split('\n');
     const firstLine = this.line;
@@ -153,7 +148,7 @@ class Lexer {
       this.lineStart = offset + 1;
     }
     this.offset = end + 2;
-    // The `/**`, and the `*` that stands before each line, are not part of what it says.
+    // Strip the leading asterisks of a doc comment.
     const stripped = lines.map((line) => line.trim().replace(/^\*+\s?/, ''));
     this.comments.push({ lines: stripped, firstLine, lastLine: this.line });
   }
@@ -168,7 +163,7 @@ class Lexer {
     const previous = this.tokens.at(-1);
     const comments = this.comments;
     this.comments = [];
-    // `int a; /* first */ int b;` stays with the b: a comment between two tokens of one line announces.
+    // A comment between two tokens on one line belongs to the second: in `int a; /* first */ int b;`, to `int b`.
     if (previous !== undefined && previous.position.line !== position.line) {
       const after = comments.filter((comment) => comment.firstLine === previous.position.line);
       previous.commentAfter = linesOf(after);
@@ -188,7 +183,7 @@ class Lexer {
   }
 }
 
-/** The last comments of a run, as far up as no empty line is between them and the token on `line`. */
+/** Returns the lines of the comments that directly precede the token on `line`, back to the nearest blank line. */
 function adjacentComments(comments: readonly Comment[], line: number): string[] {
   let first = comments.length;
   let nextLine = line;
@@ -201,7 +196,7 @@ function adjacentComments(comments: readonly Comment[], line: number): string[] 
   return linesOf(comments.slice(first));
 }
 
-/** Without the empty lines at both ends. */
+/** Concatenates the comments' lines, without leading or trailing empty lines. */
 function linesOf(comments: readonly Comment[]): string[] {
   const lines = comments.flatMap((comment) => comment.lines);
   while (lines[0] === '') lines.shift();

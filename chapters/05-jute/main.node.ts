@@ -1,10 +1,10 @@
 /**
- * The command `jute`: generates TypeScript from .jute files, or checks that what was generated is up to date.
+ * The `jute` command, which generates TypeScript from .jute files or checks that the generated files are up to date.
  *
  *     jute -l ts -o DIR files…
  *     jute -l ts -o DIR --check files…
  *
- * A folder stands for the .jute files in it.
+ * A directory argument expands to the .jute files in it.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize, resolve, sep } from 'node:path';
@@ -20,8 +20,8 @@ export interface Terminal {
 }
 
 /**
- * @param args what follows the name of the command
- * @returns the exit status: 0 when all is well
+ * @param args the command-line arguments, without the command name
+ * @returns the exit code: 0 on success
  */
 export function runJute(args: readonly string[], terminal: Terminal): number {
   const command = juteCommand(terminal);
@@ -50,13 +50,13 @@ interface JuteOptions {
 
 function juteCommand(terminal: Terminal): Command {
   return new Command('jute')
-    .description('Generates the records that .jute files describe.')
-    .argument('<files...>', 'the .jute files, or folders of them')
-    .addOption(new Option('-l, --language <language>', 'what to generate').choices(['ts']).default('ts'))
-    .requiredOption('-o, --output <folder>', 'where the generated files are')
-    .option('--import-prefix <prefix>', 'how one generated file imports another', './')
-    .option('--command <text>', 'the command that the generated files name in their first line', 'npm run jute')
-    .option('--check', 'write nothing; exit with 1 when a generated file is not what would be generated', false)
+    .description('Generates TypeScript records from .jute files.')
+    .argument('<files...>', '.jute files, or directories that contain them')
+    .addOption(new Option('-l, --language <language>', 'the target language').choices(['ts']).default('ts'))
+    .requiredOption('-o, --output <directory>', 'the directory for the generated files')
+    .option('--import-prefix <prefix>', 'the path prefix for imports between generated files', './')
+    .option('--command <text>', 'the regeneration command to name in the header of each generated file', 'npm run jute')
+    .option('--check', 'write nothing, and exit with status 1 if a generated file is missing or out of date', false)
     .configureOutput({ writeOut: (text) => terminal.out(text), writeErr: (text) => terminal.error(text) })
     .exitOverride();
 }
@@ -77,7 +77,7 @@ function check(files: readonly GeneratedFile[], options: JuteOptions, terminal: 
     const path = join(options.output, name);
     const problem = checkGeneratedFile(path, text);
     if (problem === null) continue;
-    terminal.error(`${path} ${problem}. Generate it again: ${options.command}\n`);
+    terminal.error(`${path} ${problem}. To regenerate it, run: ${options.command}\n`);
     status = 1;
   }
   return status;
@@ -85,20 +85,21 @@ function check(files: readonly GeneratedFile[], options: JuteOptions, terminal: 
 
 function checkGeneratedFile(path: string, text: string): string | null {
   if (!existsSync(path)) return 'is missing';
-  return readFileSync(path, 'utf8').replaceAll('\r\n', '\n') === text ? null : 'is not what its .jute file says now';
+  return readFileSync(path, 'utf8').replaceAll('\r\n', '\n') === text ? null : 'is out of date';
 }
 
 function juteFiles(path: string): string[] {
-  if (!existsSync(path)) throw new NoFilesError(`There is no file ${path}.`);
+  if (!existsSync(path)) throw new NoFilesError(`Cannot find ${path}: no such file or directory.`);
   if (!statSync(path).isDirectory()) return [path];
   const names = readdirSync(path).filter((name) => name.endsWith('.jute'));
-  if (names.length === 0) throw new NoFilesError(`There is no .jute file in ${path}. Name the folder that has them.`);
+  if (names.length === 0)
+    throw new NoFilesError(`No .jute files in ${path}. Specify the directory that contains them.`);
   return names.sort().map((name) => join(path, name));
 }
 
 class NoFilesError extends Error {}
 
-/** One file has one path, with slashes, however it was named. */
+/** Reads a source file. Its path is normalized, with forward slashes, so that each file has a single name. */
 function readSource(path: string): Source {
   return { path: normalize(path).split(sep).join('/'), text: readFileSync(path, 'utf8') };
 }

@@ -31,7 +31,7 @@ function messageOf(text: string, others?: Readonly<Record<string, string>>): str
   return 'no error';
 }
 
-/** A type in the notation of the language. */
+/** Formats a type in Jute syntax. */
 function shown(type: Type): string {
   switch (type.kind) {
     case 'primitive':
@@ -72,17 +72,17 @@ describe('a schema (JU-10)', () => {
     'map<ustring,m.R>',
     'map<int,map<long,vector<buffer>>>',
     'm.R',
-  ])('knows the type %s', (type) => {
+  ])('parses the type %s', (type) => {
     const record = lastRecord(`module m { class R { int i; } class S { ${type} field; } }`);
     expect(record.fields.map((field) => shown(field.type))).toEqual([type]);
   });
 
-  it('takes a name without dots for a class of the same module', () => {
+  it('resolves an unqualified name in the current module', () => {
     const record = lastRecord('module m { class R { int i; } class S { R r; vector<R> rs; } }');
     expect(record.fields.map((field) => shown(field.type))).toEqual(['m.R', 'vector<m.R>']);
   });
 
-  it('hands the declaration to whoever uses it', () => {
+  it('a record type references the declaration itself, not a copy', () => {
     const module = firstModule('module m { class R { int i; } class S { R r; } }');
     const type = module.records[1]?.fields[0]?.type;
     expect(type?.kind === 'record' && type.record).toBe(module.records[0]);
@@ -101,21 +101,21 @@ describe('a schema (JU-10)', () => {
 describe('include', () => {
   const BASE = 'module base { class B { int i; } }';
 
-  it('makes the classes of the other file known, and those that it includes', () => {
+  it('makes classes visible transitively', () => {
     const others = { 'b.jute': 'include "base.jute" module b { class C { base.B b; } }', 'base.jute': BASE };
     const record = lastRecord('include "b.jute" module a { class A { b.C c; base.B b; } }', others);
     expect(record.fields.map((field) => shown(field.type))).toEqual(['b.C', 'base.B']);
     expect(record.path).toBe('a.jute');
   });
 
-  it('reads a file once, by whatever way it is reached', () => {
+  it('parses a file only once, however many times it is included', () => {
     const others = { 'b.jute': 'include "base.jute" module b { class C { base.B b; } }', 'base.jute': BASE };
     const schema = parse('include "base.jute" include "b.jute" include "base.jute"', others);
     expect(schema.includes.map((included) => included.path)).toEqual(['base.jute', 'b.jute']);
     expect(schema.includes[1]?.includes[0]).toBe(schema.includes[0]);
   });
 
-  it('asks for the path as it is written, and says who asks', () => {
+  it('passes the path as written, and the including file, to the resolver', () => {
     const asked: string[] = [];
     parseJute({ path: 'x/a.jute', text: 'include "../y/b.jute"' }, (path, from) => {
       asked.push(`${path} from ${from}`);
@@ -124,111 +124,107 @@ describe('include', () => {
     expect(asked).toEqual(['../y/b.jute from x/a.jute']);
   });
 
-  it('does not leak what a file includes into a file beside it', () => {
+  it('does not make one included file visible to a sibling include', () => {
     const others = { 'b.jute': 'module b { class C { base.B b; } }', 'base.jute': BASE };
-    expect(messageOf('include "base.jute" include "b.jute"', others)).toMatch(
-      /^b\.jute:1:22: type base\.B is not known/,
-    );
+    expect(messageOf('include "base.jute" include "b.jute"', others)).toMatch(/^b\.jute:1:22: unknown type base\.B/);
   });
 
-  it('of a file that is not there', () => {
+  it('reports a missing file', () => {
     expect(messageOf('include "c.jute"')).toBe(
-      'a.jute:1:9: there is no file "c.jute" to include. The path is relative to this file.',
+      'a.jute:1:9: cannot find the included file "c.jute". The path is relative to this file.',
     );
   });
 
-  it('in a circle', () => {
+  it('reports a cycle', () => {
     expect(messageOf('include "b.jute"', { 'b.jute': '\ninclude "a.jute"' })).toBe(
-      'b.jute:2:9: files include each other in a circle: a.jute -> b.jute -> a.jute. Move what both need into a third ' +
-        'file.',
+      'b.jute:2:9: circular include: a.jute -> b.jute -> a.jute. Move the shared classes into a separate file.',
     );
   });
 
-  it('of a file that declares a class again', () => {
+  it('reports a class that an included file also declares', () => {
     expect(messageOf(`include "b.jute" include "c.jute"`, { 'b.jute': BASE, 'c.jute': BASE })).toBe(
-      'a.jute:1:26: class base.B is declared already, in b.jute. Take one of them out, or give it another name.',
+      'a.jute:1:26: class base.B is already declared in b.jute. Remove or rename one of them.',
     );
     expect(messageOf('include "b.jute" module base { class B { int i; } }', { 'b.jute': BASE })).toBe(
-      'a.jute:1:38: class base.B is declared already, in b.jute. Take one of them out, or give it another name.',
+      'a.jute:1:38: class base.B is already declared in b.jute. Remove or rename one of them.',
     );
   });
 
-  it('of a file with an error in it, which is told with its own name', () => {
+  it("reports an error in an included file under that file's name", () => {
     expect(messageOf('include "b.jute"', { 'b.jute': 'module b { class C { int }}' })).toMatch(/^b\.jute:1:26: /);
   });
 });
 
-describe('errors about types', () => {
-  it('a class that nobody declares', () => {
+describe('type errors', () => {
+  it('an undeclared class', () => {
     expect(messageOf('module m {\n  class R {\n    vector<Foo> f;\n  }\n}')).toBe(
-      'a.jute:3:12: type m.Foo is not known here. Declare class Foo above this line, or include the file that does.',
+      'a.jute:3:12: unknown type m.Foo. Declare class Foo above this line, or include the file that declares it.',
     );
   });
 
-  it('a class of another module, without its name', () => {
+  it('an unqualified reference to a class in another module', () => {
     expect(messageOf('module m { class R { int i; } } module n { class S { R r; } }')).toBe(
-      'a.jute:1:54: type n.R is not known here. Write m.R, if that is the one.',
+      'a.jute:1:54: unknown type n.R. Did you mean m.R?',
     );
   });
 
-  it('a class that is declared below', () => {
+  it('a class that is used before its declaration', () => {
     expect(messageOf('module m { class R { S s; }\nclass S { int i; } }')).toBe(
-      'a.jute:1:22: type m.S is not known here. Class S is declared below, in line 2: move it above the class that ' +
-        'uses it.',
+      'a.jute:1:22: unknown type m.S. Class S is declared later, on line 2. Move it above the class that uses it.',
     );
   });
 
-  it('a class of a module that does not have it', () => {
+  it('a qualified name that does not exist', () => {
     expect(messageOf('module m { class R { x.R r; } }')).toBe(
-      'a.jute:1:22: type x.R is not known here. Declare class R above this line, or include the file that does.',
+      'a.jute:1:22: unknown type x.R. Declare class R above this line, or include the file that declares it.',
     );
   });
 
-  it('a class inside itself', () => {
+  it('a recursive class', () => {
     expect(messageOf('module m { class R { R r; } }')).toBe(
-      'a.jute:1:22: type m.R is not known here. A class cannot hold itself: its bytes would never end.',
+      'a.jute:1:22: unknown type m.R. A class cannot contain itself, because its encoding would be infinite.',
     );
   });
 
-  it('no type at all', () => {
+  it('a missing type', () => {
     expect(messageOf('module m { class R { vector<> v; } }')).toBe(
-      "a.jute:1:29: found '>', expected a type. Types are byte, boolean, int, long, float, double, ustring, buffer, " +
-        'vector<…>, map<…, …> and classes.',
+      "a.jute:1:29: found '>', expected a type. Valid types are byte, boolean, int, long, float, double, ustring, " +
+        'buffer, vector<…>, map<…, …> and class names.',
     );
   });
 
-  it.each(['buffer', 'vector<int>', 'map<int, int>'])('a map with the key %s', (key) => {
+  it.each(['buffer', 'vector<int>', 'map<int, int>'])('a map with the key type %s', (key) => {
     expect(messageOf(`module m { class R { map<${key}, int> v; } }`)).toMatch(
-      /^a\.jute:1:26: found '(buffer|vector|map)' as the key of a map, expected a number, a boolean or a ustring: .* Use a vector of records/,
+      /^a\.jute:1:26: found '(buffer|vector|map)' as a map key, expected a number, a boolean or a ustring, .* Use a vector of records/,
     );
   });
 
-  it('half a vector, half a map', () => {
+  it('an incomplete vector or map', () => {
     expect(messageOf('module m { class R { vector int v; } }')).toBe(
-      "a.jute:1:29: found 'int', expected '<'. A vector looks like this: vector<type>",
+      "a.jute:1:29: found 'int', expected '<'. The syntax of a vector is: vector<type>",
     );
     expect(messageOf('module m { class R { map<int> v; } }')).toBe(
-      "a.jute:1:29: found '>', expected ','. A map looks like this: map<key type, value type>",
+      "a.jute:1:29: found '>', expected ','. The syntax of a map is: map<key type, value type>",
     );
   });
 });
 
-describe('errors about names', () => {
-  it('two classes of one name in a module', () => {
+describe('name errors', () => {
+  it('a duplicate class name in a module', () => {
     expect(messageOf('module m { class R { int i; }\n class R { int i; } }')).toBe(
-      'a.jute:2:8: class m.R is declared already, in this file. Take one of them out, or give it another name.',
+      'a.jute:2:8: class m.R is already declared in this file. Remove or rename one of them.',
     );
   });
 
-  it('two fields of one name in a class', () => {
+  it('a duplicate field name in a class', () => {
     expect(messageOf('module m { class R {\n int i;\n long i;\n} }')).toBe(
-      'a.jute:3:7: class R has a field i already, in line 2. Give one of them another name.',
+      'a.jute:3:7: class R already has a field i, on line 2. Rename one of them.',
     );
   });
 
-  it('a keyword for a name', () => {
+  it('a keyword used as a name', () => {
     expect(messageOf('module m { class R { int map; } }')).toBe(
-      "a.jute:1:26: found 'map', expected a name. A field looks like this: type name; map is a word of the language; " +
+      "a.jute:1:26: found 'map', expected a name. The syntax of a field is: type name; 'map' is a keyword, so " +
         'choose another name.',
     );
     expect(messageOf('module org.buffer { class R { int i; } }')).toMatch(
@@ -237,51 +233,49 @@ describe('errors about names', () => {
   });
 });
 
-describe('errors about form', () => {
+describe('syntax errors', () => {
   it('a class without fields', () => {
     expect(messageOf('module m { class R { } }')).toBe(
-      'a.jute:1:22: class R is empty, expected at least one field. A class looks like this: class Name { type name; … }',
+      'a.jute:1:22: class R is empty, expected at least one field. The syntax of a class is: class Name { type name; … }',
     );
   });
 
   it('a module without classes', () => {
     expect(messageOf('module m { }')).toBe(
-      "a.jute:1:12: found '}', expected 'class'. A module holds at least one class: class Name { type name; … }",
+      "a.jute:1:12: found '}', expected 'class'. A module must contain at least one class: class Name { type name; … }",
     );
   });
 
   it('a file without modules', () => {
     expect(messageOf('// nothing\n')).toBe(
-      "a.jute:2:1: found the end of the file, expected 'include' or 'module'. Classes stand inside a module: module " +
+      "a.jute:2:1: found the end of the file, expected 'include' or 'module'. Classes must be inside a module: module " +
         'name { class … }',
     );
   });
 
   it('a missing semicolon', () => {
     expect(messageOf('module m { class R {\n int i\n int j;\n} }')).toBe(
-      "a.jute:3:2: found 'int', expected ';'. Write ; after the field i.",
+      "a.jute:3:2: found 'int', expected ';'. Add ; after the field i.",
     );
   });
 
-  it('a missing bracket', () => {
+  it('a missing brace', () => {
     expect(messageOf('module m { class R { int i; }')).toBe(
-      "a.jute:1:30: found the end of the file, expected '}'. Close the module, or begin the next class with the word " +
-        'class.',
+      "a.jute:1:30: found the end of the file, expected '}'. Close the module with }, or start another class.",
     );
     expect(messageOf('module m class R { int i; } }')).toBe(
-      "a.jute:1:10: found 'class', expected '{'. A module looks like this: module name { class … }",
+      "a.jute:1:10: found 'class', expected '{'. The syntax of a module is: module name { class … }",
     );
   });
 
-  it('a class outside of a module', () => {
+  it('a class outside a module', () => {
     expect(messageOf('class R { int i; }')).toMatch(/^a\.jute:1:1: found 'class', expected 'include' or 'module'/);
     expect(messageOf('module m { class R { int i; } } }')).toMatch(/^a\.jute:1:33: found '}', expected 'include'/);
   });
 
   it('an include without quotes', () => {
     expect(messageOf('include data.jute')).toBe(
-      "a.jute:1:9: found 'data', expected the name of a file in quotes. An include looks like this: include " +
-        '"data.jute"',
+      "a.jute:1:9: found 'data', expected a quoted file name. The syntax of an include is: include " + '"data.jute"',
     );
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Reads whole .jute files: what they include, and their modules, one behind the other. What is inside a module is read
- * by jute-compiler.ts.
+ * The file-level parser for .jute files, which handles includes and the sequence of modules. jute-compiler.ts parses
+ * the contents of a module.
  */
 import { RecordParser } from '#05-jute/jute-compiler.js';
 import type { Module, Schema } from '#05-jute/schema.js';
@@ -8,23 +8,23 @@ import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 
 export interface Source {
-  /** Names the file in messages, and tells one file from another. */
+  /** Identifies the file, and appears in error messages. */
   readonly path: string;
   readonly text: string;
 }
 
 /**
- * Finds the file that an `include` names.
- * @param includedPath what stands between the quotes
- * @param fromPath the file that includes it
- * @returns null when there is no such file
+ * Resolves an `include` directive.
+ * @param includedPath the path between the quotes
+ * @param fromPath the path of the including file
+ * @returns null if the file does not exist
  */
 export type ResolveInclude = (includedPath: string, fromPath: string) => Source | null;
 
 /**
- * Parses one file and those that it includes.
- * @param parsed what is known already, by path; files that are read here are added
- * @throws {JuteError} where the file does not keep to the grammar, or names what is not there
+ * Parses a file and the files that it includes.
+ * @param parsed a cache of parsed files by path; newly parsed files are added to it
+ * @throws {JuteError} for a syntax error, or a reference to an unknown type or file
  * @apache org.apache.jute.compiler.generated.Rcc
  */
 export function parseJute(source: Source, resolveInclude: ResolveInclude, parsed = new Map<string, Schema>()): Schema {
@@ -34,7 +34,7 @@ export function parseJute(source: Source, resolveInclude: ResolveInclude, parsed
 interface Context {
   readonly resolveInclude: ResolveInclude;
   readonly parsed: Map<string, Schema>;
-  /** The files that are being read: this one is the last, the one that includes it stands before it. */
+  /** The paths of the files being parsed, from the outermost to the current one. */
   readonly includeStack: readonly string[];
 }
 
@@ -62,7 +62,7 @@ class FileParser {
       } else if (token.kind === 'module') {
         modules.push(this.records.module());
       } else {
-        const hint = 'Classes stand inside a module: module name { class … }';
+        const hint = 'Classes must be inside a module: module name { class … }';
         throw this.tokens.unexpected(token, "'include' or 'module'", hint);
       }
     } while (this.tokens.peek().kind !== 'end of file');
@@ -73,14 +73,14 @@ class FileParser {
 
   private include(): Schema {
     this.tokens.expect('include', '');
-    const name = this.tokens.expect('string', 'An include looks like this: include "data.jute"');
+    const name = this.tokens.expect('string', 'The syntax of an include is: include "data.jute"');
     const source = this.context.resolveInclude(name.text, this.tokens.path);
     if (source === null) {
-      throw this.tokens.error(name, `there is no file "${name.text}" to include. The path is relative to this file.`);
+      throw this.tokens.error(name, `cannot find the included file "${name.text}". The path is relative to this file.`);
     }
     if (this.context.includeStack.includes(source.path)) {
       const cycle = [...this.context.includeStack, source.path].join(' -> ');
-      const problem = `files include each other in a circle: ${cycle}. Move what both need into a third file.`;
+      const problem = `circular include: ${cycle}. Move the shared classes into a separate file.`;
       throw this.tokens.error(name, problem);
     }
     const included = this.context.parsed.get(source.path) ?? new FileParser(source, this.context).file();

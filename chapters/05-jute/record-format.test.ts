@@ -1,6 +1,4 @@
-/**
- * The expected lines are what Apache's `toString()` gives for the same records.
- */
+/** The expected strings are the output of Apache's `toString()` for the same records. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, it } from 'vitest';
 import type { FieldType, RecordType } from '#04-serialization/record-type.js';
@@ -11,7 +9,7 @@ import { TxnHeader } from '#05-jute/records/txn.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** The text of one value in a record of one field. */
+/** Formats a single value by wrapping it in a record with one field. */
 function textOf(type: FieldType, value: unknown): string {
   const fields = [{ name: 'value', type }];
   const line = formatRecord({ name: 'One', fields } as unknown as RecordType<unknown>, { value });
@@ -19,17 +17,17 @@ function textOf(type: FieldType, value: unknown): string {
   return line.slice(0, -1);
 }
 
-describe('the text of a record (JU-07)', () => {
-  it('is its fields with commas, and a line feed', () => {
+describe('the text format of a record (JU-07)', () => {
+  it('separates fields with commas and ends with a newline', () => {
     const header: TxnHeader = { clientId: sessionId(-1n), cxid: 1, zxid: zxid(2n ** 63n - 1n), time: 4, type: -10 };
     expect(formatRecord(TxnHeader, header)).toBe('-1,1,9223372036854775807,4,-10\n');
   });
 
-  it('has a record inside it in braces', () => {
+  it('puts braces around a nested record', () => {
     expect(formatRecord(ACL, { perms: 31, id: { scheme: 'world', id: 'anyone' } })).toBe("31,s{'world,'anyone}\n");
   });
 
-  it('has the records of a vector in braces', () => {
+  it('puts braces around each record in a vector', () => {
     const clientInfo = [
       { authScheme: 'ip', user: '::1' },
       { authScheme: 'digest', user: null },
@@ -37,27 +35,27 @@ describe('the text of a record (JU-07)', () => {
     expect(formatRecord(WhoAmIResponse, { clientInfo })).toBe("v{s{'ip,'::1},s{'digest,}}\n");
   });
 
-  it('shows null and empty alike, except for strings', () => {
+  it('does not distinguish null from empty, except for strings', () => {
     expect(formatRecord(CreateRequest, { path: null, data: null, acl: null, flags: 0 })).toBe(',,v{},0\n');
     expect(formatRecord(CreateRequest, { path: '', data: Buffer.alloc(0), acl: [], flags: 0 })).toBe("',,v{},0\n");
   });
 
-  it('has strings of a vector one by one', () => {
+  it('formats each string in a vector separately', () => {
     expect(formatRecord(GetChildrenResponse, { children: ['a', null, ''] })).toBe("v{'a,,'}\n");
   });
 
-  it('escapes what would be taken for a sign of its own', () => {
+  it('escapes delimiters and line breaks in strings', () => {
     proves('JU-07');
     const path = '\0\n\r,}%{\t é😀';
     expect(formatRecord(SetDataRequest, { path, data: null, version: 0 })).toBe("'%00%0A%0D%2C%7D%25{\t é😀,,0\n");
   });
 
-  it('writes bytes without zeros before them, and those above 127 as negative numbers', () => {
+  it('prints bytes without zero padding, and sign-extends those above 127', () => {
     const data = Buffer.from([0x00, 0x0f, 0x10, 0x7f, 0x80, 0xff]);
     expect(formatRecord(SetDataRequest, { path: null, data, version: 0 })).toBe(',#0f107fffffff80ffffffff,0\n');
   });
 
-  it('has all of a Stat', () => {
+  it('prints every field of a Stat', () => {
     const stat: Stat = {
       czxid: zxid(1n),
       mzxid: zxid(2n),
@@ -75,12 +73,12 @@ describe('the text of a record (JU-07)', () => {
   });
 });
 
-describe('the text of types that ZooKeeper does not use', () => {
-  it('is T and F for a boolean, a decimal for a byte', () => {
+describe('the text format of other types', () => {
+  it('prints a boolean as T or F, and a byte in decimal', () => {
     expect([textOf('boolean', true), textOf('boolean', false), textOf('byte', -128)]).toEqual(['T', 'F', '-128']);
   });
 
-  it('is a map by the order of its keys', () => {
+  it('prints a map in key order', () => {
     const map = new Map([
       ['b', 1],
       ['a', 2],
@@ -102,11 +100,11 @@ describe('the text of types that ZooKeeper does not use', () => {
     [Number.MIN_VALUE, '4.9E-324'],
     [Number.NaN, 'NaN'],
     [Number.NEGATIVE_INFINITY, '-Infinity'],
-  ])('is %d for a double as Java prints it', (value, expected) => {
+  ])('prints the double %d as Java does', (value, expected) => {
     expect(textOf('double', value)).toBe(expected);
   });
 
-  it('is for a float the double that it stands for', () => {
+  it('prints a float after widening it to a double', () => {
     expect(textOf('float', 0.1)).toBe('0.10000000149011612');
   });
 });

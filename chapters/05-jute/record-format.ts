@@ -1,22 +1,22 @@
 /**
- * A record as one line of text, the way Apache's logs and tools show it: the fields in order, with commas.
+ * Formats a record as one line of comma-separated fields, as Apache's logs and tools do.
  *
  *     boolean     T, F
- *     number      decimal; a float or double always with a point
- *     ustring     ' and the text; NUL, line feed, return, comma, } and % as %00 %0A %0D %2C %7D %25
- *     buffer      # and the bytes, each in hex
+ *     number      decimal; a float or double always has a decimal point
+ *     ustring     ' followed by the text; NUL, LF, CR, comma, } and % are escaped as %00 %0A %0D %2C %7D %25
+ *     buffer      # followed by each byte in hex
  *     vector      v{…}
  *     map         m{key,value,…}
- *     record      s{…}; the outermost has no braces and ends the line
+ *     record      s{…}; the outermost record has no braces and ends with a newline
  *
- * It is for the eye only. A null buffer or vector looks like an empty one, and the bytes run into each other: one below
- * 16 has a single digit, and one above 127 has eight, because Java takes it for a negative number.
+ * The format is for display only and cannot be parsed back. A null buffer or vector looks like an empty one, and byte
+ * boundaries are ambiguous: a byte below 16 has one digit, and one above 127 has eight because Java sign-extends it.
  */
 import type { FieldType, PrimitiveType, RecordType } from '#04-serialization/record-type.js';
 import { compareKeys, type MapKey } from '#05-jute/elements.js';
 
 /**
- * @returns the line, with its line feed
+ * @returns the line, including the trailing newline
  * @apache org.apache.jute.ToStringOutputArchive
  */
 export function formatRecord<T>(type: RecordType<T>, record: T): string {
@@ -71,8 +71,8 @@ function formatBuffer(value: Uint8Array | null): string {
 }
 
 /**
- * As Java 19 and later print a double: plain from a thousandth up to ten million, else with an exponent, and never
- * with fewer than two digits.
+ * Formats a double as Java 19 and later do: in plain notation from 0.001 up to 10^7, otherwise in scientific notation,
+ * and always with at least two digits.
  */
 function formatFloatingPoint(value: number): string {
   if (Object.is(value, -0)) return '-0.0';

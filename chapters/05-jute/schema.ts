@@ -1,5 +1,5 @@
 /**
- * What a .jute file says, once it is parsed:
+ * The syntax tree of a parsed .jute file. The grammar is:
  *
  *     file    :=  (include "file" | module)+
  *     module  :=  module name.name… { record+ }
@@ -7,21 +7,21 @@
  *     type    :=  byte | boolean | int | long | float | double | ustring | buffer
  *              |  vector<type>  |  map<type, type>  |  [module.]Name
  *
- * A type that names a record holds that record: names are resolved by the parser, so whoever has a schema can't find
- * a hole in it.
+ * The parser resolves names, so a record type points directly at its declaration and a schema never has dangling
+ * references.
  */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
 import type { Position } from '#05-jute/jute-error.js';
 
 export interface Schema {
   readonly path: string;
-  /** In the order of the file, each once. */
+  /** In source order, without duplicates. */
   readonly includes: readonly Schema[];
   readonly modules: readonly Module[];
 }
 
 export interface Module {
-  /** With dots, such as `org.apache.zookeeper.data`. */
+  /** The dotted name, such as `org.apache.zookeeper.data`. */
   readonly name: string;
   readonly comment: Comment;
   readonly records: readonly RecordDeclaration[];
@@ -31,17 +31,17 @@ export interface RecordDeclaration {
   readonly name: string;
   /** The name of its module. */
   readonly module: string;
-  /** The file that it is declared in, and where its name is. */
+  /** The file that declares the record. `position` is that of the record's name. */
   readonly path: string;
   readonly position: Position;
   readonly comment: Comment;
-  /** At least one. Their order is the order of the bytes. */
+  /** Never empty. Fields are serialized in this order. */
   readonly fields: readonly FieldDeclaration[];
 }
 
 export interface FieldDeclaration {
   readonly name: string;
-  /** Where its name is. */
+  /** The position of the field's name. */
   readonly position: Position;
   readonly type: Type;
   readonly comment: Comment;
@@ -53,10 +53,10 @@ export type Type =
   | { readonly kind: 'map'; readonly key: Type; readonly value: Type }
   | { readonly kind: 'record'; readonly record: RecordDeclaration };
 
-/** Lines of text, without the signs of a comment around them. */
+/** The lines of a comment, without the comment delimiters. */
 export type Comment = readonly string[];
 
-/** The module and the name. No two records share it. */
+/** Returns `module.Name`, which uniquely identifies a record. */
 export function qualifiedName(record: { readonly module: string; readonly name: string }): string {
   return `${record.module}.${record.name}`;
 }

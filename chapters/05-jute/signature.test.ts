@@ -7,7 +7,7 @@ import { MultiTxn } from '#05-jute/records/txn.js';
 import { signature } from '#05-jute/signature.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** As Apache's generated classes have them. */
+/** The expected signatures are those of Apache's generated classes. */
 describe('signatures (JU-16)', () => {
   it.each([
     [Stat, 'LStat(lllliiiliil)'],

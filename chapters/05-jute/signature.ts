@@ -1,6 +1,6 @@
 /**
- * The signature of a record: its type in one line, where every primitive type is a letter. Two programs that print
- * the same one for a record agree about its bytes.
+ * Computes a record's signature: a compact encoding of its type, with one letter per primitive type. If two programs
+ * compute the same signature for a record, they agree on its wire format.
  *
  *     byte b   boolean z   int i   long l   float f   double d   ustring s   buffer B
  *     vector [element]     map {key value}   record LName(fields)
@@ -8,7 +8,8 @@
 import type { FieldType, PrimitiveType, RecordType } from '#04-serialization/record-type.js';
 
 /**
- * `LId(ss)` for the record Id with its two strings.
+ * Returns the signature, such as `LId(ss)` for the record `Id` with its two strings.
+ *
  * @apache org.apache.jute.compiler.JType#getSignature
  */
 export function signature(type: Pick<RecordType<unknown>, 'name' | 'fields'>): string {

@@ -1,6 +1,6 @@
 /**
- * The records that a field may have as its type, at one point of a .jute file: those of the files that it includes, and
- * those above. No two of them have the same qualified name.
+ * The symbol table: the records that are in scope at the current point of a .jute file. These are the records of
+ * included files and those declared earlier in the file. Qualified names are unique.
  */
 import type { JuteError } from '#05-jute/jute-error.js';
 import type { Token } from '#05-jute/lexer.js';
@@ -15,20 +15,20 @@ export class SymbolTable {
     this.tokens = tokens;
   }
 
-  /** @param qualified the module and the name: `org.apache.zookeeper.data.Id` */
+  /** @param qualified the fully qualified name, such as `org.apache.zookeeper.data.Id` */
   get(qualified: string): RecordDeclaration | undefined {
     return this.byName.get(qualified);
   }
 
-  /** From here on fields may use it. */
+  /** Brings a record into scope for the fields that follow. */
   add(record: RecordDeclaration): void {
     this.byName.set(qualifiedName(record), record);
   }
 
   /**
-   * Adds the records of another file, and of those that it includes.
-   * @param token where it is included
-   * @throws {JuteError} two records have the same name
+   * Adds the records of an included file, and of the files that it includes.
+   * @param token the position of the include, for error messages
+   * @throws {JuteError} if two records have the same qualified name
    */
   addAll(schema: Schema, token: Token): void {
     for (const included of schema.includes) this.addAll(included, token);
@@ -39,35 +39,36 @@ export class SymbolTable {
   }
 
   /**
-   * @param token the token to blame
-   * @throws {JuteError} there is a record of that name already
+   * @param token where to report the error
+   * @throws {JuteError} if a record with this qualified name is already declared
    */
   checkNotDeclared(qualified: string, token: Token): void {
     const other = this.get(qualified);
     if (other === undefined) return;
     const location = other.path === this.tokens.path ? 'in this file' : `in ${other.path}`;
-    const hint = 'Take one of them out, or give it another name.';
-    throw this.tokens.error(token, `class ${qualified} is declared already, ${location}. ${hint}`);
+    const hint = 'Remove or rename one of them.';
+    throw this.tokens.error(token, `class ${qualified} is already declared ${location}. ${hint}`);
   }
 
   /**
-   * The error for a type that is no known record, with advice: perhaps it is in another module, or further down.
-   * @param module the one that is being read
-   * @param token its first token
+   * Creates the error for an unknown record type. It includes a hint, for example if the class is in another module or
+   * is declared later.
+   * @param module the name of the module being parsed
+   * @param token the first token of the type name
    */
   unknownTypeError(qualified: string, module: string, token: Token): JuteError {
-    return this.tokens.error(token, `type ${qualified} is not known here. ${this.hintFor(qualified, module)}`);
+    return this.tokens.error(token, `unknown type ${qualified}. ${this.hintFor(qualified, module)}`);
   }
 
   private hintFor(qualified: string, module: string): string {
     const name = qualified.slice(qualified.lastIndexOf('.') + 1);
     if (name === this.tokens.currentClassName() && qualified === qualifiedName({ module, name })) {
-      return 'A class cannot hold itself: its bytes would never end.';
+      return 'A class cannot contain itself, because its encoding would be infinite.';
     }
     const elsewhere = [...this.byName.keys()].find((candidate) => candidate.endsWith(`.${name}`));
-    if (elsewhere !== undefined) return `Write ${elsewhere}, if that is the one.`;
+    if (elsewhere !== undefined) return `Did you mean ${elsewhere}?`;
     const line = this.tokens.findLaterClassLine(name);
-    if (line === null) return `Declare class ${name} above this line, or include the file that does.`;
-    return `Class ${name} is declared below, in line ${line}: move it above the class that uses it.`;
+    if (line === null) return `Declare class ${name} above this line, or include the file that declares it.`;
+    return `Class ${name} is declared later, on line ${line}. Move it above the class that uses it.`;
   }
 }

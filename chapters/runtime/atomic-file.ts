@@ -1,15 +1,15 @@
-/** Writes a small file as a whole: a power cut leaves the old one, or the new one. */
+/** Atomic replacement of small files. After a power loss, the file has either its old or its new contents. */
 
 import type { Disk } from '#00-introduction/world.js';
 import { parentDirectory } from '#runtime/disk-path.js';
 
-/** Behind the name, until the file is whole. */
+/** The suffix of the temporary file that is written first and then renamed. */
 const TEMP_SUFFIX = '.unfinished';
 
 /**
- * Returns when the new content is durable.
- * @param permissionsFrom as for `Disk.open`
- * @throws {DiskError} the old file is still there, or the new one
+ * Replaces a file, and returns once the new contents are durable.
+ * @param permissionsFrom see `Disk.open`
+ * @throws {DiskError} on an I/O error; the file then has either its old or its new contents
  */
 export function replaceFile(disk: Disk, path: string, bytes: Uint8Array, permissionsFrom?: string): void {
   const tempPath = `${path}${TEMP_SUFFIX}`;
@@ -24,7 +24,7 @@ export function replaceFile(disk: Disk, path: string, bytes: Uint8Array, permiss
   disk.syncDirectory(parentDirectory(path));
 }
 
-/** The same, without blocking the event loop. */
+/** Like `replaceFile`, but does not block the event loop. */
 export async function replaceFileAsync(
   disk: Disk,
   path: string,
@@ -36,8 +36,8 @@ export async function replaceFileAsync(
 }
 
 /**
- * Tests whether a file could be replaced now, and leaves it as it is.
- * @throws {DiskError} (as a rejection) it could not
+ * Checks that a file could be replaced, without modifying it.
+ * @throws {DiskError} as a rejection, if the temporary file cannot be written
  */
 export async function probeReplacement(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
   await disk.removeAsync(await writeTempFile(disk, path, bytes));

@@ -1,9 +1,9 @@
 /**
- * An error that a socket or a timer brings has their stack: not a line of it belongs to the program that waits for it. One
- * that is thrown deep in a check has that line at the end, where it is cut off. Here both get the stack that leads to the
- * caller. That costs next to nothing while all goes well; a stack taken at each call would cost more than the call.
+ * Gives errors a stack trace that points at the caller. An error raised by a socket or a timer has no frame from the
+ * code that awaits it, and one thrown deep in argument validation loses that frame to the stack trace limit. The stack
+ * is captured only on failure, because capturing it on every call would cost more than the call itself.
  *
- * @returns what the call returns; a rejection when it throws
+ * @returns the result of `call`; a synchronous exception becomes a rejection
  */
 export function withCallerStack<T>(call: () => Promise<T>): Promise<T> {
   try {
@@ -13,13 +13,13 @@ export function withCallerStack<T>(call: () => Promise<T>): Promise<T> {
   }
 }
 
-/** V8 knows who waits for the promise to which this belongs. */
+/** V8's async stack trace includes the functions that await this promise. */
 function rethrowWithCurrentStack(error: unknown): never {
   throw captureStack(error);
 }
 
 function captureStack(error: unknown): unknown {
-  // Not every browser has it.
+  // Some browsers lack `captureStackTrace`.
   if (error instanceof Error) Error.captureStackTrace?.(error, captureStack);
   return error;
 }

@@ -1,4 +1,4 @@
-/** Paths as a `Disk` takes them: absolute and with forward slashes, also on Windows (`C:/zoo/data`). */
+/** Helpers for `Disk` paths, which are absolute and use forward slashes, even on Windows (`C:/zoo/data`). */
 
 /** The directory that contains `path`. A root (`/`, `C:/`) is its own parent. */
 export function parentDirectory(path: string): string {

@@ -1,11 +1,11 @@
-/** A disk of which nothing changes, though whoever uses it believes so: to find out what somebody would do. */
+/** A `Disk` wrapper for dry runs. Writes are discarded, and renames and removals are only tracked in memory. */
 import type { Buffer } from 'node:buffer';
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import { InstantDisk } from '#runtime/instant-disk.js';
 
 export class DryRunDisk extends InstantDisk implements Disk {
   private readonly disk: Disk;
-  /** Where a file really is that seems to have been renamed; null for a path that seems to be gone. */
+  /** Maps the target of a pretended rename to the file's real path, and a pretended removal to null. */
   private readonly moved = new Map<string, string | null>();
 
   constructor(disk: Disk) {
@@ -61,7 +61,7 @@ export class DryRunDisk extends InstantDisk implements Disk {
 
 class DryRunFile implements DiskFile {
   readonly path: string;
-  /** Null: it is not there, and was to be made. */
+  /** Null for a file opened with `create`, which does not really exist. */
   private readonly file: DiskFile | null;
 
   constructor(path: string, file: DiskFile | null) {

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Fifo } from '#runtime/fifo.js';
 
-test('gives back what it got, in order, however pushes and shifts are mixed', () => {
-  // Positive: so many pushes; negative: so many shifts. Large ones, so that it moves its items, too.
+test('returns items in order for any interleaving of pushes and shifts', () => {
+  // A positive step is a number of pushes, and a negative one a number of shifts. Large steps trigger compaction.
   const step = fc.oneof(fc.integer({ min: -10, max: 10 }), fc.integer({ min: -3000, max: 3000 }));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
@@ -16,7 +16,7 @@ test('gives back what it got, in order, however pushes and shifts are mixed', ()
           model.push(next++);
         }
         for (let i = 0; i > count; i--) {
-          if (fifo.peek() !== model[0] || fifo.shift() !== model.shift()) throw new Error('not in order');
+          if (fifo.peek() !== model[0] || fifo.shift() !== model.shift()) throw new Error('items are out of order');
         }
         expect(fifo.length).toBe(model.length);
         expect(fifo.toArray()).toEqual(model);

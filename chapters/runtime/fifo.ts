@@ -1,4 +1,4 @@
-/** First in, first out, without moving what waits. */
+/** A FIFO queue with amortized O(1) `shift`. */
 export class Fifo<T> {
   private items: (T | undefined)[] = [];
   private head = 0;
@@ -11,22 +11,22 @@ export class Fifo<T> {
     this.items.push(item);
   }
 
-  /** The oldest, which stays. */
+  /** Returns the oldest item without removing it. */
   peek(): T | undefined {
     return this.items[this.head];
   }
 
-  /** The newest, which stays. */
+  /** Returns the newest item without removing it. */
   last(): T | undefined {
     return this.items.at(-1);
   }
 
-  /** All of them, the oldest first. */
+  /** Returns all items, oldest first. */
   toArray(): T[] {
     return this.items.slice(this.head) as T[];
   }
 
-  /** Takes the oldest out. */
+  /** Removes and returns the oldest item. */
   shift(): T | undefined {
     if (this.head === this.items.length) return undefined;
     const item = this.items[this.head];

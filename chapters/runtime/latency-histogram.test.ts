@@ -2,32 +2,32 @@ import { describe, expect, test } from 'vitest';
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
 
 describe('LatencyHistogram', () => {
-  test('a percentile is the exact one, or less than 1 % above it', () => {
+  test('a percentile is at most 1% above the exact value', () => {
     const latencies = spreadOverDecades(20_000);
     const histogram = new LatencyHistogram();
     for (const latency of latencies) histogram.record(latency);
     const sorted = latencies.toSorted((a, b) => a - b);
     for (const percent of [0.01, 1, 10, 25, 50, 75, 90, 99, 99.9, 99.99, 100]) {
       const exact = sorted[Math.ceil((percent / 100) * sorted.length) - 1] as number;
-      // Half a tick is lost when a latency becomes a whole number of ticks.
+      // Rounding to whole ticks can lose half a tick.
       expect(histogram.percentileUs(percent), `p${percent}`).toBeGreaterThanOrEqual(exact - 0.05);
       expect(histogram.percentileUs(percent), `p${percent}`).toBeLessThanOrEqual(exact * 1.01 + 0.05);
     }
   });
 
-  test('small values are exact to a tick', () => {
+  test('small values are accurate to one tick', () => {
     const histogram = new LatencyHistogram();
     for (let ticks = 0; ticks < 256; ticks++) histogram.record(ticks / 10);
     expect(histogram.percentileUs(50)).toBe(12.7);
     expect(histogram.percentileUs(100)).toBe(25.5);
   });
 
-  test('every value lies at or below the upper edge of its bucket, at every power of two', () => {
+  test("a bucket's upper bound is never below its values, around every power of two", () => {
     for (let power = 0; power < 31; power++) {
       for (const ticks of [2 ** power - 1, 2 ** power, 2 ** power + 1]) {
         const histogram = new LatencyHistogram();
         histogram.record(ticks / 10);
-        // A larger one, so that the maximum does not cut the percentile down to the value itself.
+        // Record a larger value, so that the percentile is not clamped to the maximum.
         histogram.record(214_000_000);
         expect(histogram.percentileUs(50)).toBeGreaterThanOrEqual(ticks / 10);
         expect(histogram.percentileUs(50)).toBeLessThanOrEqual((ticks / 10) * 1.01);
@@ -35,7 +35,7 @@ describe('LatencyHistogram', () => {
     }
   });
 
-  test('equal latencies can be recorded together', () => {
+  test('records several occurrences of a latency at once', () => {
     const histogram = new LatencyHistogram();
     histogram.record(10, 98);
     histogram.record(20);
@@ -47,21 +47,21 @@ describe('LatencyHistogram', () => {
     expect(histogram.percentileUs(100)).toBe(400);
   });
 
-  test('what is longer than the last bucket counts, and the maximum stays exact', () => {
+  test('counts a value beyond the last bucket, and keeps the exact maximum', () => {
     const histogram = new LatencyHistogram();
     histogram.record(500_000_000);
     expect(histogram.count).toBe(1);
     expect(histogram.maxUs).toBe(500_000_000);
   });
 
-  test('it is empty at first', () => {
+  test('a new histogram is empty', () => {
     const histogram = new LatencyHistogram();
     expect(histogram.count).toBe(0);
     expect(histogram.percentileUs(99)).toBe(0);
   });
 });
 
-/** Latencies from 1 µs to 10 s, as many in each decade, the same ones in every run. */
+/** Returns deterministic, log-uniformly distributed latencies from 1 µs to 10 s. */
 function spreadOverDecades(count: number): number[] {
   let state = 1;
   return Array.from({ length: count }, () => {

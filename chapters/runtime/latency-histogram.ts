@@ -1,19 +1,19 @@
 /**
- * Latencies, counted in buckets that grow with the value: every bucket is less than 1 % as wide as what it holds.
+ * A latency histogram with log-linear buckets and a relative error below 1%.
  *
- * Up to 255 ticks each value has a bucket of its own. Above, every power of two is cut into 128 equal buckets, so that
- * the bucket of a value is found with one `clz32` and a shift, and 3200 counters reach from 0.1 µs to 214 s. A
- * percentile is a walk along the counters. (The idea is that of Gil Tene's HdrHistogram.)
+ * Each value up to 255 ticks has its own bucket. Above that, every power of two is divided into 128 equal buckets, so
+ * finding a bucket takes one `clz32` and a shift, and 3,200 counters cover 0.1 µs to 214 s. Computing a percentile
+ * scans the counters. The design follows Gil Tene's HdrHistogram.
  */
 
-/** One tick, the unit of the buckets: 0.1 µs. */
+/** Buckets are measured in ticks of 0.1 µs. */
 const TICKS_PER_US = 10;
 
 const SUB_BUCKET_BITS = 7;
 const SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
 const MAX_TICKS = 0x7fff_ffff;
 
-/** Buckets in all; the last one holds `MAX_TICKS`. */
+/** The total number of buckets. The last one contains `MAX_TICKS`. */
 const BUCKETS = bucketOf(MAX_TICKS) + 1;
 
 export class LatencyHistogram {
@@ -21,7 +21,7 @@ export class LatencyHistogram {
   private total = 0;
   private largestUs = 0;
 
-  /** Counts `occurrences` equal latencies. Longer ones than 214 s count as 214 s. */
+  /** Records a latency `occurrences` times. Values above 214 s go into the last bucket. */
   record(latencyUs: number, occurrences = 1): void {
     const ticks = Math.min(MAX_TICKS, Math.max(0, Math.round(latencyUs * TICKS_PER_US)));
     const bucket = bucketOf(ticks);
@@ -30,7 +30,7 @@ export class LatencyHistogram {
     if (latencyUs > this.largestUs) this.largestUs = latencyUs;
   }
 
-  /** Counts all that another one has counted. */
+  /** Merges another histogram into this one. */
   add(other: LatencyHistogram): void {
     for (let bucket = 0; bucket < BUCKETS; bucket++) {
       this.counters[bucket] = (this.counters[bucket] as number) + (other.counters[bucket] as number);
@@ -43,15 +43,15 @@ export class LatencyHistogram {
     return this.total;
   }
 
-  /** The longest latency, exactly as it was recorded. */
+  /** The exact maximum latency. */
   get maxUs(): number {
     return this.largestUs;
   }
 
   /**
-   * The latency that `percent` of all did not exceed: the upper edge of its bucket, so it is never too good.
-   * @param percent above 0 up to 100
-   * @returns µs; 0 when nothing was recorded
+   * Returns a percentile, rounded up to the upper bound of its bucket so that latency is never understated.
+   * @param percent greater than 0 and at most 100
+   * @returns the latency in µs; 0 if the histogram is empty
    */
   percentileUs(percent: number): number {
     const rank = Math.max(1, Math.ceil((percent / 100) * this.total));
@@ -65,7 +65,7 @@ export class LatencyHistogram {
 }
 
 function bucketOf(ticks: number): number {
-  // How many low bits are dropped so that 8 bits are left, the highest of them set.
+  // The number of low bits to drop so that the 8 most significant bits remain.
   const shift = Math.max(0, 31 - Math.clz32(ticks) - SUB_BUCKET_BITS);
   return shift * SUB_BUCKETS + (ticks >>> shift);
 }

@@ -1,56 +1,56 @@
-/** What the network's failures are called in plain words, the same in the real and in the simulated world. */
+/** Network error messages and address helpers, shared by the real and the simulated network. */
 import { type Address, NetworkError } from '#00-introduction/world.js';
 
-const UNKNOWN_ISSUER = 'its certificate is signed by nobody who is known here';
-const NO_TLS = 'no TLS came about; does the server have it at this port?';
-const NO_CERTIFICATE = 'it wants a certificate that shows who we are';
+const UNKNOWN_ISSUER = "the peer's certificate is not signed by a trusted CA";
+const NO_TLS = 'TLS handshake failed; check that the server uses TLS on this port';
+const NO_CERTIFICATE = 'the peer requires a valid client certificate';
 
 const ERROR_MESSAGES: Readonly<Record<string, string>> = {
-  EACCES: 'permission denied; ports below 1024 need a privilege',
-  EADDRINUSE: 'the port is in use by another program',
-  EADDRNOTAVAIL: 'this machine has no such address',
-  ECONNREFUSED: 'connection refused; nothing listens there',
-  ECONNRESET: 'the peer broke the connection',
-  EHOSTUNREACH: 'the machine cannot be reached',
-  ENETUNREACH: 'the network cannot be reached',
-  ENOTFOUND: 'no machine of that name is known',
-  EPIPE: 'the peer has closed the connection',
-  ETIMEDOUT: 'no answer in time',
-  // Of TLS.
-  CERT_HAS_EXPIRED: 'its certificate is not valid any more',
-  CERT_NOT_YET_VALID: 'its certificate is not valid yet; are the clocks right?',
+  EACCES: 'permission denied; ports below 1024 require elevated privileges',
+  EADDRINUSE: 'address already in use',
+  EADDRNOTAVAIL: 'the address is not assigned to this machine',
+  ECONNREFUSED: 'connection refused; no server is listening on that port',
+  ECONNRESET: 'connection reset by peer',
+  EHOSTUNREACH: 'host unreachable',
+  ENETUNREACH: 'network unreachable',
+  ENOTFOUND: 'unknown host',
+  EPIPE: 'connection closed by peer',
+  ETIMEDOUT: 'connection timed out',
+  // TLS errors.
+  CERT_HAS_EXPIRED: "the peer's certificate has expired",
+  CERT_NOT_YET_VALID: "the peer's certificate is not yet valid; check the system clocks",
   DEPTH_ZERO_SELF_SIGNED_CERT: UNKNOWN_ISSUER,
   SELF_SIGNED_CERT_IN_CHAIN: UNKNOWN_ISSUER,
   UNABLE_TO_GET_ISSUER_CERT: UNKNOWN_ISSUER,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNKNOWN_ISSUER,
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_ISSUER,
-  ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another host',
+  ERR_TLS_CERT_ALTNAME_INVALID: "the peer's certificate does not match the host name",
   EPROTO: NO_TLS,
   ERR_SSL_WRONG_VERSION_NUMBER: NO_TLS,
   ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED: NO_CERTIFICATE,
-  ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE: 'it refuses this way of using TLS; it may want a certificate',
-  ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: 'it does not know who has signed our certificate',
+  ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE: 'the peer rejected the TLS handshake; it may require a client certificate',
+  ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: 'the peer does not trust the CA that signed our certificate',
   ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: NO_CERTIFICATE,
-  ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN: 'it does not take our certificate',
+  ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN: 'the peer rejected our certificate',
 };
 
 /**
- * @param context what was tried, and with whom: `cannot connect to db:2181`
- * @param fallback what to say about a code that has no plain words here
+ * @param context the failed operation and its peer, such as `cannot connect to db:2181`
+ * @param fallback the description to use for a code that is not in `ERROR_MESSAGES`
  */
-export function networkError(code: string, context: string, fallback = 'it failed'): NetworkError {
+export function networkError(code: string, context: string, fallback = 'network error'): NetworkError {
   return new NetworkError(code, `${context}: ${ERROR_MESSAGES[code] ?? fallback} (${code})`);
 }
 
-/** "Every address of this machine": true where it was written, useless everywhere else. */
+/** Whether `host` is a wildcard address, which a server can bind but other machines cannot connect to. */
 export function isWildcard(host: string): boolean {
   return host.includes(':') ? /^[0:]+$/.test(host) : /^(?:0(?:\.0){0,3})?$/.test(host);
 }
 
-/** "This machine": another one on each. */
+/** Whether `host` is a loopback address, which refers to a different machine depending on where it is used. */
 export const isLoopback = (host: string): boolean => /^(?:localhost|127\..*|(?:0*:)+0*1)$/i.test(host);
 
-/** `host:port`, with brackets around an IPv6 host, and `*` for every address of this machine. */
+/** Formats `host:port`, with brackets around an IPv6 host and `*` for the empty (wildcard) host. */
 export function formatAddress({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host || '*'}:${port}`;
 }

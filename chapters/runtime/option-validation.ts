@@ -1,30 +1,31 @@
 /**
- * What a function of the library may be given, as a table beside the type. TypeScript holds its users to the type; the
- * table holds everybody else to it, who would otherwise get the default in silence for an option that they misspelt.
+ * Runtime validation of the options passed to the public API. Each options type has a schema beside it. Without one, a
+ * JavaScript caller who misspells an option would silently get the default.
  */
 
-/** What an option may be. */
+/** Validates the value of one option. */
 export interface OptionValidator {
-  /** To follow "must be": `a function`. */
+  /** Completes the phrase "must be …" in the error message, such as `a function`. */
   readonly expected: string;
   matches(value: unknown): boolean;
-  /** Whether it can't be left out. */
+  /** Whether omitting the option is an error. */
   readonly isRequired?: boolean;
 }
 
-/** A row for each option. */
+/** One validator for each option. */
 export type OptionSchema<Options> = { readonly [Name in keyof Options]-?: OptionValidator };
 
 /**
- * @param options what came from the caller
- * @returns the first thing that is wrong, in words; null when nothing is
+ * @param options the caller's unvalidated value
+ * @returns a description of the first problem, or null if the options are valid
  */
 export function validateOptions(options: unknown, schema: Readonly<Record<string, OptionValidator>>): string | null {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {
-    return `an object is needed, not ${describeValue(options)}`;
+    return `expected an object, not ${describeValue(options)}`;
   }
   for (const name of Object.keys(options)) {
-    if (!Object.hasOwn(schema, name)) return `"${name}" is unknown; known are ${Object.keys(schema).join(', ')}`;
+    if (!Object.hasOwn(schema, name))
+      return `unknown option "${name}"; valid options are ${Object.keys(schema).join(', ')}`;
   }
   for (const [name, validator] of Object.entries(schema)) {
     const value = (options as Readonly<Record<string, unknown>>)[name];
@@ -34,7 +35,7 @@ export function validateOptions(options: unknown, schema: Readonly<Record<string
   return null;
 }
 
-/** A value as errors name it. Texts are not shown: one of them may be a password. */
+/** Describes a value for an error message. The contents of strings are omitted, because they may be passwords. */
 export function describeValue(value: unknown): string {
   if (Array.isArray(value)) return 'an array';
   if (value === null || !['string', 'object', 'function', 'symbol'].includes(typeof value)) return String(value);
@@ -45,15 +46,15 @@ export const required = (validator: OptionValidator): OptionValidator => ({ ...v
 
 export const aFunction: OptionValidator = { expected: 'a function', matches: (value) => typeof value === 'function' };
 export const aBoolean: OptionValidator = { expected: 'true or false', matches: (value) => typeof value === 'boolean' };
-export const aString: OptionValidator = { expected: 'a text', matches: (value) => typeof value === 'string' };
+export const aString: OptionValidator = { expected: 'a string', matches: (value) => typeof value === 'string' };
 export const anArray: OptionValidator = { expected: 'an array', matches: Array.isArray };
 
-/** For what is looked at in another place. */
+/** For options that are validated elsewhere. */
 export const anything: OptionValidator = { expected: 'anything', matches: () => true };
 
 export function integerInRange(min: number, max: number): OptionValidator {
   return {
-    expected: `a whole number from ${min} to ${max}`,
+    expected: `an integer from ${min} to ${max}`,
     matches: (value) => Number.isInteger(value) && (value as number) >= min && (value as number) <= max,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * A network that a program can be cut off from, as when somebody pulls the cable: all connections break, and no new ones
- * come about until the network is whole again.
+ * A `Network` wrapper that can simulate a network partition. While partitioned, it closes all existing connections and
+ * drops new ones, until `heal` is called.
  */
 import {
   type Address,
@@ -68,7 +68,7 @@ export class PartitionableNetwork implements Network {
       drained: () => handler.drained?.(),
       closed: (error) => {
         this.connections.delete(connection());
-        handler.closed(error ?? (this.partitioned ? new NetworkError('ENETDOWN', 'cut off from the network') : null));
+        handler.closed(error ?? (this.partitioned ? new NetworkError('ENETDOWN', 'the network is partitioned') : null));
       },
     };
   }

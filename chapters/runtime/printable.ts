@@ -1,10 +1,10 @@
 /**
- * A stranger's text where people read it: it can neither begin a line of its own nor tell the terminal what to do, nor turn
- * the letters around it.
+ * Escapes untrusted text for logs and terminals, so that it cannot inject lines, terminal escape sequences or
+ * bidirectional overrides.
  */
 const UNPRINTABLE = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
 
-/** Such characters written out: `\x1b`, `\u2028`. */
+/** Replaces control characters with escapes such as `\x1b` and `\u2028`. */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => {
     const code = character.charCodeAt(0).toString(16);
@@ -12,7 +12,9 @@ export function printable(text: string): string {
   });
 }
 
-/** The same in JSON, which only has to write out some of them. Whoever reads it gets the text as it was. */
+/**
+ * Like `JSON.stringify`, but also escapes the control characters that JSON allows. The result parses to the same value.
+ */
 export function printableJson(value: object): string {
   return JSON.stringify(value).replace(UNPRINTABLE, unicodeEscape);
 }

@@ -1,20 +1,23 @@
 /**
- * How values were spread in the last five to ten minutes. Who looks at percentiles wants to know how it is now: over months, a
- * bad hour would not show.
+ * A histogram of the last five to ten minutes. Percentiles should reflect current behavior, and a bad hour would be
+ * invisible in months of data.
  *
- * To record a value costs the same however many there were, and so does the memory.
+ * Recording a value takes constant time, and memory use is bounded.
  */
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
 
 const PERIOD_MS = 300_000;
 
 export class SlidingWindowHistogram {
-  /** Of this period and of the one before; null when nothing came. */
+  /** The histograms of the current and previous periods; null for a period without values. */
   private current: LatencyHistogram | null = null;
   private previous: LatencyHistogram | null = null;
   private endMs = Number.NEGATIVE_INFINITY;
 
-  /** @param occurrences how often it came @param nowMs monotonic */
+  /**
+   * @param occurrences how many times to record the value
+   * @param nowMs the monotonic time
+   */
   record(value: number, occurrences: number, nowMs: number): void {
     if (nowMs >= this.endMs) this.rotate(nowMs);
     this.current ??= new LatencyHistogram();
@@ -22,8 +25,8 @@ export class SlidingWindowHistogram {
   }
 
   /**
-   * @param percents above 0, up to 100
-   * @returns for each the value that so many did not exceed; `NaN` when nothing came
+   * @param percents each greater than 0 and at most 100
+   * @returns the value at each percentile; `NaN` if the window is empty
    */
   percentiles(percents: readonly number[], nowMs: number): number[] {
     if (nowMs >= this.endMs) this.rotate(nowMs);

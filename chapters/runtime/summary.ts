@@ -1,5 +1,5 @@
 /**
- * What was measured many times, in a few numbers: how often, and the least, the most and the mean.
+ * A summary metric: the count, sum, minimum, maximum and average of a series of samples.
  *
  * @apache metrics.Summary
  */
@@ -8,22 +8,22 @@ import { SlidingWindowHistogram } from '#runtime/sliding-window-histogram.js';
 export class Summary {
   count = 0;
   sum = 0;
-  /** 0 as long as nothing was measured, as `max` and `average`. */
+  /** `min`, `max` and `average` are 0 while there are no samples. */
   min = 0;
   max = 0;
-  /** How the values were spread lately; null where nobody asks for it. */
+  /** The distribution of recent samples; null if this metric does not report percentiles. */
   readonly spread: SlidingWindowHistogram | null;
 
   constructor(spread: SlidingWindowHistogram | null = null) {
     this.spread = spread;
   }
 
-  /** One that has a `spread`. */
+  /** Creates a summary that also tracks percentiles. */
   static spread(): Summary {
     return new Summary(new SlidingWindowHistogram());
   }
 
-  /** @param nowMs monotonic; needed for the `spread` */
+  /** @param nowMs the monotonic time; required if the summary tracks percentiles */
   add(value: number, nowMs = 0): void {
     this.addAll(1, value, value, value);
     this.spread?.record(value, 1, nowMs);

@@ -1,4 +1,4 @@
-/** A night of payouts: workers with the learner's file in them, a simulated server, and somebody who notes who pays. */
+/** The test harness for lab 0. It runs the learner's workers against a simulated server and records who pays. */
 import { Buffer } from 'node:buffer';
 import { PayoutWorker } from '#00-introduction/payout-worker.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -9,22 +9,22 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
-/** As in the chapter: who is cut off hears of it after 5 s, and the server gives up on it after 10 s. */
+/** As in the chapter: a partitioned client disconnects after 5 s, and the server expires its session after 10 s. */
 const SESSION_TIMEOUT_MS = 10_000;
 const PAYMENT_MS = 100;
-/** Longer than it takes the server to give up on somebody. */
+/** How long to wait for a new leader. It is longer than the session timeout. */
 const PATIENCE_MS = 20_000;
-/** Enough for all to hear of everything. */
+/** Long enough for all pending notifications to be delivered. */
 const REST_MS = 1000;
 
 export class PayoutNight {
   private readonly attempt: Attempt;
   private readonly zoo: SimulatedServer;
   private readonly clients = new Map<string, ZooKeeper>();
-  /** In the order in which they began to pay. */
+  /** The workers that have paid, in the order in which they started paying. */
   private readonly payers: string[] = [];
   private paymentCount = 0;
-  /** Throws what went wrong in a worker. */
+  /** If set, throws the first failure that occurred in a worker. */
   private complain: (() => never) | null = null;
 
   private constructor(attempt: Attempt, zoo: SimulatedServer) {
@@ -32,7 +32,7 @@ export class PayoutNight {
     this.zoo = zoo;
   }
 
-  /** Three workers come, and a picture is drawn of who becomes the leader. @returns who that is */
+  /** Starts three workers and records a diagram of the election. @returns the harness and the elected leader */
   static async ofThree(attempt: SimulatedAttempt): Promise<{ night: PayoutNight; leader: string }> {
     const zoo = new SimulatedServer({ seed: attempt.seed });
     const transcript = {
@@ -46,7 +46,7 @@ export class PayoutNight {
     return { night, leader: await night.nextPayer() };
   }
 
-  /** @param names of the workers: they are connected, and do nothing yet */
+  /** @param names the workers to connect; they are not started yet */
   static async begin(
     attempt: Attempt,
     names: readonly string[],
@@ -62,7 +62,7 @@ export class PayoutNight {
     return night;
   }
 
-  /** A worker whose methods are called one by one. */
+  /** Creates a worker whose methods a check calls directly. */
   worker(name: string): PayoutWorker {
     return this.attempt.construct(name, PayoutWorker, name, this.client(name));
   }
@@ -71,9 +71,9 @@ export class PayoutNight {
     return this.zoo.settle(promise);
   }
 
-  // ------------------------------------------------------------------------------------------- what happens
+  // ------------------------------------------------------------------------------------------------ actions
 
-  /** All come to work in the same moment. */
+  /** Starts all workers at the same time. */
   runAll(): void {
     for (const [name, client] of this.clients) {
       const pay = (): Promise<void> => {
@@ -90,54 +90,55 @@ export class PayoutNight {
     }
   }
 
-  /** Its machine loses power. */
+  /** Crashes a worker's machine. */
   dies(name: string): void {
-    this.attempt.record(`${name} loses its power`);
+    this.attempt.record(`${name} loses power`);
     this.zoo.simulation.machine(name).crash();
   }
 
-  /** It goes on, but nothing reaches it any more. */
+  /** Partitions a worker from the network. It keeps running. */
   isCutOff(name: string): void {
-    this.attempt.record(`${name} is cut off from the server`);
+    this.attempt.record(`${name} is partitioned from the server`);
     this.zoo.simulation.network.isolate(name);
   }
 
-  /** Its program ends in good order. */
+  /** Closes a worker's session gracefully. */
   async ends(name: string): Promise<void> {
-    this.attempt.record(`the program of ${name} ends`);
+    this.attempt.record(`${name} closes its session`);
     await this.zoo.settle(this.client(name).close());
   }
 
-  /** Somebody does it with a shell. */
+  /** Deletes a znode from a separate client, as an operator would from the shell. */
   async deleteNode(path: string): Promise<void> {
     const shell = await this.zoo.settle(this.zoo.connect('shell'));
-    this.attempt.record(`somebody deletes ${path}`);
+    this.attempt.record(`another client deletes ${path}`);
     await this.zoo.settle(shell.delete(path));
   }
 
-  /** @throws what went wrong in a worker */
+  /** Runs until pending notifications have been delivered. @throws the first failure in a worker */
   async rest(): Promise<void> {
     await this.goOn(REST_MS, () => false);
   }
 
-  // --------------------------------------------------------------------------------------------- what is seen
+  // ------------------------------------------------------------------------------------------- observations
 
-  /** @returns the name in /payout/leader; null when there is no such node */
+  /** @returns the data of /payout/leader; null if the znode does not exist */
   nameOfLeader(): string | null {
     const node = this.zoo.nodes().find(({ path }) => path === '/payout/leader');
     return node === undefined ? null : Buffer.from(node.data ?? []).toString();
   }
 
-  /** @returns who begins to pay next. @throws {Mismatch} nobody does */
+  /** Waits for a different worker to start paying, and returns its name. @throws {Mismatch} if none does */
   async nextPayer(): Promise<string> {
     const known = this.payers.length;
     await this.goOn(PATIENCE_MS, () => this.payers.length > known);
     return (
-      this.payers[known] ?? this.attempt.fail('one of them', 'nobody', `who pays in the next ${PATIENCE_MS / 1000} s`)
+      this.payers[known] ??
+      this.attempt.fail('one worker', 'none', `the workers that start paying within ${PATIENCE_MS / 1000} s`)
     );
   }
 
-  /** @returns how many payments are made in a second in which nothing happens */
+  /** @returns the number of payments made in one second, after the system has settled */
   async paymentsAtRest(): Promise<number> {
     await this.rest();
     const before = this.paymentCount;
@@ -162,15 +163,15 @@ export class PayoutNight {
     if (name === payer) return;
     this.attempt.record(`${name} pays`);
     if (this.payers.includes(name))
-      this.complain ??= () => this.attempt.fail(`${payer}`, `${payer} and ${name}`, 'who pays now');
+      this.complain ??= () => this.attempt.fail(`${payer}`, `${payer} and ${name}`, 'the workers that are paying');
     this.payers.push(name);
   }
 }
 
-/** Who wants to lead, and what the server says to that, in words for who sees it the first time. */
+/** Reduces the transcript to the election's requests, replies and session expirations, simplified for a beginner. */
 function shown(entry: TranscriptEntry): TranscriptEntry[] {
   const said = /^create .*leader.*|(?<=^reply #\d+ create )(ok(?= \/payout\/leader)|NodeExists)/.exec(entry.text);
   if (said !== null) return [{ ...entry, text: said[0] }];
   const isGivenUp = entry.text.includes('expired');
-  return isGivenUp ? [{ ...entry, text: 'has not heard of the leader for 10 s: deletes its node' }] : [];
+  return isGivenUp ? [{ ...entry, text: "expires the leader's session after 10 s and deletes its znode" }] : [];
 }

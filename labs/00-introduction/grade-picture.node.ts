@@ -1,6 +1,6 @@
 /**
- * The last picture of lab 0: three programs with the learner's file in them, and a real server. Who sits at a terminal kills
- * the leader, as often as they like; without a terminal it is killed once.
+ * The closing demo of lab 0: three worker processes run the learner's file against a real server. In a terminal, the
+ * user can kill the leader repeatedly. Without a terminal, the demo kills it once.
  */
 import type { ChildProcess } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
@@ -10,12 +10,12 @@ import { startServer } from '#commands/server/start-server.node.js';
 import { paint, say, startWorker } from './grade-workers.node.js';
 
 const SESSION_TIMEOUT_MS = 2000;
-/** So many payments are seen, before the leader is killed and after. */
+/** The number of payments to show before and after the leader is killed. */
 const PAYMENTS = 3;
 
 const workers = new Map<string, ChildProcess>();
 const payments = new EventEmitter<{ payment: [] }>();
-/** Who has paid last; empty before the first payment. */
+/** The worker that paid most recently; empty before the first payment. */
 let payer = '';
 
 await using server = await startServer({ quiet: true, config: { tickTime: SESSION_TIMEOUT_MS / 2 } });
@@ -23,11 +23,11 @@ const client = await connect(server.connectString);
 await client.create('/payout');
 await client.create('/payout/paid', '0');
 
-console.log(`\n${paint.bold('Now for real')}: a server, and three programs with your file in them.`);
+console.log(`\n${paint.bold('Live demo')}: a real server, and three worker processes running your code.`);
 if (process.stdin.isTTY) {
   console.log(`
-Press Enter to kill the one that pays; q and Enter ends it. Who leads? Ask from
-another terminal:
+Press Enter to kill the leader, or type q and Enter to quit. To see which worker
+is the leader, run this in another terminal:
   npm run cli -- -server ${server.connectString} get /payout/leader`);
 }
 console.log();
@@ -35,7 +35,7 @@ for (const name of ['w1', 'w2', 'w3']) start(name);
 await (process.stdin.isTTY ? killOnEnter() : killOnce());
 for (const worker of workers.values()) worker.kill('SIGKILL');
 await client.close();
-console.log('\nThat was the first lab. The others: npm run lab\n');
+console.log('\nYou have finished the first lab. To list the others, run: npm run lab\n');
 
 function start(name: string): void {
   const worker = startWorker('grade-worker.node.ts', name, [server.connectString, String(SESSION_TIMEOUT_MS)], () => {
@@ -60,7 +60,7 @@ async function killOnce(): Promise<void> {
   for (let seen = 1; seen < PAYMENTS; seen++) await once(payments, 'payment');
 }
 
-/** With `kill -9`: it can tell nobody. It comes back when another one has made its first payment. */
+/** Kills the leader with SIGKILL, so that it cannot close its session, and restarts it once another worker has paid. */
 async function killPayer(): Promise<void> {
   if (payer === '') await once(payments, 'payment');
   const name = payer;
@@ -68,8 +68,8 @@ async function killPayer(): Promise<void> {
   const ended = once(worker, 'close');
   worker.kill('SIGKILL');
   await ended;
-  say(name, paint.bad(`is killed. The server waits ${SESSION_TIMEOUT_MS / 1000} s for a sign of life from it.`));
+  say(name, paint.bad(`is killed. Its session will expire in about ${SESSION_TIMEOUT_MS / 1000} s.`));
   await once(payments, 'payment');
-  say(name, 'is back, and waits');
+  say(name, 'restarted, and is waiting for leadership');
   start(name);
 }

@@ -1,4 +1,4 @@
-/** A worker that asks nobody: it pays tonight's orders, from the first to the last. */
+/** A worker process for the opening demo. It pays all of tonight's orders without any coordination. */
 import { setTimeout } from 'node:timers/promises';
 
 const PAYMENT_MS = 500;

@@ -1,4 +1,4 @@
-/** One worker of the last picture: a program of its own, with the learner's file in it. Its orders are counted in ZooKeeper. */
+/** A worker process for the closing demo. It runs the learner's file and keeps the order counter in ZooKeeper. */
 import { setTimeout } from 'node:timers/promises';
 import { PayoutWorker } from '#00-introduction/payout-worker.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
@@ -8,7 +8,7 @@ const PAID = '/payout/paid';
 
 const [name = '', server = '', sessionTimeoutMs = ''] = process.argv.slice(2);
 const zoo = await connect(server, { sessionTimeoutMs: Number(sessionTimeoutMs) });
-// Who leads no longer gets in line again.
+// A worker that loses leadership rejoins the election.
 while (zoo.status === 'connected') await new PayoutWorker(name, zoo).run(pay);
 await zoo.close();
 

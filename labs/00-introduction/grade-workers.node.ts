@@ -1,4 +1,4 @@
-/** The workers of the pictures: each is a program of its own, and what it prints is shown with its name. */
+/** Starts the demos' worker processes, and prefixes each line of their output with the worker's name. */
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
@@ -10,8 +10,8 @@ exitOnBrokenPipe();
 export const paint = terminalTheme({ ascii: process.argv.includes('--ascii') });
 
 /**
- * @param program a file beside this one
- * @param args what it is told besides its name
+ * @param program the name of a file in this directory
+ * @param args the arguments that follow the worker's name
  */
 export function startWorker(
   program: string,

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'One of three',
-  goal: 'See how a lab goes: three programs agree on one of them, by ten lines of yours.',
+  title: 'Leader election',
+  goal: 'Learn how labs work by writing ten lines that let three workers elect a leader.',
   file: 'payout-worker.ts',
   effortMinutes: [10, 15],
   after: [],
@@ -11,26 +11,26 @@ export default defineLab({
   gaps: [
     {
       id: '00.1',
-      title: 'Who is first leads',
+      title: 'Become the leader',
       hints: [
-        'The line in the comment is nearly all of it. The path is `LEADER_PATH`, the data are `this.name`. When nothing is thrown, this worker leads.',
-        'Put `create` and `return true` into a `try`. In its `catch (error)`, return false if the node exists, and `throw error` if it is anything else.',
+        'The call in the doc comment does most of the work. The path is `LEADER_PATH` and the data is `this.name`. If `create` does not throw, this worker is the leader.',
+        'Put `create` and `return true` in a `try` block. In `catch (error)`, return false if the znode already exists, and otherwise `throw error`.',
       ],
     },
     {
       id: '00.2',
-      title: 'The others wait',
+      title: 'Wait for leadership',
       hints: [
-        'Two may wait for the same leader. When that is gone both try, and one of them has to wait again.',
-        'It is one loop: `while (!(await …)) await …;`',
+        'Two workers may be waiting for the same leader. When it goes away, both try to take over, and the loser has to wait again.',
+        'You need a single loop: `while (!(await …)) await …;`',
       ],
     },
     {
       id: '00.3',
-      title: 'Who is not sure stops',
+      title: 'Stop paying when in doubt',
       hints: [
-        'Who is cut off from ZooKeeper is told nothing, not even that somebody else leads now. What does `this.isLeader` say then?',
-        'Both have to be so: `this.isLeader`, and a status in which it would have heard.',
+        'A worker that is partitioned from ZooKeeper receives no notifications, even when another worker becomes the leader. What is the value of `this.isLeader` then?',
+        "Two conditions must hold: `this.isLeader` is true, and the client's status is one in which it would have been notified of a change.",
       ],
     },
   ],

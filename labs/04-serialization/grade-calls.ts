@@ -1,4 +1,6 @@
-/** Everything that can be asked of the archives: values written one behind the other, and bytes of any kind to read. */
+/**
+ * Generates random archive calls for comparison with the reference: sequences of writes, and reads of arbitrary input.
+ */
 import { Buffer } from 'node:buffer';
 import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { Attempt } from '../runner/checks/attempt.js';
@@ -25,7 +27,7 @@ const GAPS = {
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-/** At the limits of one, two and three bytes for a unit, and beyond 16 bits. */
+/** Includes the boundaries between one-, two- and three-byte code units, and a surrogate pair. */
 const STRINGS = ['w1', '', '\0', '\u007f\u0080', '\u07ff\u0800', '💰', 'é'.repeat(9), 'a'.repeat(40)];
 const BUFFERS = ['00ff', '', '61'.repeat(9), '62'.repeat(40)];
 const LISTS: readonly (readonly (number | null)[])[] = [[1], [], [1, null, 3], Array.from({ length: 20 }, () => 5)];
@@ -41,9 +43,9 @@ interface Step {
   readonly bytes: string;
   readonly list: readonly (number | null)[];
   readonly isNull: boolean;
-  /** What stands before the bytes that are read. */
+  /** The length prefix of the input. */
   readonly length: number;
-  /** So many bytes follow it, before the data end. */
+  /** The number of bytes between the length prefix and the end of the input. */
   readonly contentBytes: number;
   readonly isFile: boolean;
 }
@@ -105,7 +107,7 @@ function write(table: Table, { call, text, bytes, list, isNull }: Step): unknown
 
 function read({ module, attempt }: Table, { call, length, contentBytes, isFile }: Step): unknown {
   const data = fromHex(int(length), toHex(CONTENT.subarray(0, contentBytes)));
-  // In a chunk from the network, others stand before this message and behind it.
+  // A network chunk can contain other messages before and after this one.
   const memory = Buffer.concat([fromHex('ee'), data, fromHex('6161616161')]);
   const archive = isFile
     ? attempt.construct('file', fileClass(module, data), NOTHING, 0, 0, LONGEST_ELEMENT_BYTES)
@@ -118,19 +120,19 @@ function read({ module, attempt }: Table, { call, length, contentBytes, isFile }
         return from.readByte();
       });
     const buffer = archive.readBuffer();
-    // As the network does.
+    // Overwrite the input, as the simulated network does.
     memory.fill(0xdb);
     return buffer && toHex(buffer);
   } catch (error) {
     if (!(error instanceof module.ArchiveError)) throw error;
     const { reason, message } = error;
-    // A text is given for those of strings and buffers only.
+    // The contract specifies the error message only for the length of a string or buffer.
     const isOfLength = reason === 'unreasonable-length' && call !== 'readVector';
     return { thrown: `ArchiveError ${reason}${isOfLength ? `, ${message}` : ''}` };
   }
 }
 
-/** As a file is read: of the data only what `consume` asks for is in memory, and each time in other memory. */
+/** Mimics a file reader: only the bytes that `consume` requests are buffered, in a new buffer each time. */
 function fileClass({ BinaryInputArchive: Archive }: ArchiveModule, data: Buffer): typeof BinaryInputArchive {
   return class File extends Archive {
     private fetchedBytes = 0;

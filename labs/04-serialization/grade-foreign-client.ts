@@ -1,4 +1,4 @@
-/** A client that was written by somebody else, as far as the checks of lab 4 need one. */
+/** A minimal client for the checks of lab 4. It builds its frames by hand, independently of the learner's archives. */
 import type { Buffer } from 'node:buffer';
 import { framed, int, text } from '../runner/checks/bytes.js';
 import { RawClient } from '../runner/checks/raw-client.js';
@@ -6,7 +6,7 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const CREATE = 1;
 
-/** Everything is allowed to everybody. */
+/** Grants all permissions to world:anyone. */
 const OPEN_ACL = int(1) + int(31) + text('world') + text('anyone');
 
 const REPLY_HEADER_BYTES = 16;
@@ -25,7 +25,7 @@ export class ForeignClient {
     this.peer = peer;
   }
 
-  /** Opens a connection and a session on it. */
+  /** Opens a connection and creates a session. */
   static async open(attempt: SimulatedAttempt): Promise<ForeignClient> {
     const peer = new RawClient(attempt, 'foreign');
     peer.send(RawClient.handshake());
@@ -33,17 +33,21 @@ export class ForeignClient {
     return new ForeignClient(peer);
   }
 
-  /** A create request, framed, in hex. @param data in hex, with its length @param acl the same */
+  /**
+   * Builds a create request frame, in hex.
+   * @param data in hex, with its length prefix
+   * @param acl in hex, with its count
+   */
   create(path: string, data: string, acl = OPEN_ACL): string {
     return this.request(CREATE, text(path) + data + acl + int(0));
   }
 
-  /** A frame with a request: its length, number, type and body. @param body in hex */
+  /** Builds a request frame: the length, xid, opcode and body. @param body in hex */
   request(type: number, body: string): string {
     return framed(int(++this.lastXid) + int(type) + body);
   }
 
-  /** Sends frames in one piece, and waits for as many replies. */
+  /** Sends the frames in a single write, and waits for a reply to each. */
   async call(...requests: readonly string[]): Promise<Reply[]> {
     this.peer.send(...requests);
     const replies: Reply[] = [];

@@ -1,12 +1,12 @@
-/** How the archives do with much to write. */
+/** The scaling benchmark for lab 4: the cost of writing long messages. */
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
 export default [
   slope({
     gap: '04.1',
-    name: 'a byte costs the same at the end of a long message as at its beginning',
-    invariant: 'The work for a message grows with its length, and no faster.',
+    name: 'the cost per byte does not grow with the length of the message',
+    invariant: 'The cost of writing a message is linear in its length.',
     points: 2,
     unit: 'ints',
     sizes: [4000, 16_000, 64_000],

@@ -2,7 +2,7 @@ import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
   title: 'Serialization',
-  goal: 'Turn requests into the bytes that every client and server reads alike, and survive bytes that were meant to hurt.',
+  goal: 'Encode requests as the bytes that every client and server agrees on, and decode malicious input safely.',
   file: 'binary-archive.ts',
   effortMinutes: [45, 90],
   after: [],
@@ -10,48 +10,48 @@ export default defineLab({
   gaps: [
     {
       id: '04.1',
-      title: 'Room for more',
+      title: 'Grow the buffer',
       hints: [
-        'Most calls find room: look first whether position + bytes is beyond the end of the memory.',
-        'A Buffer can not grow. Make a larger one, copy what was written into it, and put it in the place of the old one. Something else refers to the old one, too.',
-        'If each new memory is only a little larger than the last, a million small writes copy everything a million times. Double it. But a single write can need more than twice of what there is.',
+        'Most calls need no growth, so first check whether position + bytes exceeds the length of the buffer.',
+        'A Buffer cannot be resized. Allocate a larger one, copy the written bytes into it, and replace the old one. Another field also refers to the old buffer.',
+        'If each new buffer is only slightly larger than the last, a million small writes copy everything a million times. Double the size, but remember that a single write can need more than that.',
       ],
     },
     {
       id: '04.2',
-      title: 'Strings, buffers and vectors, written',
+      title: 'Write strings, buffers and vectors',
       hints: [
-        'charCodeAt gives a unit: a number of 16 bits. How many bytes does it take, for which range? The bits of 0x20ac go as 1110xxxx 10xxxxxx 10xxxxxx.',
-        'The length that is written first counts bytes, not units. Functions for UTF-8 are of no use: they join the two units of a character such as 💰.',
-        'Null is the length -1 and nothing else. Everything else has its real length, and the empty string has 0.',
-        'writeJuteString writes into the memory as it is. Who made room for what it writes? A Buffer ignores what is written behind its end, and says nothing.',
-        'A vector is a count, then as many elements. The caller knows how one of them is written: hand it the archive.',
+        'charCodeAt returns a 16-bit code unit. Work out how many bytes each range of values needs. For example, the bits of 0x20ac are laid out as 1110xxxx 10xxxxxx 10xxxxxx.',
+        'The length prefix counts bytes, not code units. The built-in UTF-8 functions do not help, because they combine the two surrogates of a character such as 💰.',
+        'Null is written as the length -1, with nothing after it. Every other value has its real length, which is 0 for the empty string.',
+        'writeJuteString does not grow the buffer, so its caller has to ensure the capacity. A Buffer silently ignores writes past its end.',
+        'A vector is a count followed by that many elements. The caller supplies the function that writes one element, so pass it the archive and the value.',
       ],
     },
     {
       id: '04.3',
-      title: 'The next bytes',
+      title: 'Consume bytes',
       hints: [
-        'Three steps: are there so many bytes, remember where they begin, move on.',
-        'The memory may go on behind `end`: there lies the next message, perhaps of the same client. What is left is counted from `position` to `end`.',
+        'There are three steps: check that enough bytes remain, save the offset where they start, and advance the position.',
+        'The buffer may continue past `end`, for example with the next message. The remaining bytes are those from `position` to `end`.',
       ],
     },
     {
       id: '04.4',
-      title: 'Strings and buffers, read',
+      title: 'Read strings and buffers',
       hints: [
-        'Of all lengths, -1 means null, 0 to maxElementBytes are real, and all others are unreasonable.',
-        'Whether the bytes are there is not for readLength to say. `consume` does, and it may fetch them first, from a file for example.',
-        'While `consume` fetches, `buffer` may become another one, and so may every offset into it. Look at `this.buffer` only after `consume` has returned.',
-        'If a check got bytes that are all `db`: that is what the simulated network writes over each chunk as soon as the server has handled it. The memory of a buffer that you hand out must be its own. `subarray` makes a view of the old one; Buffer.from(buffer) and Buffer.concat copy.',
+        'The length -1 means null, lengths from 0 to maxElementBytes are valid, and all others are unreasonable.',
+        'readLength should not check whether the bytes are available. That is the job of `consume`, which may first fetch them, for example from a file.',
+        'When `consume` fetches more input, it may replace `buffer`, which invalidates earlier offsets. Read `this.buffer` only after `consume` has returned.',
+        'If a check shows bytes that are all `db`, the simulated network has overwritten the chunk after the server handled it. The buffer that you return must be a copy. `subarray` creates a view, whereas Buffer.from(buffer) and Buffer.concat copy.',
       ],
     },
     {
       id: '04.5',
-      title: 'Vectors, read',
+      title: 'Read vectors',
       hints: [
-        'The count comes from a peer. It may say two thousand million, and then the connection ends. What has been done by then, and how much memory was taken for it?',
-        'Null is the count -1. A smaller one is an error.',
+        'The count comes from an untrusted peer, which may claim two billion elements and send none. How much work has your code done, and how much memory has it allocated, by the time it notices?',
+        'The count -1 means null. Any smaller count is an error.',
       ],
     },
   ],

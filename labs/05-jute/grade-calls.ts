@@ -1,4 +1,6 @@
-/** Texts for the parser, right ones and ones with a slip, and fields of all types for the calls. */
+/**
+ * Generates random calls for comparison with the reference: valid and invalid parser input, and fields of every type.
+ */
 import { JuteError } from '#05-jute/jute-error.js';
 import { type FieldDeclaration, qualifiedName, type Type } from '#05-jute/schema.js';
 import { SymbolTable } from '#05-jute/symbol-table.js';
@@ -14,7 +16,7 @@ type RecordParser = InstanceType<CompilerModule['RecordParser']>;
 const GAPS = { type: '05.1', field: '05.3', record: '05.3', writeField: '05.4', readField: '05.5' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-/** One name in many modules. */
+/** The same class name in several modules. */
 const KNOWN = [MODULE, 'bank', 'bank.payout', `${MODULE}.bank`].map((module) => recordNamed(module, 'Worker'));
 const [worker, ...otherWorkers] = KNOWN.map(typeOf) as [Type, Type, Type, Type];
 const int = primitive('int');
@@ -36,7 +38,7 @@ const TYPES: readonly Type[] = [
   mapOf(int, worker),
   mapOf(int, vectorOf(worker)),
 ];
-/** What can't be the type of a field of class Payout. */
+/** Types that are invalid for a field of class Payout. */
 const REFUSED_TYPES: readonly Type[] = [
   mapOf(primitive('buffer'), int),
   mapOf(vectorOf(int), int),
@@ -46,31 +48,31 @@ const REFUSED_TYPES: readonly Type[] = [
   vectorOf(typeOf(recordNamed(MODULE, 'Payout'))),
   vectorOf(typeOf(recordNamed('payout', 'Worker'))),
 ];
-/** Their names tell what longs are. */
+/** A long field's name determines its TypeScript type. */
 const NAMES = ['batch', 'zxid', 'ctime', 'sessionId', 'owner'];
 const SLIPS = ['', ';', '}', '>', ',', 'int', 'Worker', 'batch'];
 
-/** Where a type begins, there is a name and no word of the language. */
+/** Matches if a type starts with a record name instead of a keyword. */
 const TYPE_BY_NAME = /(?:^|[<,])\s*(?!(?:int|long|buffer|boolean|double|ustring|vector|map)\b)\w/;
 
 const COMMENTS = ['none', 'above', 'behind', 'above and behind'] as const;
 
 interface Step {
   readonly call: (typeof CALLS)[number];
-  /** Those of the fields, or the one that is read. */
+  /** The types of the class's fields. Calls that handle a single field use the first. */
   readonly types: readonly Type[];
   readonly name: string;
-  /** The last of several fields has the name of the first. */
+  /** Whether the last of several fields has the same name as the first. */
   readonly isNamedTwice: boolean;
-  /** Where each field has one. */
+  /** Where each field has a comment. */
   readonly comments: (typeof COMMENTS)[number];
-  /** Of a class: a new one, or the name of another. */
+  /** The class name: either a new one or one that is already declared. */
   readonly className: string;
-  /** What stands behind it all. */
+  /** The token that follows the construct. */
   readonly next: string;
-  /** What stands in the place of a token; null for a text as it should be. */
+  /** The text that replaces one token, to cause a syntax error; null to leave the input intact. */
   readonly slip: string | null;
-  /** Which token that is, counted round and round. */
+  /** The index of the replaced token, modulo the number of tokens. */
   readonly slipAt: number;
 }
 
@@ -82,7 +84,7 @@ interface Table {
 export const COMPILER_GAME: ComparisonSpec<CompilerModule, Table, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => {
-    // One mistake in a text: of two, it is free which one is told.
+    // Inject at most one mistake, because with two it is unspecified which is reported.
     const mistake = oneOf(random, ['none', 'slip', 'type', 'name']);
     const types = Array.from({ length: 1 + random.integer(3) }, () => oneOf(random, TYPES));
     return {
@@ -102,7 +104,7 @@ export const COMPILER_GAME: ComparisonSpec<CompilerModule, Table, Step> = {
     const { call, types, name } = step;
     if (call !== 'writeField' && call !== 'readField') return parse(module, attempt, step);
     const type = types[0] as Type;
-    attempt.record(`${call} of the field: ${shownType(type)} ${name};`);
+    attempt.record(`${call} for the field: ${shownType(type)} ${name};`);
     return canonical(module[call]({ name, position: POSITION, type, comment: [] }));
   },
   simplify: (step) => [
@@ -126,14 +128,14 @@ function parse({ RecordParser }: CompilerModule, attempt: Attempt, step: Step): 
   for (const record of KNOWN) known.add(record);
   const parser = new RecordParser(tokens, known);
   if (types.some((type) => /[A-Z]/.test(shownType(type))))
-    attempt.record(`known: ${KNOWN.map(qualifiedName).join(', ')}`);
-  attempt.record(`${call}('${MODULE}'), with the text: ${text}`);
+    attempt.record(`declared records: ${KNOWN.map(qualifiedName).join(', ')}`);
+  attempt.record(`${call}('${MODULE}') on the input: ${text}`);
   try {
     const result = resultOf(parser, call, known);
     return { ...result, 'the next token': tokens.peek().text };
   } catch (error) {
     if (!(error instanceof JuteError)) throw error;
-    return `a JuteError in line ${error.position.line}, column ${error.position.column}`;
+    return `a JuteError at line ${error.position.line}, column ${error.position.column}`;
   }
 }
 
@@ -154,7 +156,7 @@ function fieldTold({ type, name, position, comment }: FieldDeclaration, known: S
   return { field: `${told(type, known)} ${name}, at ${position.line}:${position.column}`, comment };
 }
 
-/** With the whole names of all records, and whether they are the ones that are known. */
+/** Describes a type using qualified record names, and flags a record that is a copy of its declaration. */
 function told(type: Type, known: SymbolTable): string {
   if (type.kind === 'vector') return `vector<${told(type.element, known)}>`;
   if (type.kind === 'map') return `map<${told(type.key, known)}, ${told(type.value, known)}>`;

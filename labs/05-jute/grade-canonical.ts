@@ -1,5 +1,6 @@
 /**
- * Generated code, whatever its parameters are called: it is run with names for values, and says which calls it makes.
+ * Normalizes the parameter names in generated code. It evaluates the code with symbolic values and prints the calls
+ * that it makes.
  *
  *     (to, each) => to.writeVector(each, writeInt)    becomes    (a, value) => a.writeVector(value, writeInt)
  */
@@ -7,7 +8,7 @@
 const CODE = Symbol('code');
 type Named = ((...args: unknown[]) => unknown) & { readonly [CODE]: string };
 
-/** @param code an expression; as it is when it can't be run */
+/** @param code an expression; it is returned unchanged if it cannot be evaluated */
 export function canonical(code: string): string {
   const [, call = code, brand = ''] = /^(.*?)( as \w+)?$/s.exec(code) ?? [];
   const scope = new Proxy(
@@ -21,7 +22,7 @@ export function canonical(code: string): string {
   }
 }
 
-/** A value that stands for a piece of code. */
+/** Creates a symbolic value that represents a piece of code. */
 function named(code: string): Named {
   return new Proxy(() => {}, {
     get: (_, name) => (name === CODE ? code : named(`${code}.${String(name)}`)),

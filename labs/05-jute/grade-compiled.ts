@@ -1,4 +1,4 @@
-/** What the learner's compiler makes of .jute files: as text, and as code that runs. */
+/** Runs the learner's compiler on .jute files, and loads or compares the generated code. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RecordType } from '#04-serialization/record-type.js';
@@ -10,7 +10,7 @@ export const CHAPTER = join(import.meta.dirname, '../../chapters/05-jute');
 
 const OPTIONS = { importPrefix: '#05-jute/records/', command: 'npm run jute' };
 
-/** The .jute files of a folder of the chapter. */
+/** Reads the .jute files in a subdirectory of the chapter. */
 export function sourcesIn(folder: string): Source[] {
   const names = readdirSync(join(CHAPTER, folder)).filter((name) => name.endsWith('.jute'));
   return names.sort().map((name) => ({ path: name, text: readFileSync(join(CHAPTER, folder, name), 'utf8') }));
@@ -21,15 +21,15 @@ export function compiled(sources: readonly Source[]): GeneratedFile[] {
   return compileJute(sources, (path) => sources.find((source) => source.path === path) ?? null, OPTIONS);
 }
 
-/** Record types by the name of their class. */
+/** Record types by class name. */
 export type Records = Readonly<Record<string, RecordType<never>>>;
 
 /**
- * Runs generated code, without its types.
- * @returns the record types of each file, by its name: `data`
+ * Transpiles and evaluates generated code.
+ * @returns the record types of each file, keyed by base name, such as `data`
  */
 export async function evaluated(files: readonly GeneratedFile[]): Promise<ReadonlyMap<string, Records>> {
-  // Only now: it takes longer to load than all unit checks to run.
+  // Imported lazily, because loading TypeScript takes longer than running all the unit checks.
   const { default: ts } = await import('typescript');
   const options = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
   const modules = new Map<string, Records>();
@@ -50,14 +50,14 @@ export async function evaluated(files: readonly GeneratedFile[]): Promise<Readon
   return modules;
 }
 
-/** The line, and as many of those that follow as it takes to say something. */
+/** Returns the line at `index`, plus enough following lines to be recognizable. */
 function from(lines: readonly string[], index: number): string {
   const shown: string[] = [];
   for (let i = index; i < lines.length && shown.join('').length < 20; i++) shown.push((lines[i] as string).trim());
   return shown.length === 0 ? 'the end of the file' : shown.join(' ⏎ ');
 }
 
-/** The first line that is not the same; null when there is none. */
+/** Returns the first line that differs, or null if the texts are equal. */
 export function firstDifference(
   got: string,
   expected: string,

@@ -1,8 +1,8 @@
-/** Types and the records in them, without a compiler. */
+/** Helpers that build syntax tree types and records without the parser. */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
 import { qualifiedName, type RecordDeclaration, type Type } from '#05-jute/schema.js';
 
-/** The module that the checks read. */
+/** The module in which the checks parse their input. */
 export const MODULE = 'shop';
 
 export const POSITION = { line: 1, column: 1 };
@@ -17,7 +17,7 @@ export function recordNamed(module: string, name: string): RecordDeclaration {
   return { name, module, path: 'other.jute', position: POSITION, comment: [], fields };
 }
 
-/** In the language of .jute files, with the whole names of records of other modules. */
+/** Formats a type in Jute syntax. Records from other modules get qualified names. */
 export function shownType(type: Type): string {
   switch (type?.kind) {
     case 'primitive':
@@ -29,6 +29,6 @@ export function shownType(type: Type): string {
     case 'record':
       return type.record.module === MODULE ? type.record.name : qualifiedName(type.record);
     default:
-      return `something that is no type: ${String(type)}`;
+      return `an invalid type: ${String(type)}`;
   }
 }

@@ -1,8 +1,8 @@
-/** How long the compiler needs for many classes. */
+/** The scaling benchmark for lab 5: compile time for files with many classes. */
 import { compileJute } from '#05-jute/codegen/compile-files.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
-const IN_PROPORTION = 'The work for a file grows with its length, and no faster.';
+const IN_PROPORTION = 'The cost of compiling a file is linear in its length.';
 
 const OPTIONS = { importPrefix: './', command: 'npm run jute' };
 
@@ -16,7 +16,7 @@ function moduleOf(classes: number): string {
 export default [
   slope({
     gap: '05.3',
-    name: 'a class costs the same in a long file as in a short one',
+    name: 'the cost per class does not grow with the length of the file',
     invariant: IN_PROPORTION,
     points: 2,
     unit: 'classes',

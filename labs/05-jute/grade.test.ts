@@ -1,4 +1,6 @@
-/** The checks of lab 5, in the order of the text. Each unit check needs only gaps up to its own. */
+/**
+ * The checks for lab 5, in the order of the lab's text. Each unit check depends only on its own gap and earlier ones.
+ */
 import { Buffer } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,39 +20,39 @@ import { GeneratedClient, type Proto } from './grade-client.js';
 import { CHAPTER, compiled, evaluated, firstDifference, sourcesIn } from './grade-compiled.js';
 import { MODULE, POSITION, primitive, recordNamed, shownType, typeOf } from './grade-types.js';
 
-const AS_WRITTEN = 'The tree says what the text says, in its order, and nothing else.';
-const AT_THE_TOKEN = 'A mistake is told at the first token that cannot stand where it stands.';
-const ONE_NAME = 'A name means one record: the one that is meant where it is written.';
-const TYPE_DECIDES = 'The type of a field decides how it is written, down to the innermost type.';
-const BACK_AGAIN = 'What was written is read again, call for call.';
-const TO_THE_LETTER = 'What the compiler makes is what a person would have written, to the letter.';
-const AS_PROMISED = 'Each function does what the comment above it says.';
-const OTHERS_READ_IT = 'Whoever knows the .jute file can read what generated code writes.';
+const AS_WRITTEN = 'The syntax tree reflects the source exactly, in source order.';
+const AT_THE_TOKEN = 'An error is reported at the first invalid token.';
+const ONE_NAME = 'A name resolves to exactly one record, according to the scope in which it is used.';
+const TYPE_DECIDES = "A field's type determines how it is serialized, at every level of nesting.";
+const BACK_AGAIN = 'The generated read calls mirror the write calls.';
+const TO_THE_LETTER = 'The generated code matches the committed records exactly.';
+const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
+const OTHERS_READ_IT = 'Generated code interoperates with any implementation of the same .jute file.';
 
-// ------------------------------------------------------------------------------------------------- 05.1 types
+// ------------------------------------------------------------------------------------------- 05.1 parse types
 
-unit({ gap: '05.1', name: 'a word for a primitive type', invariant: AS_WRITTEN }, (attempt) => {
+unit({ gap: '05.1', name: 'parses a primitive type', invariant: AS_WRITTEN }, (attempt) => {
   for (const name of ['int', 'ustring', 'buffer', 'boolean'] as const) {
     const { result, rest } = parsed(attempt, 'type', `${name} batch;`);
     attempt.equal(result, { kind: 'primitive', name });
-    attempt.equal(rest, 'batch', 'the token that comes next');
+    attempt.equal(rest, 'batch', 'the next token');
   }
 });
 
-unit({ gap: '05.1', name: 'a vector of them', invariant: AS_WRITTEN }, (attempt) => {
+unit({ gap: '05.1', name: 'parses a vector of a primitive type', invariant: AS_WRITTEN }, (attempt) => {
   const { result, rest } = parsed(attempt, 'type', 'vector<ustring> orders;');
   attempt.equal(result, { kind: 'vector', element: primitive('ustring') });
-  attempt.equal(rest, 'orders', 'the token that comes next');
+  attempt.equal(rest, 'orders', 'the next token');
 });
 
-unit({ gap: '05.1', name: 'a map of them', invariant: AS_WRITTEN }, (attempt) => {
+unit({ gap: '05.1', name: 'parses a map of primitive types', invariant: AS_WRITTEN }, (attempt) => {
   const { result, rest } = parsed(attempt, 'type', 'map<ustring, long> sums;');
   attempt.equal(result, { kind: 'map', key: primitive('ustring'), value: primitive('long') });
-  attempt.equal(rest, 'sums', 'the token that comes next');
+  attempt.equal(rest, 'sums', 'the next token');
 });
 
 unit(
-  { gap: '05.1', name: 'half a type is an error where the other half should be', invariant: AT_THE_TOKEN },
+  { gap: '05.1', name: 'an incomplete type is reported at the unexpected token', invariant: AT_THE_TOKEN },
   (attempt) => {
     expectError(attempt, 'type', 'vector int> v', 8);
     expectError(attempt, 'type', 'vector<int v', 12);
@@ -59,110 +61,120 @@ unit(
   },
 );
 
-unit({ gap: '05.1', name: 'the keys of a map have an order', invariant: AT_THE_TOKEN }, (attempt) => {
+unit({ gap: '05.1', name: 'a map key must be of an ordered type', invariant: AT_THE_TOKEN }, (attempt) => {
   expectError(attempt, 'type', 'map<buffer, int> m', 5);
 });
 
-// -------------------------------------------------------------------------------------- 05.2 names of records
+// ---------------------------------------------------------------------------------- 05.2 resolve record names
 
-unit({ gap: '05.2', name: 'a name without dots is one of this module', invariant: ONE_NAME }, (attempt) => {
+unit({ gap: '05.2', name: 'an unqualified name resolves in the current module', invariant: ONE_NAME }, (attempt) => {
   const worker = recordNamed('shop', 'Worker');
   const { result } = parsed(attempt, 'recordType', 'Worker w;', [worker]);
   expectRecord(attempt, result, worker);
 });
 
-unit({ gap: '05.2', name: 'a name with dots is complete', invariant: ONE_NAME }, (attempt) => {
+unit({ gap: '05.2', name: 'a dotted name is fully qualified', invariant: ONE_NAME }, (attempt) => {
   const worker = recordNamed('bank.payout', 'Worker');
   const { result, rest } = parsed(attempt, 'recordType', 'bank.payout.Worker w;', [worker]);
   expectRecord(attempt, result, worker);
-  attempt.equal(rest, 'w', 'the token that comes next');
+  attempt.equal(rest, 'w', 'the next token');
 });
 
-unit({ gap: '05.2', name: 'a name that nobody declares is an error', invariant: AT_THE_TOKEN }, (attempt) => {
+unit({ gap: '05.2', name: 'an undeclared name is an error', invariant: AT_THE_TOKEN }, (attempt) => {
   expectError(attempt, 'recordType', 'Nobody w;', 1);
   expectError(attempt, 'recordType', ' bank.Nobody w;', 2);
 });
 
-// --------------------------------------------------------------------------------------- 05.3 fields and classes
+// ------------------------------------------------------------------------------ 05.3 parse fields and classes
 
-unit({ gap: '05.3', name: 'a field is a type and a name', invariant: AS_WRITTEN }, (attempt) => {
+unit({ gap: '05.3', name: "parses a field's type and name", invariant: AS_WRITTEN }, (attempt) => {
   const { result, rest } = parsed(attempt, 'field', 'vector<int> batches; int more;');
   attempt.equal(result.name, 'batches', 'its name');
   attempt.equal(result.type, { kind: 'vector', element: primitive('int') }, 'its type');
   attempt.equal(result.position, { line: 1, column: 13 }, 'its position');
-  attempt.equal(rest, 'int', 'the token that comes next');
+  attempt.equal(rest, 'int', 'the next token');
 });
 
-unit({ gap: '05.3', name: 'a comment is above a field, or behind it', invariant: AS_WRITTEN }, (attempt) => {
+unit({ gap: '05.3', name: 'a field keeps its leading or trailing comment', invariant: AS_WRITTEN }, (attempt) => {
   const above = parsed(attempt, 'field', '// The worker that runs it.\nustring worker;');
   attempt.equal(above.result.comment, ['The worker that runs it.'], 'its comment');
   const behind = parsed(attempt, 'field', 'int batch; // orders in one go\n}');
   attempt.equal(behind.result.comment, ['orders in one go'], 'its comment');
 });
 
-unit({ gap: '05.3', name: 'a class is its fields, in order', invariant: AS_WRITTEN }, (attempt) => {
+unit({ gap: '05.3', name: 'parses a class with its fields in order', invariant: AS_WRITTEN }, (attempt) => {
   const { result, rest } = parsed(attempt, 'record', 'class Payout { ustring worker; int batch; long ctime; } }');
   attempt.equal(qualifiedName(result), 'shop.Payout', 'its qualified name');
   attempt.equal(result.position, { line: 1, column: 7 }, 'its position');
   const fields = result.fields.map((field) => `${field.name}: ${shownType(field.type)}`);
   attempt.equal(fields, ['worker: ustring', 'batch: int', 'ctime: long'], 'its fields');
-  attempt.equal(rest, '}', 'the token that comes next');
+  attempt.equal(rest, '}', 'the next token');
 });
 
-unit({ gap: '05.3', name: 'a class is known from its end on', invariant: ONE_NAME }, (attempt) => {
+unit({ gap: '05.3', name: 'a parsed class is added to the symbol table', invariant: ONE_NAME }, (attempt) => {
   const { result, known } = parsed(attempt, 'record', 'class Payout { int batch; }');
-  attempt.assert(known.get('shop.Payout') === result, 'that known.get("shop.Payout") is this declaration', 'another');
+  attempt.assert(
+    known.get('shop.Payout') === result,
+    'symbols.get("shop.Payout") to return this declaration',
+    'something else',
+  );
 });
 
-unit({ gap: '05.3', name: 'what is missing in a class', invariant: AT_THE_TOKEN }, (attempt) => {
-  expectError(attempt, 'field', 'int batch }', 11);
-  expectError(attempt, 'field', 'int ;', 5);
-  expectError(attempt, 'record', 'class Payout { }', 16);
-  expectError(attempt, 'record', 'class Payout int batch; }', 14);
-});
+unit(
+  { gap: '05.3', name: 'an incomplete field or class is reported at the unexpected token', invariant: AT_THE_TOKEN },
+  (attempt) => {
+    expectError(attempt, 'field', 'int batch }', 11);
+    expectError(attempt, 'field', 'int ;', 5);
+    expectError(attempt, 'record', 'class Payout { }', 16);
+    expectError(attempt, 'record', 'class Payout int batch; }', 14);
+  },
+);
 
-// --------------------------------------------------------------------------------------------- 05.4 calls that write
+// ---------------------------------------------------------------------------------- 05.4 generate write calls
 
-unit({ gap: '05.4', name: 'a field of a primitive type is written', invariant: TYPE_DECIDES }, (attempt) => {
+unit({ gap: '05.4', name: 'generates the write call for a primitive field', invariant: TYPE_DECIDES }, (attempt) => {
   attempt.equal(written(attempt, 'worker', primitive('ustring')), 'archive.writeString(record.worker)');
   attempt.equal(written(attempt, 'batch', primitive('int')), 'archive.writeInt(record.batch)');
 });
 
-unit({ gap: '05.4', name: 'a field that is a record is written', invariant: TYPE_DECIDES }, (attempt) => {
+unit({ gap: '05.4', name: 'generates the write call for a record field', invariant: TYPE_DECIDES }, (attempt) => {
   attempt.equal(written(attempt, 'id', recordType('Id')), 'Id.write(archive, record.id)');
 });
 
-unit({ gap: '05.4', name: 'a vector is handed what writes an element', invariant: TYPE_DECIDES }, (attempt) => {
+unit({ gap: '05.4', name: 'passes an element writer to writeVector', invariant: TYPE_DECIDES }, (attempt) => {
   const strings: Type = { kind: 'vector', element: primitive('ustring') };
   attempt.equal(written(attempt, 'orders', strings), 'archive.writeVector(record.orders, writeUstring)');
   const records: Type = { kind: 'vector', element: recordType('ACL') };
   attempt.equal(written(attempt, 'acl', records), 'archive.writeVector(record.acl, ACL.write)');
 });
 
-unit({ gap: '05.4', name: 'a map is handed both', invariant: TYPE_DECIDES }, (attempt) => {
-  const map: Type = { kind: 'map', key: primitive('ustring'), value: recordType('Id') };
-  attempt.equal(written(attempt, 'owners', map), 'writeMap(archive, record.owners, writeUstring, Id.write)');
-});
+unit(
+  { gap: '05.4', name: 'passes a key writer and a value writer to writeMap', invariant: TYPE_DECIDES },
+  (attempt) => {
+    const map: Type = { kind: 'map', key: primitive('ustring'), value: recordType('Id') };
+    attempt.equal(written(attempt, 'owners', map), 'writeMap(archive, record.owners, writeUstring, Id.write)');
+  },
+);
 
-// ---------------------------------------------------------------------------------------------- 05.5 calls that read
+// ----------------------------------------------------------------------------------- 05.5 generate read calls
 
-unit({ gap: '05.5', name: 'a field of a primitive type is read', invariant: BACK_AGAIN }, (attempt) => {
+unit({ gap: '05.5', name: 'generates the read call for a primitive field', invariant: BACK_AGAIN }, (attempt) => {
   attempt.equal(read(attempt, 'worker', primitive('ustring')), 'archive.readString()');
   attempt.equal(read(attempt, 'batch', primitive('int')), 'archive.readInt()');
 });
 
-unit({ gap: '05.5', name: 'a field that is a record is read', invariant: BACK_AGAIN }, (attempt) => {
+unit({ gap: '05.5', name: 'generates the read call for a record field', invariant: BACK_AGAIN }, (attempt) => {
   attempt.equal(read(attempt, 'id', recordType('Id')), 'Id.read(archive)');
 });
 
-unit({ gap: '05.5', name: 'vectors and maps are handed what reads an element', invariant: BACK_AGAIN }, (attempt) => {
+unit({ gap: '05.5', name: 'passes element readers to readVector and readMap', invariant: BACK_AGAIN }, (attempt) => {
   const records: Type = { kind: 'vector', element: recordType('ACL') };
   attempt.equal(read(attempt, 'acl', records), 'archive.readVector(ACL.read)');
   const map: Type = { kind: 'map', key: primitive('ustring'), value: primitive('long') };
   attempt.equal(read(attempt, 'sums', map), 'readMap(archive, readUstring, readLong)');
 });
 
-unit({ gap: '05.5', name: 'a transaction is not just a number', invariant: TYPE_DECIDES }, (attempt) => {
+unit({ gap: '05.5', name: 'a zxid field is cast to its branded type', invariant: TYPE_DECIDES }, (attempt) => {
   attempt.equal(read(attempt, 'zxid', primitive('long')), 'archive.readLong() as Zxid');
 });
 
@@ -172,20 +184,20 @@ const written = (attempt: Attempt, name: string, type: Type): string => ofField(
 const read = (attempt: Attempt, name: string, type: Type): string => ofField(attempt, 'readField', name, type);
 
 function ofField(attempt: Attempt, verb: 'writeField' | 'readField', name: string, type: Type): string {
-  attempt.record(`${verb} of the field: ${shownType(type)} ${name};`);
+  attempt.record(`${verb} for the field: ${shownType(type)} ${name};`);
   const field: FieldDeclaration = { name, position: POSITION, type, comment: [] };
   return verb === 'writeField' ? writeField(field) : readField(field);
 }
 
 type Method = 'type' | 'recordType' | 'field' | 'record';
 
-/** Calls one method of the parser, in the module `shop`. @param records what is known already */
+/** Calls one parser method in the module `shop`. @param records the records that are already declared */
 function parsed<M extends Method>(attempt: Attempt, method: M, text: string, records: RecordDeclaration[] = []) {
   const tokens = new TokenReader('t.jute', text);
   const known = new SymbolTable(tokens);
   for (const record of records) known.add(record);
   const parser = new RecordParser(tokens, known);
-  attempt.record(`${method}('shop'), with the text: ${text}`);
+  attempt.record(`${method}('shop') on the input: ${text}`);
   const result = parser[method]('shop') as ReturnType<RecordParser[M]>;
   return { result, known, rest: tokens.peek().text };
 }
@@ -194,7 +206,7 @@ function expectError(attempt: Attempt, method: Method, text: string, column: num
   let got = 'no error';
   try {
     const { result } = parsed(attempt, method, text);
-    got = `no error, but ${'kind' in result ? shownType(result) : result.name}`;
+    got = `no error; parsed ${'kind' in result ? shownType(result) : result.name}`;
   } catch (error) {
     if (!(error instanceof JuteError)) throw error;
     if (error.position.column === column) return;
@@ -205,21 +217,21 @@ function expectError(attempt: Attempt, method: Method, text: string, column: num
 
 function expectRecord(attempt: Attempt, type: Type, record: RecordDeclaration): void {
   const isIt = type.kind === 'record' && type.record === record;
-  attempt.assert(isIt, `a type that holds the declaration of ${qualifiedName(record)}`, shownType(type));
+  attempt.assert(isIt, `a type that references the declaration of ${qualifiedName(record)}`, shownType(type));
 }
 
-// -------------------------------------------------------------------------------- the whole compiler, and a server
+// ---------------------------------------------------------------------------------------- end-to-end checks
 
 simulated(
   {
     gap: '05.3',
-    name: "ZooKeeper's own files become what stands in the book",
+    name: "ZooKeeper's .jute files compile to the committed records",
     invariant: TO_THE_LETTER,
     points: 3,
     seeds: 1,
   },
   async (attempt) => {
-    attempt.record('the compiler reads data, persistence, proto, quorum and txn.jute');
+    attempt.record('compile data.jute, persistence.jute, proto.jute, quorum.jute and txn.jute');
     for (const { name, text } of compiled(sourcesIn('zookeeper'))) {
       const difference = firstDifference(text, readFileSync(join(CHAPTER, 'records', name), 'utf8'));
       if (difference === null) continue;
@@ -229,7 +241,7 @@ simulated(
   },
 );
 
-/** The class that a line of a generated file belongs to. Its comment stands before its name. */
+/** Returns the class that a line of a generated file belongs to. A top-level comment belongs to the class after it. */
 function classAt(text: string, line: number): string {
   const lines = text.split('\n');
   const isInside = /^ {2}/.test(lines[line - 1] ?? '');
@@ -240,7 +252,7 @@ function classAt(text: string, line: number): string {
 simulated(
   {
     gap: '05.5',
-    name: 'a client with generated records, and a server',
+    name: 'a client that uses the generated records works with a server',
     invariant: OTHERS_READ_IT,
     points: 3,
     seeds: 3,
@@ -265,7 +277,7 @@ async function storesAndReads(attempt: SimulatedAttempt, client: GeneratedClient
   for (const [index, data] of datas.entries()) {
     const path = `/payout${index}`;
     const created = await client.call(OpCode.create, proto.CreateRequest, { path, data, acl, flags: 0 });
-    attempt.equal(created.outcome, 'OK', 'the answer');
+    attempt.equal(created.outcome, 'OK', "the reply's error code");
     attempt.equal(proto.CreateResponse.read(created.body), { path }, 'the CreateResponse');
     const got = await client.call(OpCode.getData, proto.GetDataRequest, { path, watch: false });
     const response = proto.GetDataResponse.read(got.body);
@@ -280,7 +292,7 @@ async function storesAndReads(attempt: SimulatedAttempt, client: GeneratedClient
   const { children } = proto.GetChildren2Response.read(list.body);
   attempt.equal(children?.toSorted(), ['payout0', 'payout1', 'payout2', 'zookeeper'], 'the children of /');
   const nobody = await client.call(OpCode.exists, proto.ExistsRequest, { path: '/nobody', watch: true });
-  attempt.equal(nobody.outcome, 'NoNode', 'the answer');
+  attempt.equal(nobody.outcome, 'NoNode', "the reply's error code");
 }
 
 async function takesSteps(attempt: SimulatedAttempt, client: GeneratedClient, proto: Proto): Promise<void> {
@@ -289,7 +301,7 @@ async function takesSteps(attempt: SimulatedAttempt, client: GeneratedClient, pr
     { type: OpCode.check, write: proto.CheckVersionRequest.write, record: { path: '/payout0', version: 1 } },
     { type: OpCode.delete, write: proto.DeleteRequest.write, record: { path: '/payout1', version: -1 } },
   ];
-  const { outcome, body } = await client.send(OpCode.multi, 'three steps', (archive) =>
+  const { outcome, body } = await client.send(OpCode.multi, 'three operations', (archive) =>
     writeSteps(
       archive,
       steps,
@@ -297,16 +309,21 @@ async function takesSteps(attempt: SimulatedAttempt, client: GeneratedClient, pr
       ({ write, record }) => write(archive, record as never),
     ),
   );
-  attempt.equal(outcome, 'OK', 'the answer');
+  attempt.equal(outcome, 'OK', "the reply's error code");
   const results = readSteps<unknown>(body, (type) => {
     return type === OpCode.setData ? proto.SetDataResponse.read(body).stat.version : type;
   });
-  attempt.equal(results, [1, OpCode.check, OpCode.delete], 'what became of the three steps');
+  attempt.equal(results, [1, OpCode.check, OpCode.delete], 'the results of the three operations');
   const after = await client.call(OpCode.exists, proto.ExistsRequest, { path: '/payout0', watch: false });
-  attempt.equal(proto.ExistsResponse.read(after.body).stat.dataLength, 0, 'dataLength of /payout0, after them');
+  attempt.equal(proto.ExistsResponse.read(after.body).stat.dataLength, 0, 'dataLength of /payout0 after the multi');
 }
 
 compared(
-  { gap: '05.5', name: 'whatever a file says, and whatever the type of a field is', invariant: AS_PROMISED, points: 2 },
+  {
+    gap: '05.5',
+    name: 'random sources and field types match the reference implementation',
+    invariant: AS_PROMISED,
+    points: 2,
+  },
   COMPILER_GAME,
 );

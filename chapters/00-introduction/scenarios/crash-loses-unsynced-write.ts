@@ -1,10 +1,10 @@
-/** An acknowledged write, and the power fails at once. */
+/** A scenario in which the server loses power right after it acknowledges a write. */
 import type { Scenario } from '#simulator/player/scenario.js';
 
 export const crashLosesUnsyncedWrite: Scenario = {
-  title: 'An acknowledged write, and the power fails',
+  title: 'Power loss after an acknowledged write',
   description:
-    'w1 creates /payout/config and has its reply. The power of the server is cut, it starts again, and w2 asks for the node.',
+    'w1 creates /payout/config and receives the reply. The server loses power and restarts, and w2 checks whether the znode exists.',
   clients: ['w1', 'w2'],
   serverLabel: 'zk',
   choices: { forceSync: ['no', 'yes'] },
@@ -15,12 +15,12 @@ export const crashLosesUnsyncedWrite: Scenario = {
     const w1 = await connect('w1');
     await w1.create('/payout');
     await w1.create('/payout/config', 'batch=100');
-    narrate('w1', 'has its reply: /payout/config exists');
+    narrate('w1', 'receives the reply: /payout/config was created');
     zoo.crash();
     await zoo.restart();
     const w2 = await connect('w2');
     const nodeExists = (await w2.exists('/payout/config')) !== null;
-    narrate('w2', nodeExists ? '/payout/config is there' : '/payout/config is gone');
-    return nodeExists ? '/payout/config is there' : '/payout/config is gone';
+    narrate('w2', nodeExists ? '/payout/config exists' : '/payout/config was lost');
+    return nodeExists ? '/payout/config exists' : '/payout/config was lost';
   },
 };

@@ -1,4 +1,4 @@
-/** What the book is about: three workers, one leader. */
+/** The book's running example as a scenario: three workers elect one leader. */
 
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
@@ -19,15 +19,17 @@ export const threeWorkers: Scenario = {
         const worker = workers[index] ?? '';
         try {
           await client.create('/payout/leader', worker, { mode: CreateMode.ephemeral });
-          narrate(worker, 'leads');
+          narrate(worker, 'is the leader');
           return [worker];
         } catch {
-          await client.exists('/payout/leader', { watch: () => narrate(worker, 'hears that the leader has changed') });
+          await client.exists('/payout/leader', {
+            watch: () => narrate(worker, 'is notified that the leader has changed'),
+          });
           narrate(worker, 'waits');
           return [];
         }
       }),
     );
-    return `${leaders.flat().join(' and ')} leads`;
+    return `${leaders.flat().join(' and ')} is the leader`;
   },
 };

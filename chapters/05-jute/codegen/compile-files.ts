@@ -1,6 +1,6 @@
 /**
- * The Jute compiler: .jute files in, TypeScript files out. It reads and writes nothing itself; `main.node.ts` and the
- * tests bring the texts.
+ * The Jute compiler's driver, which turns .jute sources into TypeScript sources. It does no I/O: `main.node.ts` and the
+ * tests supply the text.
  */
 import { generatedFileName } from '#05-jute/codegen/generated-file-name.js';
 import { type GeneratorOptions, generateTypeScript } from '#05-jute/codegen/typescript-generator.js';
@@ -9,14 +9,14 @@ import { parseJute, type ResolveInclude, type Source } from '#05-jute/parser.js'
 import type { Schema } from '#05-jute/schema.js';
 
 export interface GeneratedFile {
-  /** Without a folder. */
+  /** The file name, without a directory. */
   readonly name: string;
   readonly text: string;
 }
 
 /**
- * Generates one file for each source; what is only included is read, not generated.
- * @throws {JuteError} at the first thing that is wrong
+ * Generates one file per source. Files that are only included are parsed but not generated.
+ * @throws {JuteError} for the first error
  */
 export function compileJute(
   sources: readonly Source[],
@@ -29,7 +29,7 @@ export function compileJute(
     const name = generatedFileName(source.path);
     const origin = origins.get(name);
     if (origin !== undefined) {
-      const problem = `${origin} would be generated into ${name} too. Rename one of them.`;
+      const problem = `${origin} also compiles to ${name}. Rename one of them.`;
       throw new JuteError(source.path, { line: 1, column: 1 }, problem);
     }
     origins.set(name, source.path);

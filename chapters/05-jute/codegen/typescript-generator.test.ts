@@ -1,5 +1,6 @@
 /**
- * The text that the compiler writes. What it does is tested with the records; `example/every-type.ts` shows each type.
+ * Tests of the generated source text. records.test.ts tests its behavior, and `example/every-type.ts` covers every
+ * type.
  */
 import { describe, expect, it } from 'vitest';
 import { compileJute, type GeneratedFile } from '#05-jute/codegen/compile-files.js';
@@ -8,7 +9,7 @@ import type { Source } from '#05-jute/parser.js';
 
 const OPTIONS = { importPrefix: '#05-jute/records/', command: 'npm run jute' };
 
-/** Compiles the files, in this order; each may include the others. */
+/** Compiles the files in order. Each may include the others. */
 function compile(files: Readonly<Record<string, string>>, options = OPTIONS): GeneratedFile[] {
   const sources = Object.entries(files).map(([path, text]): Source => ({ path, text }));
   return compileJute(sources, (path) => sources.find((source) => source.path === path) ?? null, options);
@@ -29,7 +30,7 @@ function messageOf(files: Readonly<Record<string, string>>): string {
 }
 
 describe('a generated file', () => {
-  it('is a type and a record type for each class', () => {
+  it('has an interface and a RecordType for each class', () => {
     const text = `
       // A module.
       module m {
@@ -37,7 +38,7 @@ describe('a generated file', () => {
         class Pair { ustring left; /* a long name */ long zxid; }
       }`;
     expect(generated(text)).toBe(`/**
- * Generated from a.jute. Change that file, not this one, and run:
+ * Generated from a.jute. Do not edit. To regenerate, run:
  *     npm run jute
  *
  * A module.
@@ -72,7 +73,7 @@ export const Pair: RecordType<Pair> = {
 `);
   });
 
-  it('names the counterpart of what is Apache’s, and of nothing else', () => {
+  it("has an @apache tag only for classes in Apache's modules", () => {
     expect(generated('module org.apache.zookeeper.txn { class T { int i; } }')).toContain('/** @apache txn.T */');
     expect(generated('module org.apache.zookeeper.txn { // T.\n// A class.\nclass T { int i; } }')).toContain(
       '/**\n * A class.\n *\n * @apache txn.T\n */',
@@ -80,11 +81,11 @@ export const Pair: RecordType<Pair> = {
     expect(generated('module com.example { class T { int i; } }')).not.toContain('@apache');
   });
 
-  it('does not let a comment end early', () => {
+  it('escapes a comment terminator inside a comment', () => {
     expect(generated('module m { class T {\n// a */ b\nint i; } }')).toContain('/** a *\\/ b */');
   });
 
-  it('imports what it uses, and once', () => {
+  it('imports each name that it uses exactly once', () => {
     const text = generated('module m { class T { buffer a; vector<buffer> b; vector<buffer> c; long sessionId; } }');
     expect(text.match(/^import .*$/gm)).toEqual([
       "import type { Buffer } from 'node:buffer';",
@@ -94,13 +95,13 @@ export const Pair: RecordType<Pair> = {
     ]);
   });
 
-  it('does not take a word in a comment for a use', () => {
+  it('does not import a name that appears only in a comment', () => {
     const text = generated('module m { class T {\n// A Buffer, a Zxid, a Map\nint i; } }');
     expect(text.match(/^import .*$/gm)).toHaveLength(1);
   });
 });
 
-describe('several files', () => {
+describe('multiple files', () => {
   const BASE = { 'x/base.jute': 'module base { class B { int i; } class C { int i; } }' };
 
   it('import each other’s classes', () => {
@@ -112,37 +113,37 @@ describe('several files', () => {
     expect(files[1]?.text).not.toContain('export interface B');
   });
 
-  it('import each other by a path when that is asked for, after everything else', () => {
+  it('put relative imports last when the import prefix is a relative path', () => {
     const user = 'include "x/base.jute" module user { class U { base.C c; long zxid; } }';
     const [, file] = compile({ ...BASE, 'x/user.jute': user }, { ...OPTIONS, importPrefix: './' });
     expect(file?.text.match(/^import .*$/gm)?.at(-1)).toBe("import { C } from './base.js';");
   });
 
-  it('that would become one file are refused', () => {
+  it('are rejected if they compile to the same file name', () => {
     expect(messageOf({ 'x/a.jute': 'module m { class T { int i; } }', 'y/a.jute': '' })).toBe(
-      'y/a.jute:1:1: x/a.jute would be generated into a.ts too. Rename one of them.',
+      'y/a.jute:1:1: x/a.jute also compiles to a.ts. Rename one of them.',
     );
   });
 });
 
-describe('names that TypeScript cannot have', () => {
+describe('class names that are invalid in TypeScript', () => {
   it.each(['Buffer', 'Map', 'RecordType', 'Zxid', 'default', 'string', 'readLong'])('%s', (name) => {
     expect(messageOf({ 'a.jute': `module m {\n class ${name} { int i; } }` })).toBe(
-      `a.jute:2:8: class ${name} cannot have that name: it means something else in TypeScript. Choose another one.`,
+      `a.jute:2:8: the class name ${name} is reserved in the generated TypeScript. Choose another name.`,
     );
   });
 
-  it('two classes of one name, from two modules of a file', () => {
+  it('the same class name in two modules of one file', () => {
     expect(messageOf({ 'a.jute': 'module m { class T { int i; } } module n { class T { int i; } }' })).toBe(
-      'a.jute:1:18: class T of module m and the one of n would be one name in TypeScript. Rename one, or put them into ' +
-        'files that do not use each other.',
+      'a.jute:1:18: class T in module m conflicts with the class of the same name in module n. Rename one, or move ' +
+        'them into separate files that do not reference each other.',
     );
   });
 
-  it('two classes of one name, one of them from another file', () => {
+  it('a class with the same name as an imported class', () => {
     const user = 'include "a.jute"\nmodule n { class T { m.T t; } }';
     expect(messageOf({ 'a.jute': 'module m { class T { int i; } }', 'b.jute': user })).toMatch(
-      /^b\.jute:2:18: class T of module n and the one of m would be one name/,
+      /^b\.jute:2:18: class T in module n conflicts with the class of the same name in module m/,
     );
   });
 });

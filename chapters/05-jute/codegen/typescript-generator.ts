@@ -1,11 +1,11 @@
 /**
- * Writes the TypeScript for a schema; how one field is written and read, jute-compiler.ts says. For each class of the .jute file there is a type, the object as a program holds
- * it, and under the same name a `RecordType`, which puts such an object into an archive and takes it out.
+ * Generates the TypeScript file for a schema, using jute-compiler.ts for the code of each field. Each class becomes an
+ * interface for the plain object, and a `RecordType` of the same name that serializes and deserializes it.
  *
- * The code that it writes is straight: one call of the archive for each field, in the order of the fields, because
- * these functions run for every request of every client. `fields` is there for those who are not in a hurry.
+ * `write` and `read` run for every client request, so they are straight-line code with one archive call per field. The
+ * `fields` table provides reflection for code that is not performance-critical.
  *
- * What comes out is formatted as Biome would.
+ * The output matches Biome's formatting.
  */
 import { baseName } from '#05-jute/codegen/generated-file-name.js';
 import { importLines } from '#05-jute/codegen/typescript-imports.js';
@@ -15,15 +15,15 @@ import { fieldType, readField, writeField } from '#05-jute/jute-compiler.js';
 import type { Comment, FieldDeclaration, RecordDeclaration, Schema } from '#05-jute/schema.js';
 
 export interface GeneratorOptions {
-  /** What goes before the name of a generated file in an import of another one, such as `#05-jute/records/`. */
+  /** The path prefix for imports between generated files, such as `#05-jute/records/`. */
   readonly importPrefix: string;
-  /** The command that a reader can give to generate the file again. */
+  /** The command that regenerates the file, named in its header comment. */
   readonly command: string;
 }
 
 /**
- * @returns the text of the file
- * @throws {JuteError} when a class cannot have its name in TypeScript
+ * @returns the contents of the generated file
+ * @throws {JuteError} if a class name is reserved or ambiguous in TypeScript
  * @apache org.apache.jute.compiler.JavaGenerator
  */
 export function generateTypeScript(schema: Schema, options: GeneratorOptions): string {
@@ -76,7 +76,7 @@ function fieldTable(fields: readonly FieldDeclaration[]): string[] {
 
 function headerComment(schema: Schema, command: string): string[] {
   const generated = [
-    `Generated from ${baseName(schema.path)}.jute. Change that file, not this one, and run:`,
+    `Generated from ${baseName(schema.path)}.jute. Do not edit. To regenerate, run:`,
     `    ${command}`,
   ];
   const comments = schema.modules.map((module) => module.comment).filter((comment) => comment.length > 0);
@@ -93,12 +93,12 @@ function commentBodyLines(lines: Comment, indent: string): string[] {
   return lines.map((line) => (line === '' ? `${indent} *` : `${indent} * ${escapeComment(line)}`));
 }
 
-/** A comment of the .jute file must not end the comment that it is put into. */
+/** Escapes the comment terminator, so that a .jute comment cannot close the generated comment early. */
 function escapeComment(line: string): string {
   return line.replaceAll('*/', '*\\/');
 }
 
-/** Where the class is one of Apache's, its name there, for the table of counterparts. */
+/** Returns the tag that lists one of Apache's records in the table of Apache counterparts. */
 function apacheTag(record: RecordDeclaration): string[] {
   const prefix = 'org.apache.zookeeper.';
   if (!record.module.startsWith(prefix)) return [];

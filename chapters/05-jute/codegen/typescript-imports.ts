@@ -1,14 +1,12 @@
-/**
- * The import lines of a generated file: what its records use, and nothing else, in the order that Biome wants.
- */
+/** Generates the imports of a generated file: exactly the names that its records use, in Biome's order. */
 import { generatedFileName } from '#05-jute/codegen/generated-file-name.js';
 import { brandOf, elementFunction, flattenType } from '#05-jute/codegen/typescript-types.js';
 import type { FieldDeclaration, RecordDeclaration, Schema, Type } from '#05-jute/schema.js';
 
-/** Biome's, as this repository sets it. */
+/** The line width in this repository's Biome configuration. */
 const LINE_WIDTH = 120;
 
-/** @param importPrefix what goes before the name of another generated file */
+/** @param importPrefix the path prefix for imports of other generated files */
 export function importLines(schema: Schema, importPrefix: string): string[] {
   const records = schema.modules.flatMap((module) => module.records);
   const imports = new Map<string, Import>();
@@ -58,7 +56,7 @@ function brandImportsOf({ name, type }: FieldDeclaration): RequiredImport[] {
   return [{ from: '#06-network-protocol/ids.js', name: brand, typeOnly: true }];
 }
 
-/** What of elements.ts the code for a type calls; not what its parts call. */
+/** Returns the functions of elements.ts that the code for `type` uses directly, excluding nested types. */
 function elementFunctionsOf(type: Type): string[] {
   if (type.kind === 'vector') return primitiveFunctions(type.element);
   if (type.kind !== 'map') return [];
@@ -78,7 +76,7 @@ function formatImport({ from, names, typeOnly }: Import): string {
   return `${keyword} {\n${sorted.map((name) => `  ${name},\n`).join('')}} from '${from}';`;
 }
 
-/** Node's own modules, then names with a #, then files. */
+/** Orders `node:` modules first, then `#` imports, then relative paths. */
 function compareImports(a: Import, b: Import): number {
   const rank = ({ from }: Import) => (from.startsWith('node:') ? 0 : from.startsWith('#') ? 1 : 2);
   return rank(a) - rank(b) || (a.from < b.from ? -1 : 1);

@@ -1,13 +1,13 @@
 /**
- * Which names a class cannot have. The IDL lets two modules of one file each have a class of the same name; a
- * TypeScript file has no modules inside, so what it declares and what it imports must have names of their own.
+ * Checks that class names are usable in TypeScript. The IDL allows the same class name in two modules of one file, but
+ * a generated file has a single namespace, so everything that it declares or imports needs a distinct name.
  */
 
 import { ELEMENT_FUNCTIONS, flattenType } from '#05-jute/codegen/typescript-types.js';
 import { JuteError } from '#05-jute/jute-error.js';
 import type { RecordDeclaration, Schema } from '#05-jute/schema.js';
 
-/** @throws {JuteError} when a class cannot have its name in TypeScript */
+/** @throws {JuteError} if a class name is reserved or ambiguous in TypeScript */
 export function checkNames(schema: Schema): void {
   const records = schema.modules.flatMap((module) => module.records);
   for (const record of records) checkNotReserved(record);
@@ -19,8 +19,8 @@ export function checkNames(schema: Schema): void {
       throw new JuteError(
         schema.path,
         owner.position,
-        `class ${record.name} of module ${owner.module} and the one of ${record.module} would be one name in ` +
-          'TypeScript. Rename one, or put them into files that do not use each other.',
+        `class ${record.name} in module ${owner.module} conflicts with the class of the same name in module ` +
+          `${record.module}. Rename one, or move them into separate files that do not reference each other.`,
       );
     }
     owners.set(record.name, record);
@@ -37,11 +37,11 @@ function checkNotReserved(record: RecordDeclaration): void {
   throw new JuteError(
     record.path,
     record.position,
-    `class ${record.name} cannot have that name: it means something else in TypeScript. Choose another one.`,
+    `the class name ${record.name} is reserved in the generated TypeScript. Choose another name.`,
   );
 }
 
-/** What a generated file imports or uses under that name. */
+/** Names that generated code imports or refers to. */
 const RESERVED_NAMES: ReadonlySet<string> = new Set([
   'Buffer',
   'Map',

@@ -1,6 +1,4 @@
-/**
- * How the types of the IDL look in TypeScript, and which call of an archive moves each.
- */
+/** Maps IDL types to TypeScript types, and to the archive methods that read and write them. */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
 import { longKind } from '#05-jute/field-types.js';
 import type { Type } from '#05-jute/schema.js';
@@ -18,7 +16,7 @@ const PRIMITIVES: Readonly<Record<PrimitiveType, { readonly typeScript: string; 
 
 const LONGS = { zxid: 'Zxid', sessionId: 'SessionId', timeMs: 'number', plain: 'bigint' } as const;
 
-/** @param fieldName of the field that has this type; none for an element of a vector or a map */
+/** @param fieldName the name of the field with this type; omitted for a vector or map element */
 export function typeScriptType(type: Type, fieldName?: string): string {
   switch (type.kind) {
     case 'primitive':
@@ -35,22 +33,24 @@ export function typeScriptType(type: Type, fieldName?: string): string {
   }
 }
 
-/** The brand of a field, for a long that is not just a number: `Zxid`, `SessionId`. Null for all others. */
+/** Returns the branded type of a field, `Zxid` or `SessionId`, or null if it has none. */
 export function brandOf(type: Type, fieldName: string): string | null {
   const name = typeScriptType(type, fieldName);
   return name === LONGS.zxid || name === LONGS.sessionId ? name : null;
 }
 
 /**
- * The method of an archive for a primitive type, without `read` or `write`: `String` for a ustring.
- * @param fieldName of the field that has this type, since the name of a long says what it is
+ * Returns the name of the archive method for a primitive type, without the `read` or `write` prefix: `String` for a
+ * ustring.
+ * @param fieldName the name of the field with this type, which determines whether a long is read and written as a
+ * number
  */
 export function archiveMethod(type: PrimitiveType, fieldName?: string): string {
   const isTime = type === 'long' && fieldName !== undefined && longKind(fieldName) === 'timeMs';
   return isTime ? 'LongNumber' : PRIMITIVES[type].method;
 }
 
-/** The function of elements.ts for an element of a primitive type: `writeUstring`. */
+/** Returns the name of the function in elements.ts for a primitive element, such as `writeUstring`. */
 export function elementFunction(verb: 'read' | 'write', type: PrimitiveType): string {
   return `${verb}${type.charAt(0).toUpperCase()}${type.slice(1)}`;
 }
@@ -65,7 +65,7 @@ export const ELEMENT_FUNCTIONS: readonly string[] = [
   ]),
 ];
 
-/** A type and everything that it is made of. The fields of a record are not looked into. */
+/** Returns a type and all its nested element, key and value types. It does not descend into record fields. */
 export function flattenType(type: Type): Type[] {
   if (type.kind === 'vector') return [type, ...flattenType(type.element)];
   if (type.kind === 'map') return [type, ...flattenType(type.key), ...flattenType(type.value)];

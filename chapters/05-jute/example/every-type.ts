@@ -1,8 +1,8 @@
 /**
- * Generated from every-type.jute. Change that file, not this one, and run:
+ * Generated from every-type.jute. Do not edit. To regenerate, run:
  *     npx tsx chapters/05-jute/main.node.ts -o chapters/05-jute/example chapters/05-jute/example
  *
- * One field of every type that the language has. ZooKeeper itself does without maps and floating-point numbers.
+ * An example with a field of every Jute type. ZooKeeper itself uses neither maps nor floating-point numbers.
  */
 import type { Buffer } from 'node:buffer';
 import type { RecordType } from '#04-serialization/record-type.js';
@@ -29,9 +29,9 @@ import {
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
 export interface Point {
-  /** to the right */
+  /** horizontal */
   x: number;
-  /** upwards */
+  /** vertical */
   y: number;
 }
 
@@ -54,9 +54,9 @@ export const Point: RecordType<Point> = {
 };
 
 /**
- * Each type by itself, then inside others.
+ * Each type on its own, then nested in vectors and maps.
  *
- * The names of longs matter: see field-types.ts.
+ * The name of a long field determines its TypeScript type; see field-types.ts.
  */
 export interface EveryType {
   aByte: number;
@@ -68,7 +68,7 @@ export interface EveryType {
   aString: string | null;
   aBuffer: Buffer | null;
   aRecord: Point;
-  /** Longs that are known by their name. */
+  /** Longs whose names give them a more specific type. */
   zxid: Zxid;
   sessionId: SessionId;
   ctime: number;

@@ -1,19 +1,19 @@
 /**
- * Generated from data.jute. Change that file, not this one, and run:
+ * Generated from data.jute. Do not edit. To regenerate, run:
  *     npm run jute
  *
- * What a znode carries beside its data. Everything else builds on these records.
+ * Znode metadata: identities, ACLs and stats. The other modules build on these records.
  */
 import type { RecordType } from '#04-serialization/record-type.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
 /**
- * Who somebody is: the scheme that proved it, and a name within that scheme.
+ * An identity: an authentication scheme, and an ID within that scheme.
  *
  * @apache data.Id
  */
 export interface Id {
-  /** world, auth, digest, ip, x509, sasl, super … */
+  /** For example world, auth, digest, ip, x509, sasl or super. */
   scheme: string | null;
   id: string | null;
 }
@@ -37,12 +37,12 @@ export const Id: RecordType<Id> = {
 };
 
 /**
- * One line of an access control list: what an identity may do.
+ * An entry in an access control list: the permissions granted to one identity.
  *
  * @apache data.ACL
  */
 export interface ACL {
-  /** A set of bits: read 1, write 2, create 4, delete 8, admin 16. */
+  /** A bit mask: read 1, write 2, create 4, delete 8, admin 16. */
   perms: number;
   id: Id;
 }
@@ -66,31 +66,31 @@ export const ACL: RecordType<ACL> = {
 };
 
 /**
- * What a client is told about a znode.
+ * A znode's metadata, as returned to clients.
  *
  * @apache data.Stat
  */
 export interface Stat {
-  /** The transaction that created the node. */
+  /** The zxid of the transaction that created the znode. */
   czxid: Zxid;
-  /** The last transaction that set its data. */
+  /** The zxid of the transaction that last set its data. */
   mzxid: Zxid;
-  /** When it was created, in milliseconds since 1970. */
+  /** The creation time, in milliseconds since the Unix epoch. */
   ctime: number;
-  /** When its data was last set, in milliseconds since 1970. */
+  /** The time its data was last set, in milliseconds since the Unix epoch. */
   mtime: number;
-  /** How often its data was set. */
+  /** The number of changes to its data. */
   version: number;
-  /** How often a child was created or deleted. */
+  /** The number of child creations and deletions. */
   cversion: number;
-  /** How often its access control list was set. */
+  /** The number of changes to its ACL. */
   aversion: number;
-  /** The session that the node dies with; 0 for a node that stays. */
+  /** The ID of the owning session if the znode is ephemeral; otherwise 0. */
   ephemeralOwner: SessionId;
-  /** The size of its data in bytes; 0 when it has none. */
+  /** The length of its data in bytes; 0 if it has none. */
   dataLength: number;
   numChildren: number;
-  /** The last transaction that created or deleted a child. */
+  /** The zxid of the transaction that last created or deleted a child. */
   pzxid: Zxid;
 }
 
@@ -140,7 +140,7 @@ export const Stat: RecordType<Stat> = {
 };
 
 /**
- * What a server keeps about a znode, in memory and in snapshots. The rest of Stat can be counted.
+ * A znode's metadata as stored in memory and in snapshots. The remaining fields of Stat are derived.
  *
  * @apache data.StatPersisted
  */
@@ -150,10 +150,10 @@ export interface StatPersisted {
   ctime: number;
   mtime: number;
   version: number;
-  /** How often a child was created. Deletions are not kept: a client is told twice this number, less numChildren. */
+  /** The number of child creations only. Clients see 2 * cversion - numChildren, which also counts deletions. */
   cversion: number;
   aversion: number;
-  /** The session that the node dies with. Containers and nodes with a time to live have markers of their own here. */
+  /** The ID of the owning session of an ephemeral znode. Container and TTL znodes store special markers here. */
   ephemeralOwner: SessionId;
   pzxid: Zxid;
 }
@@ -198,13 +198,13 @@ export const StatPersisted: RecordType<StatPersisted> = {
 };
 
 /**
- * One identity of a connection, as whoAmI tells it.
+ * One authenticated identity of a connection, as returned by whoAmI.
  *
  * @apache data.ClientInfo
  */
 export interface ClientInfo {
   authScheme: string | null;
-  /** The name, or what the scheme has instead, such as an address. Never a password. */
+  /** The user name or the scheme's equivalent, such as an IP address. Never includes a password. */
   user: string | null;
 }
 

@@ -1,4 +1,6 @@
-/** Every record has the fields that the facts give, in their order: the wire has nothing else to tell them apart by. */
+/**
+ * Checks that every record has the fields listed in facts.md, in order. On the wire, only position identifies a field.
+ */
 import { expect, test } from 'vitest';
 import type { FieldType, RecordType } from '#04-serialization/record-type.js';
 import * as data from '#05-jute/records/data.js';
@@ -18,8 +20,8 @@ const modules: Readonly<Record<string, Readonly<Record<string, RecordType<unknow
 };
 
 /**
- * `long a, b, int c` as pairs: a type holds until the next one. The brackets stand around what may be missing on the wire:
- * the handshake deals with that.
+ * Expands `long a, b, int c` into one `type name` string per field. Brackets mark fields that may be absent on the
+ * wire, which the handshake code handles.
  */
 function fieldsIn(text: string): string[] {
   let type = '';
@@ -51,7 +53,7 @@ test.each(rows)('$id: $cells', ({ id, cells: [module = '', name = '', fields = '
   proves(id);
 });
 
-test('there are no other records', () => {
+test('facts.md lists every record', () => {
   const known = Object.entries(modules).flatMap(([module, records]) =>
     Object.keys(records).map((name) => `${module} ${name}`),
   );

@@ -1,6 +1,4 @@
-/**
- * What is committed is what the compiler makes of the .jute files now, and those say what facts.md says.
- */
+/** Checks that the committed records match the compiler's output for the .jute files, and the fields in facts.md. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -17,7 +15,7 @@ function sourcesIn(folder: string): Source[] {
   return names.map((name) => ({ path: name, text: readFileSync(join(CHAPTER, folder, name), 'utf8') }));
 }
 
-describe('generated files are up to date (mend with the command in their first lines)', () => {
+describe('generated files are up to date (to regenerate one, run the command in its header)', () => {
   const sources = sourcesIn('zookeeper');
   const resolveInclude = (path: string) => sources.find((source) => source.path === path) ?? null;
   const options = { importPrefix: '#05-jute/records/', command: 'npm run jute' };
@@ -27,7 +25,7 @@ describe('generated files are up to date (mend with the command in their first l
     expect(readFileSync(join(CHAPTER, 'records', name), 'utf8')).toBe(text);
   });
 
-  it('records has no generated file without a .jute file', () => {
+  it('every generated file in records/ has a .jute source', () => {
     const committed = readdirSync(join(CHAPTER, 'records')).filter((name) => !name.endsWith('.test.ts'));
     expect(committed.sort()).toEqual(files.map((file) => file.name).sort());
   });
@@ -40,7 +38,7 @@ describe('generated files are up to date (mend with the command in their first l
   });
 });
 
-describe('the records are those of facts.md', () => {
+describe('the records match facts.md', () => {
   const rows = factRows(readFileSync(join(CHAPTER, 'facts.md'), 'utf8'));
 
   it('has 72 rows', () => {
@@ -65,7 +63,7 @@ interface FactRow {
 
 function factRows(markdown: string): FactRow[] {
   return [...markdown.matchAll(/^\| (JR-\d+) *\| (\S+) *\| (\S+) *\| (.*) \|$/gm)].map(([, id, module, name, cell]) => {
-    // "long czxid, mzxid, int version (60 bytes)": a type holds until the next one; what is in brackets is a remark.
+    // In "long czxid, mzxid, int version (60 bytes)", a type applies until the next one, and parentheses are a remark.
     const parts = (cell as string)
       .replace(/\(.*\)/, '')
       .replace(/[[\]]/g, '')

@@ -1,8 +1,8 @@
 /**
- * Generated from persistence.jute. Change that file, not this one, and run:
+ * Generated from persistence.jute. Do not edit. To regenerate, run:
  *     npm run jute
  *
- * The first bytes of a file.
+ * The header of transaction log and snapshot files.
  */
 import type { RecordType } from '#04-serialization/record-type.js';
 
@@ -10,7 +10,7 @@ import type { RecordType } from '#04-serialization/record-type.js';
 export interface FileHeader {
   /** ZKLG in a log, ZKSN in a snapshot. */
   magic: number;
-  /** The version of the format: 2. */
+  /** The format version: 2. */
   version: number;
   /** 0 in a log, -1 in a snapshot. */
   dbid: bigint;

@@ -1,8 +1,8 @@
 /**
- * Generated from proto.jute. Change that file, not this one, and run:
+ * Generated from proto.jute. Do not edit. To regenerate, run:
  *     npm run jute
  *
- * What a client and a server say to each other.
+ * The client-server protocol: the handshake, requests and replies.
  */
 import type { Buffer } from 'node:buffer';
 import type { RecordType } from '#04-serialization/record-type.js';
@@ -11,22 +11,22 @@ import { ACL, ClientInfo, Stat } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
 /**
- * The first frame of a client. No header goes before it.
+ * The first frame that a client sends. It has no request header.
  *
  * @apache proto.ConnectRequest
  */
 export interface ConnectRequest {
   /** Always 0. */
   protocolVersion: number;
-  /** The newest transaction that the client knows of. A server that is behind it must send the client away. */
+  /** The highest zxid that the client has seen. A server that is behind it must refuse the connection. */
   lastZxidSeen: Zxid;
-  /** The session time-out that the client asks for, in milliseconds. */
+  /** The requested session timeout, in milliseconds. */
   timeOut: number;
-  /** The session to go on with; 0 for a new one. */
+  /** The session to resume, or 0 to create a new one. */
   sessionId: SessionId;
-  /** The 16 bytes that came with the session; for a new one, 16 zeros. */
+  /** The 16-byte session password; all zeros for a new session. */
   passwd: Buffer | null;
-  /** True when a server that can only be read from will do. Clients before 3.4 end the frame without this byte. */
+  /** Whether the client accepts a read-only server. Clients older than 3.4 omit this byte. */
   readOnly: boolean;
 }
 
@@ -61,17 +61,17 @@ export const ConnectRequest: RecordType<ConnectRequest> = {
 };
 
 /**
- * The answer to ConnectRequest. No header goes before it either.
+ * The reply to ConnectRequest. It has no reply header.
  *
  * @apache proto.ConnectResponse
  */
 export interface ConnectResponse {
   protocolVersion: number;
-  /** The session time-out that holds, in milliseconds; 0 when the session has expired. */
+  /** The negotiated session timeout, in milliseconds; 0 if the session has expired. */
   timeOut: number;
   sessionId: SessionId;
   passwd: Buffer | null;
-  /** True when this server can only be read from. The byte is sent only to clients that sent theirs. */
+  /** Whether the server is read-only. Sent only if the ConnectRequest included its readOnly byte. */
   readOnly: boolean;
 }
 
@@ -103,12 +103,12 @@ export const ConnectResponse: RecordType<ConnectResponse> = {
 };
 
 /**
- * After a reconnect: the watches that the client still waits for.
+ * Re-registers the client's watches after a reconnect.
  *
  * @apache proto.SetWatches
  */
 export interface SetWatches {
-  /** What has changed since this transaction fires at once. */
+  /** A watch on a znode that changed after this zxid fires immediately. */
   relativeZxid: Zxid;
   dataWatches: (string | null)[] | null;
   existWatches: (string | null)[] | null;
@@ -140,7 +140,7 @@ export const SetWatches: RecordType<SetWatches> = {
 };
 
 /**
- * The same, for clients that also have persistent watches.
+ * Like SetWatches, with persistent watches as well.
  *
  * @apache proto.SetWatches2
  */
@@ -184,12 +184,12 @@ export const SetWatches2: RecordType<SetWatches2> = {
 };
 
 /**
- * Goes before every request.
+ * Precedes every request.
  *
  * @apache proto.RequestHeader
  */
 export interface RequestHeader {
-  /** The client's number for this request: the reply has it too. Negative ones have a meaning of their own. */
+  /** The client's request ID, echoed in the reply. Negative values are reserved for special messages. */
   xid: number;
   /** The opcode. */
   type: number;
@@ -214,16 +214,16 @@ export const RequestHeader: RecordType<RequestHeader> = {
 };
 
 /**
- * Goes before each operation and each result of a multi, and ends the list.
+ * Precedes each operation and each result of a multi, and terminates the list.
  *
  * @apache proto.MultiHeader
  */
 export interface MultiHeader {
-  /** The opcode; -1 before an error, and at the end. */
+  /** The opcode; -1 for an error result and for the terminator. */
   type: number;
-  /** True at the end of the list. */
+  /** True for the terminator. */
   done: boolean;
-  /** The error of this result; -1 in a request. */
+  /** The error code of this result; -1 in a request. */
   err: number;
 }
 
@@ -249,7 +249,7 @@ export const MultiHeader: RecordType<MultiHeader> = {
 };
 
 /**
- * Tells the server who the client is. Several of them add up.
+ * Authenticates the client. Each packet adds to the identities of the connection.
  *
  * @apache proto.AuthPacket
  */
@@ -257,7 +257,7 @@ export interface AuthPacket {
   /** Always 0. */
   type: number;
   scheme: string | null;
-  /** The proof, in the scheme's own form, such as user:password. */
+  /** The credentials, in a format that depends on the scheme, such as user:password. */
   auth: Buffer | null;
 }
 
@@ -283,15 +283,15 @@ export const AuthPacket: RecordType<AuthPacket> = {
 };
 
 /**
- * Goes before every reply and every notification.
+ * Precedes every reply and every watch notification.
  *
  * @apache proto.ReplyHeader
  */
 export interface ReplyHeader {
   xid: number;
-  /** The newest transaction that this server has applied. */
+  /** The zxid of the last transaction that this server applied. */
   zxid: Zxid;
-  /** 0, or the code of an error; then nothing follows. */
+  /** 0 on success. Otherwise an error code, and the reply has no body. */
   err: number;
 }
 
@@ -319,7 +319,7 @@ export const ReplyHeader: RecordType<ReplyHeader> = {
 /** @apache proto.GetDataRequest */
 export interface GetDataRequest {
   path: string | null;
-  /** True to be told, once, of the next change. */
+  /** Whether to set a one-time watch for the next change. */
   watch: boolean;
 }
 
@@ -345,7 +345,7 @@ export const GetDataRequest: RecordType<GetDataRequest> = {
 export interface SetDataRequest {
   path: string | null;
   data: Buffer | null;
-  /** The version that the data must still have; -1 for any. */
+  /** The expected data version; -1 matches any version. */
   version: number;
 }
 
@@ -371,7 +371,7 @@ export const SetDataRequest: RecordType<SetDataRequest> = {
 };
 
 /**
- * Changes the members of the ensemble: either joining and leaving servers, or a new list.
+ * Changes the ensemble's membership, either incrementally (joining and leaving servers) or with a new member list.
  *
  * @apache proto.ReconfigRequest
  */
@@ -379,7 +379,7 @@ export interface ReconfigRequest {
   joiningServers: string | null;
   leavingServers: string | null;
   newMembers: string | null;
-  /** The version that the configuration must still have; -1 for any. */
+  /** The expected configuration version; -1 matches any version. */
   curConfigId: bigint;
 }
 
@@ -426,7 +426,7 @@ export const SetDataResponse: RecordType<SetDataResponse> = {
 };
 
 /**
- * One step of a SASL login, from the client.
+ * A client's message in a SASL exchange.
  *
  * @apache proto.GetSASLRequest
  */
@@ -448,7 +448,7 @@ export const GetSASLRequest: RecordType<GetSASLRequest> = {
 };
 
 /**
- * Not sent by anyone: the client's steps are GetSASLRequest.
+ * Unused: clients send GetSASLRequest.
  *
  * @apache proto.SetSASLRequest
  */
@@ -470,7 +470,7 @@ export const SetSASLRequest: RecordType<SetSASLRequest> = {
 };
 
 /**
- * One step of a SASL login, from the server.
+ * A server's message in a SASL exchange.
  *
  * @apache proto.SetSASLResponse
  */
@@ -500,7 +500,7 @@ export interface CreateRequest {
   path: string | null;
   data: Buffer | null;
   acl: ACL[] | null;
-  /** The kind of node: ephemeral 1, sequential 2, both 3, container 4. */
+  /** The create mode: persistent 0, ephemeral 1, sequential 2, ephemeral sequential 3, container 4. */
   flags: number;
 }
 
@@ -533,9 +533,9 @@ export interface CreateTTLRequest {
   path: string | null;
   data: Buffer | null;
   acl: ACL[] | null;
-  /** The kind of node: with a time to live 5, sequential too 6. */
+  /** The create mode: TTL 5, sequential with TTL 6. */
   flags: number;
-  /** How long the node stays without a change and without children, in milliseconds. */
+  /** The time to live in milliseconds. The znode is deleted if it has no children and is not modified for this long. */
   ttl: number;
 }
 
@@ -569,7 +569,7 @@ export const CreateTTLRequest: RecordType<CreateTTLRequest> = {
 /** @apache proto.DeleteRequest */
 export interface DeleteRequest {
   path: string | null;
-  /** The version that the data must still have; -1 for any. */
+  /** The expected data version; -1 matches any version. */
   version: number;
 }
 
@@ -634,7 +634,7 @@ export const GetAllChildrenNumberRequest: RecordType<GetAllChildrenNumberRequest
 };
 
 /**
- * Like GetChildrenRequest; the reply has the Stat as well.
+ * Like GetChildrenRequest, but the reply also includes the Stat.
  *
  * @apache proto.GetChildren2Request
  */
@@ -662,7 +662,7 @@ export const GetChildren2Request: RecordType<GetChildren2Request> = {
 };
 
 /**
- * Part of a multi: the whole fails unless the version is this one.
+ * An operation in a multi. The whole multi fails unless the znode has this version.
  *
  * @apache proto.CheckVersionRequest
  */
@@ -690,7 +690,7 @@ export const CheckVersionRequest: RecordType<CheckVersionRequest> = {
 };
 
 /**
- * Not in use: there is no opcode for it.
+ * Unused: it has no opcode.
  *
  * @apache proto.GetMaxChildrenRequest
  */
@@ -712,7 +712,7 @@ export const GetMaxChildrenRequest: RecordType<GetMaxChildrenRequest> = {
 };
 
 /**
- * Not in use.
+ * Unused.
  *
  * @apache proto.GetMaxChildrenResponse
  */
@@ -734,7 +734,7 @@ export const GetMaxChildrenResponse: RecordType<GetMaxChildrenResponse> = {
 };
 
 /**
- * Not in use: there is no opcode for it.
+ * Unused: it has no opcode.
  *
  * @apache proto.SetMaxChildrenRequest
  */
@@ -762,7 +762,7 @@ export const SetMaxChildrenRequest: RecordType<SetMaxChildrenRequest> = {
 };
 
 /**
- * Asks the server to catch up with its leader. The path is only sent back.
+ * Asks the server to catch up with the leader. The path is only echoed in the reply.
  *
  * @apache proto.SyncRequest
  */
@@ -823,7 +823,7 @@ export const GetACLRequest: RecordType<GetACLRequest> = {
 export interface SetACLRequest {
   path: string | null;
   acl: ACL[] | null;
-  /** The aversion that the list must still have; -1 for any. */
+  /** The expected ACL version (aversion); -1 matches any version. */
   version: number;
 }
 
@@ -867,13 +867,13 @@ export const SetACLResponse: RecordType<SetACLResponse> = {
 };
 
 /**
- * Sets a watch that stays when it fires.
+ * Sets a persistent watch, which is not removed when it fires.
  *
  * @apache proto.AddWatchRequest
  */
 export interface AddWatchRequest {
   path: string | null;
-  /** For the node and its children 0, for all below it 1. */
+  /** 0 watches the znode and its list of children; 1 watches the whole subtree. */
   mode: number;
 }
 
@@ -896,14 +896,14 @@ export const AddWatchRequest: RecordType<AddWatchRequest> = {
 };
 
 /**
- * A watch has fired. Sent without a request, with xid -1.
+ * A watch notification. The server sends it unsolicited, with xid -1.
  *
  * @apache proto.WatcherEvent
  */
 export interface WatcherEvent {
-  /** What happened to the node. */
+  /** The event type, such as NodeCreated. */
   type: number;
-  /** How the client stands with the ensemble. */
+  /** The client's connection state, such as SyncConnected. */
   state: number;
   path: string | null;
 }
@@ -948,7 +948,7 @@ export const ErrorResponse: RecordType<ErrorResponse> = {
 };
 
 /**
- * The path is the real one, with the number of a sequential node.
+ * The path of the created znode, including the suffix of a sequential znode.
  *
  * @apache proto.CreateResponse
  */
@@ -1060,7 +1060,7 @@ export const GetDataResponse: RecordType<GetDataResponse> = {
 };
 
 /**
- * Names, not paths, in no order.
+ * The names (not paths) of the children, in no particular order.
  *
  * @apache proto.GetChildrenResponse
  */
@@ -1082,7 +1082,7 @@ export const GetChildrenResponse: RecordType<GetChildrenResponse> = {
 };
 
 /**
- * Counts everything below the node, however deep.
+ * The number of descendants of the znode, at any depth.
  *
  * @apache proto.GetAllChildrenNumberResponse
  */
@@ -1152,13 +1152,13 @@ export const GetACLResponse: RecordType<GetACLResponse> = {
 };
 
 /**
- * Asks whether this connection has such a watch.
+ * Checks whether this connection has a watch of the given type.
  *
  * @apache proto.CheckWatchesRequest
  */
 export interface CheckWatchesRequest {
   path: string | null;
-  /** Children 1, data 2, any 3, persistent 4, persistent recursive 5. */
+  /** The watcher type: children 1, data 2, any 3, persistent 4, persistent recursive 5. */
   type: number;
 }
 
@@ -1206,7 +1206,7 @@ export const RemoveWatchesRequest: RecordType<RemoveWatchesRequest> = {
 };
 
 /**
- * Asks for the ephemeral nodes of this session below a path.
+ * Lists this session's ephemeral znodes whose paths start with a prefix.
  *
  * @apache proto.GetEphemeralsRequest
  */

@@ -1,8 +1,8 @@
 /**
- * Generated from quorum.jute. Change that file, not this one, and run:
+ * Generated from quorum.jute. Do not edit. To regenerate, run:
  *     npm run jute
  *
- * What the servers of an ensemble say to each other.
+ * The protocol between the servers of an ensemble.
  */
 import type { Buffer } from 'node:buffer';
 import type { RecordType } from '#04-serialization/record-type.js';
@@ -10,15 +10,15 @@ import { Id } from '#05-jute/records/data.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 
 /**
- * How a learner introduces itself: the data of FOLLOWERINFO and OBSERVERINFO.
+ * A learner's identity: the payload of FOLLOWERINFO and OBSERVERINFO.
  *
  * @apache server.quorum.LearnerInfo
  */
 export interface LearnerInfo {
-  /** Its myid. */
+  /** The learner's server ID (myid). */
   serverid: bigint;
   protocolVersion: number;
-  /** The version of the newest configuration that it has seen. */
+  /** The version of the latest configuration that the learner has seen. */
   configVersion: bigint;
 }
 
@@ -44,18 +44,18 @@ export const LearnerInfo: RecordType<LearnerInfo> = {
 };
 
 /**
- * Everything between a leader and a learner. It goes without a length before it.
+ * Every message between a leader and a learner. It is sent without a length prefix.
  *
  * @apache server.quorum.QuorumPacket
  */
 export interface QuorumPacket {
-  /** Proposal, ack, commit, ping … */
+  /** The packet type, such as PROPOSAL, ACK, COMMIT or PING. */
   type: number;
-  /** A transaction, an epoch or -1: the type decides. */
+  /** A zxid, an epoch or -1, depending on the type. */
   zxid: Zxid;
-  /** What comes with it: the type decides. */
+  /** The payload, whose format depends on the type. */
   data: Buffer | null;
-  /** Who the client is whose request a learner passes on. */
+  /** The client's identities, in a request that a learner forwards to the leader. */
   authinfo: Id[] | null;
 }
 
@@ -84,14 +84,14 @@ export const QuorumPacket: RecordType<QuorumPacket> = {
 };
 
 /**
- * One step of a SASL login between servers.
+ * A message in a SASL exchange between servers.
  *
  * @apache server.quorum.QuorumAuthPacket
  */
 export interface QuorumAuthPacket {
-  /** Tells such a packet from the first bytes of a server that does not log in. */
+  /** Distinguishes this packet from the first bytes sent by a server that does not authenticate. */
   magic: bigint;
-  /** In progress 0, success 1, error -1. */
+  /** The status: in progress 0, success 1, error -1. */
   status: number;
   token: Buffer | null;
 }

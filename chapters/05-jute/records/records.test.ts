@@ -1,6 +1,6 @@
 /**
- * The generated records: there are 72, they come back from the wire as they were, and bytes that end too early are an
- * `ArchiveError` wherever they end.
+ * Tests of the 72 generated records: each one round-trips, and truncating its encoding anywhere gives an
+ * `ArchiveError`.
  */
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
@@ -23,7 +23,7 @@ function written<T>(type: RecordType<T>, record: T): Buffer {
   return Buffer.from(archive.bytes());
 }
 
-/** The bytes of hex numbers; the spaces are for the reader. */
+/** Parses hex strings, ignoring spaces. */
 function bytes(...hex: string[]): Buffer {
   return Buffer.from(hex.join('').replaceAll(' ', ''), 'hex');
 }
@@ -39,7 +39,7 @@ describe('the set of records', () => {
 describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((type) => [type.name, type] as const))(
   '%s',
   (_name, type) => {
-    it('comes back as it was', () => {
+    it('round-trips', () => {
       fc.assert(
         fc.property(recordArbitrary(type), (record) => {
           const archive = new BinaryInputArchive(written(type, record));
@@ -52,7 +52,7 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
       );
     });
 
-    it('throws an ArchiveError wherever the bytes end early', () => {
+    it('throws an ArchiveError if the input is truncated anywhere', () => {
       fc.assert(
         fc.property(recordArbitrary(type), (record) => {
           const all = written(type, record);
@@ -64,7 +64,7 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
       );
     });
 
-    it('throws nothing but ArchiveError, whatever the bytes are', () => {
+    it('throws only ArchiveError on arbitrary input', () => {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 200 }), (anything) => {
           const thrown = thrownBy(() => type.read(new BinaryInputArchive(Buffer.from(anything))));
@@ -76,7 +76,7 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
   },
 );
 
-/** @returns null when nothing was thrown */
+/** @returns the thrown value, or null if `run` does not throw */
 function thrownBy(run: () => unknown): unknown {
   try {
     run();
@@ -86,7 +86,7 @@ function thrownBy(run: () => unknown): unknown {
   }
 }
 
-describe('the bytes', () => {
+describe('the wire format', () => {
   const stat: Stat = {
     czxid: zxid(0x1_0000_0002n),
     mzxid: zxid(0x1_0000_0003n),
@@ -101,7 +101,7 @@ describe('the bytes', () => {
     pzxid: zxid(7n),
   };
 
-  it('of a Stat are 68', () => {
+  it('a Stat is 68 bytes', () => {
     expect(written(Stat, stat)).toEqual(
       bytes(
         '0000000100000002 0000000100000003 0000018bcfe56800 ffffffffffffffff',
@@ -111,7 +111,7 @@ describe('the bytes', () => {
     expect(written(Stat, stat)).toHaveLength(68);
   });
 
-  it('of a StatPersisted are 60', () => {
+  it('a StatPersisted is 60 bytes', () => {
     const { dataLength: _dataLength, numChildren: _numChildren, ...persisted } = stat;
     expect(written(StatPersisted, persisted)).toEqual(
       bytes(
@@ -122,7 +122,7 @@ describe('the bytes', () => {
     expect(written(StatPersisted, persisted)).toHaveLength(60);
   });
 
-  it('of a ConnectRequest are 45, with readOnly last', () => {
+  it('a ConnectRequest is 45 bytes, with readOnly last', () => {
     const request: ConnectRequest = {
       protocolVersion: 0,
       lastZxidSeen: zxid(9n),
@@ -137,7 +137,7 @@ describe('the bytes', () => {
     expect(written(ConnectRequest, request)).toHaveLength(45);
   });
 
-  it('of a ConnectResponse are 37', () => {
+  it('a ConnectResponse is 37 bytes', () => {
     const response: ConnectResponse = {
       protocolVersion: 0,
       timeOut: 4000,
@@ -151,11 +151,11 @@ describe('the bytes', () => {
     expect(written(ConnectResponse, response)).toHaveLength(37);
   });
 
-  it('of the end of a multi are 9', () => {
+  it('the header that terminates a multi is 9 bytes', () => {
     expect(written(MultiHeader, { type: -1, done: true, err: -1 })).toEqual(bytes('ffffffff 01 ffffffff'));
   });
 
-  it('of a CreateRequest go through vector, record and string', () => {
+  it('a CreateRequest nests a vector, records and strings', () => {
     const anyone: ACL = { perms: 31, id: { scheme: 'world', id: 'anyone' } };
     expect(written(CreateRequest, { path: '/a', data: Buffer.from('hi'), acl: [anyone], flags: 3 })).toEqual(
       bytes(
@@ -167,14 +167,14 @@ describe('the bytes', () => {
     );
   });
 
-  it('of null are a length of -1, of empty a length of 0', () => {
+  it('null has length -1, and empty has length 0', () => {
     const nothing: CreateRequest = { path: null, data: null, acl: null, flags: 0 };
     expect(written(CreateRequest, nothing)).toEqual(bytes('ffffffff ffffffff ffffffff 00000000'));
     const empty: CreateRequest = { path: '', data: Buffer.alloc(0), acl: [], flags: 0 };
     expect(written(CreateRequest, empty)).toEqual(bytes('00000000 00000000 00000000 00000000'));
   });
 
-  it('of a SetWatches keep null paths apart from empty ones', () => {
+  it('SetWatches distinguishes null paths from empty ones', () => {
     const watches: SetWatches = {
       relativeZxid: zxid(1n),
       dataWatches: ['', null, '/é'],
@@ -186,7 +186,7 @@ describe('the bytes', () => {
     );
   });
 
-  it('of what a log is made of have fixed sizes', () => {
+  it('the transaction log records have the expected encoding', () => {
     expect(written(FileHeader, { magic: 0x5a4b4c47, version: 2, dbid: 0n })).toEqual(
       bytes('5a4b4c47 00000002 0000000000000000'),
     );
@@ -199,13 +199,13 @@ describe('the bytes', () => {
     expect(written(CreateTxn, create)).toEqual(bytes('00000001 2f ffffffff ffffffff 01 00000001'));
   });
 
-  it('of a LearnerInfo are 20', () => {
+  it('a LearnerInfo is 20 bytes', () => {
     expect(written(LearnerInfo, { serverid: 3n, protocolVersion: 0x10000, configVersion: 0x1_0000_0000n })).toEqual(
       bytes('0000000000000003 00010000 0000000100000000'),
     );
   });
 
-  it('of a map are in the order of its keys', () => {
+  it('a map is written in key order', () => {
     const record: EveryType = {
       ...everyTypeEmpty,
       longsByName: new Map([
@@ -222,11 +222,11 @@ describe('the bytes', () => {
     );
   });
 
-  it('of a map with a negative count are refused', () => {
+  it('a map with a negative count is rejected', () => {
     const empty = written(EveryType, everyTypeEmpty);
     const longsByNameAt = empty.length - 12;
     empty.writeInt32BE(-1, longsByNameAt);
-    expect(() => EveryType.read(new BinaryInputArchive(empty))).toThrow('Unreasonable length = -1 of a map');
+    expect(() => EveryType.read(new BinaryInputArchive(empty))).toThrow('Unreasonable length = -1 for a map');
   });
 });
 

@@ -1,9 +1,9 @@
 /**
- * Generated from txn.jute. Change that file, not this one, and run:
+ * Generated from txn.jute. Do not edit. To regenerate, run:
  *     npm run jute
  *
- * Transactions: what a request becomes once the leader has decided its outcome. They are what is logged, what is
- * proposed to the followers, and what is applied to the tree.
+ * Transactions: the state changes that the leader derives from requests. They are written to the transaction log,
+ * proposed to the followers and applied to the data tree.
  */
 import type { Buffer } from 'node:buffer';
 import type { RecordType } from '#04-serialization/record-type.js';
@@ -12,12 +12,12 @@ import { ACL } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
 /**
- * Follows a transaction: a checksum of the whole tree as it must be after it.
+ * Follows a transaction, and holds the expected digest of the whole tree after it is applied.
  *
  * @apache txn.TxnDigest
  */
 export interface TxnDigest {
-  /** The version of the way to compute it. */
+  /** The version of the digest algorithm. */
   version: number;
   treeDigest: bigint;
 }
@@ -41,19 +41,19 @@ export const TxnDigest: RecordType<TxnDigest> = {
 };
 
 /**
- * Goes before every transaction.
+ * Precedes every transaction.
  *
  * @apache txn.TxnHeader
  */
 export interface TxnHeader {
-  /** The session that asked for it. */
+  /** The ID of the session that sent the request. */
   clientId: SessionId;
-  /** The xid of its request. */
+  /** The xid of the request. */
   cxid: number;
   zxid: Zxid;
-  /** When the leader made it, in milliseconds since 1970. */
+  /** The time at which the leader created the transaction, in milliseconds since the Unix epoch. */
   time: number;
-  /** The opcode, which says what record follows. */
+  /** The opcode, which determines the type of the record that follows. */
   type: number;
 }
 
@@ -85,7 +85,7 @@ export const TxnHeader: RecordType<TxnHeader> = {
 };
 
 /**
- * As logs had it before 3.4. The server must count the parent's cversion itself.
+ * The log format before 3.4. It lacks the parent's cversion, which the server must compute.
  *
  * @apache txn.CreateTxnV0
  */
@@ -125,9 +125,9 @@ export interface CreateTxn {
   path: string | null;
   data: Buffer | null;
   acl: ACL[] | null;
-  /** True when the node dies with the session of the header. */
+  /** Whether the znode is ephemeral, owned by the session in the header. */
   ephemeral: boolean;
-  /** The parent's cversion after it. */
+  /** The parent's cversion after the create. */
   parentCVersion: number;
 }
 
@@ -249,7 +249,7 @@ export const DeleteTxn: RecordType<DeleteTxn> = {
 export interface SetDataTxn {
   path: string | null;
   data: Buffer | null;
-  /** The version that the data has after it. */
+  /** The new data version. */
   version: number;
 }
 
@@ -275,7 +275,7 @@ export const SetDataTxn: RecordType<SetDataTxn> = {
 };
 
 /**
- * Changes nothing. Only in a multi.
+ * Appears only in a multi, and changes nothing.
  *
  * @apache txn.CheckVersionTxn
  */
@@ -306,7 +306,7 @@ export const CheckVersionTxn: RecordType<CheckVersionTxn> = {
 export interface SetACLTxn {
   path: string | null;
   acl: ACL[] | null;
-  /** The aversion that the list has after it. */
+  /** The new ACL version (aversion). */
   version: number;
 }
 
@@ -332,7 +332,7 @@ export const SetACLTxn: RecordType<SetACLTxn> = {
 };
 
 /**
- * Not in use.
+ * Unused.
  *
  * @apache txn.SetMaxChildrenTxn
  */
@@ -361,7 +361,7 @@ export const SetMaxChildrenTxn: RecordType<SetMaxChildrenTxn> = {
 
 /** @apache txn.CreateSessionTxn */
 export interface CreateSessionTxn {
-  /** In milliseconds. */
+  /** The session timeout, in milliseconds. */
   timeOut: number;
 }
 
@@ -380,7 +380,7 @@ export const CreateSessionTxn: RecordType<CreateSessionTxn> = {
 
 /** @apache txn.CloseSessionTxn */
 export interface CloseSessionTxn {
-  /** The ephemeral nodes that go with the session. */
+  /** The session's ephemeral znodes, which are deleted with it. */
   paths2Delete: (string | null)[] | null;
 }
 
@@ -398,7 +398,7 @@ export const CloseSessionTxn: RecordType<CloseSessionTxn> = {
 };
 
 /**
- * A request that failed. It is logged all the same: it has used up a zxid.
+ * A failed request. It is still logged, because it was assigned a zxid.
  *
  * @apache txn.ErrorTxn
  */
@@ -426,7 +426,7 @@ export const ErrorTxn: RecordType<ErrorTxn> = {
  */
 export interface Txn {
   type: number;
-  /** The record that the type names, already written. */
+  /** The serialized transaction record of that type. */
   data: Buffer | null;
 }
 

@@ -9,7 +9,7 @@ class Fixture {
   readonly simulation = new Simulation({ seed: 1 });
   readonly machine = this.simulation.machine('zoo1');
   readonly lookups: string[] = [];
-  /** What DNS does with the next lookup. */
+  /** The fake DNS server's behavior for the next lookup. */
   answer: () => Promise<HostAddress[]> = async () => at('10.0.0.1');
   readonly resolver = new HostResolver(this.machine.world.clock, (host) => {
     this.lookups.push(host);
@@ -21,7 +21,7 @@ class Fixture {
     return addresses[0]?.address;
   }
 
-  /** Lookups hang from now on. @returns a function that answers them */
+  /** Makes subsequent lookups hang. @returns a function that completes them */
   hang(): (address: string) => void {
     let release = (_: HostAddress[]): void => {};
     const result = new Promise<HostAddress[]>((resolve) => {

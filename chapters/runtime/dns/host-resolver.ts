@@ -47,7 +47,7 @@ export class HostResolver {
     this.lookup = lookup;
   }
 
-  /** @throws (as a rejection) the error of the lookup, if the name has never been resolved */
+  /** @throws the lookup's error, as a rejection, if the name has never been resolved */
   async resolve(host: string, log: Log): Promise<Resolution> {
     const entry = this.entryOf(host);
     entry.lookup ??= { result: this.startLookup(host, entry), startedMs: this.clock.monotonicMs() };

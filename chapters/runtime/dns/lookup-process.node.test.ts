@@ -8,7 +8,7 @@ import { FakeDns } from '#testing/processes/fake-dns.node.js';
 const HEALTHY = [{ address: '127.0.0.2', family: 4 }];
 const log = { info() {}, warn() {}, error() {} };
 
-/** Child processes that start during this test get the fake. */
+/** Installs a fake DNS resolver in child processes that start during this test. */
 function installFakeDns(): void {
   const fake = new FakeDns({ 'healthy.test': '127.0.0.2', 'hanging.test': 'hang', 'crash.test': 'crash' });
   vi.stubEnv('NODE_OPTIONS', JSON.stringify(fake.flag));
@@ -27,7 +27,7 @@ function start(executable?: string): { simulation: Simulation; lookups: LookupPr
 }
 
 describe.skipIf(process.platform === 'win32')('a lookup process', () => {
-  test('passes on addresses and error codes', async () => {
+  test('returns addresses and error codes', async () => {
     const { lookups } = start();
     expect(await lookups.lookup('healthy.test', 0)).toEqual(HEALTHY);
     await expect(lookups.lookup('missing.test', 0)).rejects.toMatchObject({ code: 'ENOTFOUND' });
@@ -38,7 +38,7 @@ describe.skipIf(process.platform === 'win32')('a lookup process', () => {
     const hanging = lookups.lookup('hanging.test', 0).catch((error: Error) => error.message);
     expect(await lookups.lookup('healthy.test', 0)).toEqual(HEALTHY);
     await simulation.runFor(LOOKUP_TIMEOUT_MS + 1000);
-    expect(await hanging).toBe('no answer from DNS for hanging.test');
+    expect(await hanging).toBe('DNS lookup of hanging.test timed out');
     expect(await lookups.lookup('healthy.test', 0)).toEqual(HEALTHY);
   });
 
@@ -49,12 +49,9 @@ describe.skipIf(process.platform === 'win32')('a lookup process', () => {
     expect(await lookups.lookup('healthy.test', 0)).toEqual(HEALTHY);
   });
 
-  test.each(['/no/such/node', '/bin/true'])(
-    'that cannot be run from %s leaves the lookup to its caller',
-    async (path) => {
-      expect(await start(path).lookups.lookup('healthy.test', 0)).toBeNull();
-    },
-  );
+  test.each(['/no/such/node', '/bin/true'])('returns null if it cannot be started from %s', async (path) => {
+    expect(await start(path).lookups.lookup('healthy.test', 0)).toBeNull();
+  });
 
   test('resolves a name for a program whose own lookup hangs', async () => {
     installFakeDns();

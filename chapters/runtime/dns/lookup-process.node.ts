@@ -12,13 +12,13 @@ import { basename } from 'node:path';
 import { type Clock, NetworkError, type Timer } from '#00-introduction/world.js';
 import type { HostAddress } from '#runtime/dns/host-resolver.js';
 
-/** libuv uses up to half of them for lookups. */
+/** The size of the child's thread pool. libuv uses up to half of it for lookups. */
 const THREADS = 128;
 /** Longer than a resolver with several search domains takes to time out. */
 export const LOOKUP_TIMEOUT_MS = 60_000;
 const IDLE_TIMEOUT_MS = 60_000;
 
-/** The child uses SIGKILL to end with its parent, because a normal exit would wait for hanging lookups. */
+/** The child kills itself with SIGKILL when its parent exits, because a normal exit would wait for hanging lookups. */
 const CHILD_SCRIPT = `
 process.title = 'zoowalk-dns';
 const send = (message) => process.send(message, () => {});
@@ -57,20 +57,20 @@ export class LookupProcess {
   }
 
   /**
-   * Starts the child if it is not running.
-   * @param hints as `dns.lookup` takes them
+   * Looks up a host, starting the child process if necessary.
+   * @param hints the `hints` option of `dns.lookup`
    * @returns null if the child cannot be started
-   * @throws {NetworkError} (as a rejection) the lookup has failed
+   * @throws {NetworkError} as a rejection, if the lookup fails
    */
   lookup(host: string, hints: number): Promise<readonly HostAddress[] | null> {
     const child = this.child ?? this.start();
     if (child === null) return Promise.resolve(null);
     return new Promise((resolve, reject) => {
       const id = ++this.lastId;
-      const timer = this.clock.schedule(LOOKUP_TIMEOUT_MS, () => this.stop(`no answer from DNS for ${host}`));
+      const timer = this.clock.schedule(LOOKUP_TIMEOUT_MS, () => this.stop(`DNS lookup of ${host} timed out`));
       this.requests.set(id, { resolve, reject, timer });
       this.idleTimer?.cancel();
-      // If this fails, the child has ended, and its `exit` event settles the request.
+      // If the send fails, the child has exited, and its `exit` event settles the request.
       child.send({ id, host, hints }, () => {});
     });
   }
@@ -107,7 +107,7 @@ export class LookupProcess {
       return null;
     }
     const onExit = (): void => {
-      if (this.child === child) this.stop('the process that resolves host names has ended');
+      if (this.child === child) this.stop('the DNS lookup process exited');
     };
     child.on('error', onExit).on('exit', onExit);
     if (child.pid === undefined) return null;
@@ -137,7 +137,7 @@ export class LookupProcess {
   }
 }
 
-/** The flags of Node that can change how names are resolved: the order of the results, and preloaded modules. */
+/** Returns the Node flags that can affect name resolution: the result order and preloaded modules. */
 export function resolverFlags(execArgv: readonly string[]): string[] {
   return execArgv.flatMap((flag, index) => {
     const match = /^(?:--dns-result-order|--require|-r|--import)(=|$)/.exec(flag);

@@ -1,8 +1,9 @@
 /**
- * The `HostResolver` that all sockets of this process share, and where its lookups run.
+ * The process-wide `HostResolver`, and the policy for where its lookups run.
  *
- * The `zoowalk` command runs them in a `LookupProcess`. As a library inside another program, Zoowalk starts that process only
- * when it has to: one lookup at a time runs on the program's own thread pool, and the others move out if that one hangs.
+ * The `zoowalk` command runs lookups in a `LookupProcess`. As a library, Zoowalk starts that process only when
+ * necessary: one lookup at a time runs on the host program's thread pool, and if it hangs, the others go to the child
+ * process.
  */
 import dns from 'node:dns';
 import { type HostAddress, HostResolver, SLOW_LOOKUP_MS } from '#runtime/dns/host-resolver.js';
@@ -17,17 +18,17 @@ let localLookup: Promise<'finished' | 'slow'> | null = null;
 
 export const systemResolver: HostResolver = new HostResolver(clock, lookUp);
 
-/** From now on, no lookup that can hang runs in this process. */
+/** Sends all subsequent lookups that could hang to the child process. */
 export function isolateLookups(): void {
   isIsolated = true;
 }
 
 async function lookUp(host: string): Promise<readonly HostAddress[]> {
-  // /etc/hosts answers this one, and a development setup should not need a second process.
+  // /etc/hosts resolves localhost, and a development setup should not need a second process.
   if (host === 'localhost') return lookUpLocally(host, 0);
   let useChildProcess = isIsolated;
   while (!useChildProcess && localLookup !== null) useChildProcess = (await localLookup) === 'slow';
-  // As `net.connect` does: no query for a family in which this machine has no address.
+  // Like `net.connect`, skip address families in which this machine has no address.
   const hints = process.platform === 'win32' ? 0 : dns.ADDRCONFIG;
   if (useChildProcess) return (await lookupProcess.lookup(host, hints)) ?? lookUpLocally(host, hints);
   const result = lookUpLocally(host, hints);

@@ -1,6 +1,7 @@
 /**
- * Servers that this program has started and closed. Nobody but the program itself would start them again, so a client of
- * theirs is no reason to keep it running: tests end though they forget their clients.
+ * Tracks the servers that this process has started and then closed. Only the process itself could restart them, so a
+ * client that is trying to reconnect to one should not keep it alive. This lets a test exit even if it forgot to close
+ * a client.
  */
 
 import type { Address } from '#00-introduction/world.js';

@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** A fresh copy of the module stands for another process. Every copy starts its search at the same port. */
+/** A fresh copy of the module simulates another process. Every copy starts its search at the same port. */
 async function freePortOfNewProcess(offsets: readonly number[] = []): Promise<number> {
   vi.spyOn(Math, 'random').mockReturnValue(0.5);
   vi.resetModules();

@@ -1,4 +1,4 @@
-/** Ports for servers that have to know each other's before they start. */
+/** Allocates free ports for servers that need to know each other's ports before they start. */
 import { createSocket, type Socket } from 'node:dgram';
 import { createServer } from 'node:net';
 

@@ -1,4 +1,4 @@
-/** What goes on, in one line that is written over and over; nothing when nobody watches. */
+/** A progress line that is overwritten in place. It prints nothing unless stderr is a terminal. */
 export class ProgressLine {
   private readonly isVisible: boolean;
 

@@ -3,13 +3,13 @@ import { RealClock } from '#runtime/node/real-clock.node.js';
 
 const clock = new RealClock();
 
-test('monotonic time does not go back, wall time is the time of day', () => {
+test('monotonic time never decreases, and wall time tracks the system clock', () => {
   const before = clock.monotonicMs();
   expect(clock.monotonicMs()).toBeGreaterThanOrEqual(before);
   expect(Math.abs(clock.wallMs() - Date.now())).toBeLessThan(60_000);
 });
 
-test('a timer is never early by the monotonic clock', async () => {
+test('a timer never fires early by the monotonic clock', async () => {
   for (const delayMs of [0, 0.2, 1, 1.5, 3]) {
     const dueMs = clock.monotonicMs() + delayMs;
     await new Promise<void>((resolve) => clock.schedule(delayMs, resolve));
@@ -17,7 +17,7 @@ test('a timer is never early by the monotonic clock', async () => {
   }
 });
 
-test('a cancelled timer does not run, and cancelling it again is harmless', async () => {
+test('a canceled timer does not fire, and cancel is idempotent', async () => {
   const ran: string[] = [];
   const cancelled = clock.schedule(1, () => ran.push('cancelled'));
   cancelled.cancel();
@@ -31,7 +31,7 @@ test('a cancelled timer does not run, and cancelling it again is harmless', asyn
   expect([...ran, last]).toEqual(['kept']);
 });
 
-test('a delay beyond what setTimeout takes does not run at once', async () => {
+test('a delay above the setTimeout maximum does not fire immediately', async () => {
   const ran: string[] = [];
   const timers = [2 ** 31, 2 ** 40, Number.POSITIVE_INFINITY].map((delayMs) =>
     clock.schedule(delayMs, () => ran.push('too early')),
@@ -41,7 +41,7 @@ test('a delay beyond what setTimeout takes does not run at once', async () => {
   expect(ran).toEqual([]);
 });
 
-test('work for the end of the turn runs after the promises of this turn', async () => {
+test("an end-of-turn callback runs after the current turn's promises", async () => {
   const order: string[] = [];
   await new Promise<void>((resolve) => {
     clock.atEndOfTurn(() => {
@@ -54,7 +54,7 @@ test('work for the end of the turn runs after the promises of this turn', async 
   expect(order).toEqual(['now', 'promise', 'end of turn']);
 });
 
-test('a timer that Node calls too early, or can only wait for in parts, waits for the rest', () => {
+test('a timer re-arms if Node fires it early or the delay exceeds the maximum', () => {
   let nowMs = 1000.25;
   const waits: { readonly wake: () => void; readonly delayMs: number }[] = [];
   const setTimeout = (wake: () => void, delayMs: number): NodeJS.Timeout => {

@@ -1,7 +1,7 @@
-/** The clock of this machine. */
+/** The `Clock` implementation backed by Node's timers. */
 import type { Clock, Timer } from '#00-introduction/world.js';
 
-/** What the clock needs of Node. */
+/** The Node timer functions that the clock depends on. */
 export interface NodeTimers {
   readonly now: () => number;
   readonly setTimeout: (run: () => void, delayMs: number) => NodeJS.Timeout;
@@ -9,10 +9,10 @@ export interface NodeTimers {
   readonly setImmediate: (run: () => void) => unknown;
 }
 
-/** Taken when this file is loaded: a test that replaces its own timers later does not stop its client and its server. */
+/** Captured at module load, so that a test that later installs fake timers does not stall its client and server. */
 const TIMERS: NodeTimers = { now: performance.now.bind(performance), setTimeout, clearTimeout, setImmediate };
 
-/** The longest delay that `setTimeout` takes; it would run anything longer at once. */
+/** The maximum delay of `setTimeout`. A longer delay would fire immediately. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export class RealClock implements Clock {
@@ -35,14 +35,15 @@ export class RealClock implements Clock {
   }
 
   atEndOfTurn(run: () => void): void {
-    // Node calls it in the check phase, which follows the phase that reads every ready socket.
+    // `setImmediate` runs in the check phase, right after the poll phase has read every ready socket.
     this.timers.setImmediate(run);
   }
 }
 
 /**
- * A timer that is never early. Node counts whole milliseconds from when the turn began, and so may call a little too
- * soon; and it can't wait longer than 24.8 days. Both are mended by looking again when it calls.
+ * A timer that never fires early. Node counts whole milliseconds from the start of the current turn, so its timers can
+ * fire slightly early, and it cannot wait longer than 24.8 days. To handle both, this timer checks the clock when it
+ * fires and re-arms if time remains.
  */
 class RealTimer implements Timer {
   private readonly timers: NodeTimers;

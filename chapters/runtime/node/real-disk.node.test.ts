@@ -22,8 +22,8 @@ afterEach(() => {
 
 const errorOf = (run: () => unknown): DiskError => thrownBy(DiskError, run);
 
-describe('names', () => {
-  test('folders are made with their parents, and listed sorted', () => {
+describe('directory operations', () => {
+  test('creates directories with their parents, and lists entries in sorted order', () => {
     disk.makeDirectories(join(folder, 'a/b'));
     disk.makeDirectories(join(folder, 'a/b'));
     for (const name of ['z', 'log.10', 'log.2', 'B']) disk.open(join(folder, 'a/b', name), 'create').close();
@@ -31,7 +31,7 @@ describe('names', () => {
     disk.syncDirectory(join(folder, 'a/b'));
   });
 
-  test('a file is renamed and removed', () => {
+  test('renames and removes a file', () => {
     disk.open(join(folder, 'one'), 'create').close();
     disk.rename(join(folder, 'one'), join(folder, 'two'));
     expect([disk.exists(join(folder, 'one')), disk.exists(join(folder, 'two'))]).toEqual([false, true]);
@@ -39,14 +39,14 @@ describe('names', () => {
     expect(disk.list(folder)).toEqual([]);
   });
 
-  test('a path through a file does not exist, which is no error', () => {
+  test('exists returns false for a path that goes through a file', () => {
     disk.open(join(folder, 'file'), 'create').close();
     expect(disk.exists(join(folder, 'file/below'))).toBe(false);
   });
 });
 
-describe('bytes', () => {
-  test('what was written is read back, by position', async () => {
+describe('file contents', () => {
+  test('reads back what was written at each position', async () => {
     const file = disk.open(join(folder, 'file'), 'create');
     file.writeNow(Buffer.from('hello'), 0);
     await file.write(Buffer.from('world'), 6);
@@ -62,7 +62,7 @@ describe('bytes', () => {
     expect(disk.readFile(join(folder, 'file')).toString('latin1')).toBe('hello\0world');
   });
 
-  test('`create` empties a file, `write` keeps it, `read` refuses to write', () => {
+  test('mode `create` truncates a file, `write` preserves it, and `read` rejects writes', () => {
     const path = join(folder, 'file');
     fs.writeFileSync(path, 'abc');
     const kept = disk.open(path, 'write');
@@ -77,7 +77,7 @@ describe('bytes', () => {
     expect(fs.readFileSync(path, 'utf8')).toBe('');
   });
 
-  test('a write that the operating system takes in parts is finished', async () => {
+  test('completes a write after short writes by the operating system', async () => {
     const { writeSync, write } = fs;
     const sizes: number[] = [];
     vi.spyOn(fs, 'writeSync').mockImplementation(((
@@ -110,7 +110,7 @@ describe('bytes', () => {
   });
 });
 
-test('a file that is closed while it writes and syncs finishes both', async () => {
+test('closing a file waits for an in-flight write and fsync', async () => {
   const closed = vi.spyOn(fs, 'closeSync');
   const path = join(folder, 'file');
   const file = disk.open(path, 'create');
@@ -123,7 +123,7 @@ test('a file that is closed while it writes and syncs finishes both', async () =
 });
 
 describe('errors', () => {
-  test('say what was tried, where, and what the operating system said', () => {
+  test("name the operation, the path and the operating system's message", () => {
     const missing = join(folder, 'missing');
     const failures = {
       open: () => disk.open(missing, 'read'),
@@ -142,7 +142,7 @@ describe('errors', () => {
     expect(rename.message).toContain(`cannot rename ${missing} to ${join(folder, 'other')}: no such file`);
   });
 
-  test('of asynchronous calls are rejections', async () => {
+  test('are rejections for asynchronous calls', async () => {
     const file = disk.open(join(folder, 'file'), 'create');
     file.close();
     file.close();
@@ -151,7 +151,7 @@ describe('errors', () => {
     }
   });
 
-  test.skipIf(!isLinux)('of a full disk are ENOSPC', async () => {
+  test.skipIf(!isLinux)('have the code ENOSPC when the disk is full', async () => {
     const device = disk.open('/dev/full', 'write');
     await expect(device.write(Buffer.from('x'), 0)).rejects.toMatchObject({ code: 'ENOSPC', path: '/dev/full' });
     expect(errorOf(() => device.writeNow(Buffer.from('x'), 0)).message).toContain('no space left on device');

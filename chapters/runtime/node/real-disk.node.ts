@@ -1,6 +1,6 @@
 /**
- * The file system of this machine. Every failure becomes a `DiskError` that says what was tried, where, and what the
- * operating system said.
+ * The `Disk` implementation backed by the local file system. Every system error becomes a `DiskError` that names the
+ * operation, the path and the operating system's message.
  */
 import { Buffer } from 'node:buffer';
 import fs from 'node:fs';
@@ -9,11 +9,11 @@ import { promisify, types } from 'node:util';
 import { gzip } from 'node:zlib';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 
-/** As a `Disk` takes it: with slashes, on Windows too. */
+/** Converts a path to the form that a `Disk` expects: absolute, with forward slashes even on Windows. */
 export const absolutePath = (path: string): string => resolve(path).replaceAll(sep, '/');
 
 const OPEN_FLAGS = { read: 'r', write: 'r+', create: 'w+' } as const;
-/** Windows can't open a directory, and keeps names without being asked. */
+/** Windows cannot open a directory to fsync it, and persists directory entries without one. */
 const CAN_SYNC_DIRECTORIES = process.platform !== 'win32';
 
 const permissionsLike = (template: fs.Stats | null): number =>
@@ -166,7 +166,7 @@ class RealDiskFile implements DiskFile {
     withDiskError('write', this.path, () => {
       const fd = this.openFd();
       let done = 0;
-      // The operating system may take a part only, above all when the disk is nearly full.
+      // The operating system may perform a short write, especially when the disk is nearly full.
       while (done < bytes.length) {
         done += fs.writeSync(fd, bytes, done, bytes.length - done, positionBytes + done);
       }
@@ -198,16 +198,16 @@ class RealDiskFile implements DiskFile {
     withDiskError('truncate', this.path, () => fs.ftruncateSync(this.openFd(), sizeBytes));
   }
 
-  /** What is under way is finished first. */
+  /** The descriptor is closed only after in-flight operations have completed. */
   close(): void {
     if (!this.open) return;
     this.open = false;
     if (this.inFlight === 0) this.release();
   }
 
-  /** The number of a closed file may belong to another one by now: writing to it would be a disaster. */
+  /** A closed descriptor may have been reused for another file, and writing to it would corrupt that file. */
   private openFd(): number {
-    if (!this.open) throw new DiskError('EBADF', this.path, `${this.path} is used after it was closed (EBADF)`);
+    if (!this.open) throw new DiskError('EBADF', this.path, `cannot use ${this.path}: the file is closed (EBADF)`);
     return this.fd;
   }
 
@@ -244,7 +244,9 @@ async function withDiskErrorAsync<T>(action: string, path: string, run: () => Pr
   }
 }
 
-/** Node's own text is `ENOENT: no such file or directory, open '/a'`; the middle of it is the operating system's. */
+/**
+ * Extracts the operating system's message from Node's, which looks like `ENOENT: no such file or directory, open '/a'`.
+ */
 function toDiskError(action: string, path: string, error: unknown, target = path): unknown {
   if (!isSystemError(error)) return error;
   const text = /^\w+: ([^,]+)/.exec(error.message)?.[1] ?? error.message;
@@ -252,14 +254,16 @@ function toDiskError(action: string, path: string, error: unknown, target = path
 }
 
 /**
- * Anything else, such as a wrong argument, is a bug in the caller and stays what it is. Node's errors are no
- * `instanceof Error` where a program has globals of its own, as Jest's tests do.
+ * Other errors, such as an invalid argument, are bugs in the caller and are rethrown unchanged. This avoids `instanceof
+ * Error`, which is false for Node's errors in a separate realm such as Jest's test sandbox.
  */
 function isSystemError(error: unknown): error is Error & { code: string } {
   return types.isNativeError(error) && 'syscall' in error && 'code' in error && typeof error.code === 'string';
 }
 
-/** Folder by folder: for some that can't be made (below /proc), Node's own way to make them all never ends. */
+/**
+ * Creates one level at a time, because Node's recursive mkdir loops forever on some paths, such as those under /proc.
+ */
 function makeDirectoryTree(directory: string): void {
   if (fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return;
   const parent = dirname(directory);
@@ -268,7 +272,7 @@ function makeDirectoryTree(directory: string): void {
   try {
     fs.mkdirSync(directory);
   } catch (error) {
-    // Another process may have been quicker.
+    // Another process may have created it concurrently.
     if (!fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory()) throw error;
   }
 }

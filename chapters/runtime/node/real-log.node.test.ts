@@ -6,7 +6,7 @@ function logTo(entries: string[], options: RealLogOptions = {}): RealLog {
   return new RealLog({ ...options, write: (entry) => entries.push(entry) });
 }
 
-test('an entry is time, level, message', () => {
+test('an entry has the time, the level and the message', () => {
   const entries: string[] = [];
   const log = logTo(entries);
   log.info('serving');
@@ -20,7 +20,7 @@ test('an entry is time, level, message', () => {
   ]);
 });
 
-test('a cause follows, indented, with its message, its stack and its own cause', () => {
+test('a cause is indented below the entry, with its stack trace and nested cause', () => {
   const entries: string[] = [];
   logTo(entries).error('cannot start', new Error('outer', { cause: new TypeError('inner') }));
   const lines = (entries[0] ?? '').split('\n');
@@ -31,7 +31,7 @@ test('a cause follows, indented, with its message, its stack and its own cause',
   expect(entries[1]).toMatch(/WARN {2}odd\n {4}42\n$/);
 });
 
-test('what the World could not do says where by itself, and has no stack', () => {
+test('a network or disk error is logged without a stack trace', () => {
   const entries: string[] = [];
   logTo(entries).warn('no connection', new NetworkError('ECONNREFUSED', 'cannot connect to db:2181'));
   logTo(entries).warn('no snapshot', new DiskError('ENOSPC', '/data/snapshot.0'));
@@ -39,13 +39,13 @@ test('what the World could not do says where by itself, and has no stack', () =>
   expect(entries[1]).toMatch(/WARN {2}no snapshot\n {4}DiskError: ENOSPC: \/data\/snapshot\.0\n$/);
 });
 
-test('what a peer sent can neither forge a line nor steer a terminal', () => {
+test('escapes newlines and terminal escape sequences', () => {
   const entries: string[] = [];
   logTo(entries).info('path /a\n2026 ERROR forged\u001b[2J');
   expect(entries[0]).toMatch(/path \/a\\x0a2026 ERROR forged\\x1b\[2J\n$/);
 });
 
-test('for programs, each entry is an object of JSON on a line of its own', () => {
+test('the JSON format writes one object per line', () => {
   const entries: string[] = [];
   const log = logTo(entries, { format: 'json', level: 'warn' });
   log.info('left out');
@@ -67,7 +67,7 @@ test('for programs, each entry is an object of JSON on a line of its own', () =>
   for (const entry of entries) expect(entry).toMatch(/^[ -~]+\n$/);
 });
 
-test('a level below the least is not written', () => {
+test('entries below the minimum level are not written', () => {
   const entries: string[] = [];
   const log = logTo(entries, { level: 'warn' });
   log.info('no');

@@ -1,14 +1,15 @@
 /**
- * Log lines for people and for `grep`: time, level, message. A cause follows in lines of its own, indented.
+ * The `Log` implementation for real processes. The text format has one line per entry, with the time, level and
+ * message, followed by the cause on indented lines:
  *
  *     2026-01-31T12:00:00.000Z WARN  cannot read the configuration
  *         DiskError: cannot open /etc/zoo.cfg: no such file or directory (ENOENT)
  *
- * Or for programs, where each line is an object of JSON:
+ * The JSON format has one object per line:
  *
  *     {"time":"2026-01-31T12:00:00.000Z","level":"warn","message":"cannot read …","cause":"DiskError: cannot open …"}
  *
- * Whatever a peer has sent, it begins no line of its own, and tells a terminal nothing.
+ * Control characters are escaped, so text from a peer cannot inject log lines or terminal escape sequences.
  */
 import { userInfo } from 'node:os';
 import { types } from 'node:util';
@@ -25,11 +26,11 @@ export const LOG_FORMATS = ['text', 'json'] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
 
 export interface RealLogOptions {
-  /** The least level that is written. Default: `info`. What is for the audit log is always written. */
+  /** The minimum level to log. Audit events are always logged. Default: `info`. */
   readonly level?: LogLevel;
   /** Default: `text` */
   readonly format?: LogFormat;
-  /** Takes one entry, with the line break at its end. Default: standard error. */
+  /** Receives each entry, including its trailing newline. Default: writes to standard error. */
   readonly write?: (entry: string) => void;
 }
 
@@ -80,7 +81,7 @@ export class RealLog implements Log {
 
 const linePrefix = (level: string): string => `${new Date().toISOString()} ${level.toUpperCase().padEnd(5)} `;
 
-/** Some machines have no name for who runs it: a container may run as any number. */
+/** Falls back to the numeric UID, because a container may run as a user that has no name. */
 function processUserName(): string {
   try {
     return userInfo().username;
@@ -96,14 +97,14 @@ function indent(text: string): string {
     .join('\n');
 }
 
-/** The stack, which begins with the message, and the causes behind it. What the World could not do has none. */
+/** Formats an error's stack trace and its chain of causes. I/O errors are formatted without a stack trace. */
 function formatCause(cause: unknown): string {
   if (!types.isNativeError(cause)) return String(cause);
   const text = isIoError(cause) ? `${cause.name}: ${cause.message}` : (cause.stack ?? String(cause));
   return cause.cause === undefined ? text : `${text}\ncaused by ${formatCause(cause.cause)}`;
 }
 
-/** Its message says what failed and where: behind it there is no mistake of the program to look for. */
+/** An I/O error is not a bug and its message says what failed and where, so a stack trace would only be noise. */
 function isIoError(cause: Error): boolean {
   return cause instanceof NetworkError || cause instanceof DiskError;
 }

@@ -23,7 +23,7 @@ async function listen(accept: (connection: Connection) => void, host = '127.0.0.
   return listener;
 }
 
-/** Notes what it is told, and lets a test wait for it. */
+/** A handler that records its callbacks and lets a test wait for them. */
 class Recorder implements ConnectionHandler {
   readonly events: string[] = [];
   readonly chunks: Buffer[] = [];
@@ -67,7 +67,7 @@ class Recorder implements ConnectionHandler {
   }
 }
 
-/** A pair of connected ends. */
+/** Returns both ends of an established connection. */
 async function pair(): Promise<{ client: Connection; atClient: Recorder; server: Connection; atServer: Recorder }> {
   const atClient = new Recorder();
   const atServer = new Recorder();
@@ -83,7 +83,9 @@ async function pair(): Promise<{ client: Connection; atClient: Recorder; server:
   return { client, atClient, server: accepted[0] as Connection, atServer };
 }
 
-/** Answers the lookups of host names until the test ends. Node also passes IP addresses to `dns.lookup` when it listens. */
+/**
+ * Mocks host name lookups until the test ends. IP addresses, which Node also looks up when it listens, pass through.
+ */
 function mockLookup(answer: (tell: Tell) => void): void {
   const { lookup } = callbackDns;
   const mock = vi
@@ -93,8 +95,8 @@ function mockLookup(answer: (tell: Tell) => void): void {
   onTestFinished(() => mock.mockRestore());
 }
 
-test('a name with two addresses is listened on by that of IPv4, where Java looks for it', async () => {
-  // As where /etc/hosts has ::1 for localhost, before 127.0.0.1.
+test('binds the IPv4 address of a dual-stack name, as Java does', async () => {
+  // As on a machine whose /etc/hosts lists ::1 before 127.0.0.1 for localhost.
   const found = [
     { address: '::1', family: 6 },
     { address: '127.0.0.1', family: 4 },
@@ -105,7 +107,7 @@ test('a name with two addresses is listened on by that of IPv4, where Java looks
 });
 
 test.skipIf(!isLinux)(
-  'a name with several addresses leads to each of them in the end, and is looked up each time',
+  'looks a name up on every attempt, and eventually connects to each of its addresses',
   async () => {
     let lookups = 0;
     const found = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 }));
@@ -147,7 +149,7 @@ test('a name that has been resolved once can be listened on and connected to whi
   expect(hanging).toHaveLength(1);
 });
 
-test('an attempt at a last known address ends when a slow lookup shows that the host has moved', async () => {
+test('aborts an attempt on a last known address when a slow lookup shows that the host has moved', async () => {
   const answers: Tell[] = [];
   mockLookup((tell) => {
     if (answers.push(tell) === 1) tell(null, [{ address: '127.0.0.1', family: 4 }]);
@@ -165,13 +167,13 @@ test('an attempt at a last known address ends when a slow lookup shows that the 
   expect(recorder.error).toMatchObject({ code: 'EHOSTMOVED' });
 });
 
-test('a name that nobody knows can not be listened on', async () => {
+test('listening on an unknown host name fails', async () => {
   const code = expect.stringMatching(/^(ENOTFOUND|EAI_AGAIN)$/);
   await expect(listen(() => {}, 'no-such-machine.invalid')).rejects.toMatchObject({ name: 'NetworkError', code });
 });
 
 describe('a connection', () => {
-  test('carries bytes both ways and closes on both ends, once, last', async () => {
+  test('carries data in both directions, and reports the close last and exactly once on each side', async () => {
     const { client, atClient, server, atServer } = await pair();
     expect(client.write(Buffer.from('ping'))).toBe(true);
     await atServer.until(() => atServer.text === 'ping');
@@ -184,7 +186,7 @@ describe('a connection', () => {
     expect([atClient.error, atServer.error]).toEqual([null, null]);
   });
 
-  test('knows its addresses', async () => {
+  test('reports its local and remote addresses', async () => {
     const { client, server } = await pair();
     expect(client.remote).toEqual(server.local);
     expect(client.local).toEqual(server.remote);
@@ -194,7 +196,7 @@ describe('a connection', () => {
     expect(server.remote.host).toBe('127.0.0.1');
   });
 
-  test('`end` still sends what was written, however much', async () => {
+  test('`end` flushes pending writes of any size', async () => {
     const { client, server, atServer, atClient } = await pair();
     server.pause();
     const bytes = Buffer.alloc(8 << 20, 7);
@@ -207,7 +209,7 @@ describe('a connection', () => {
     expect([atClient.error, atServer.error]).toEqual([null, null]);
   });
 
-  test('`destroy` closes at once, and nothing but `closed` follows', async () => {
+  test('`destroy` closes immediately, and only `closed` is called afterward', async () => {
     const { client, atClient, server, atServer } = await pair();
     server.write(Buffer.from('on its way'));
     client.destroy();
@@ -220,7 +222,7 @@ describe('a connection', () => {
     expect(atClient.error).toBeNull();
   });
 
-  test('holds what a peer does not read, and says when it is gone', async () => {
+  test('buffers writes while the peer does not read, and reports when they have drained', async () => {
     const { client, atClient, server, atServer } = await pair();
     server.pause();
     const bytes = Buffer.alloc(8 << 20, 1);
@@ -238,7 +240,7 @@ describe('a connection', () => {
     client.destroy();
   });
 
-  test('memory may be reused after `write` said true', async () => {
+  test('lets the caller reuse a buffer after `write` returns true', async () => {
     const { client, atServer } = await pair();
     const memory = Buffer.alloc(1);
     for (let i = 0; i < 100; i++) {
@@ -250,7 +252,7 @@ describe('a connection', () => {
     client.destroy();
   });
 
-  test('that the peer resets is closed with an error', async () => {
+  test('closes with an error when the peer resets it', async () => {
     const atServer = new Recorder();
     const listener = await listen((connection) => connection.setHandler(atServer));
     const socket = net.connect(listener.address.port, '127.0.0.1');
@@ -260,10 +262,10 @@ describe('a connection', () => {
     await atServer.has('closed');
     expect(atServer.error).toBeInstanceOf(NetworkError);
     expect(atServer.error).toMatchObject({ code: 'ECONNRESET' });
-    expect(atServer.error?.message).toMatch(/^lost the connection to 127\.0\.0\.1:\d+: the peer broke the connection/);
+    expect(atServer.error?.message).toMatch(/^lost the connection to 127\.0\.0\.1:\d+: connection reset by peer/);
   });
 
-  test('answers a peer that has ended its own side, then closes', async () => {
+  test('replies to a peer that has half-closed, then closes', async () => {
     const atServer = new Recorder();
     const listener = await listen((connection) => {
       connection.setHandler({
@@ -284,7 +286,7 @@ describe('a connection', () => {
   });
 });
 
-test('a connection that was ended waits for its peer to close, but not for ever', async () => {
+test('an ended connection waits for the peer to close, up to the linger timeout', async () => {
   const timeouts = vi.spyOn(globalThis, 'setTimeout');
   const atServer = new Recorder();
   const listener = await listen((connection) => {
@@ -306,7 +308,7 @@ test('a connection that was ended waits for its peer to close, but not for ever'
 });
 
 describe('connecting', () => {
-  test('where nothing listens is refused, after `connect` returned', async () => {
+  test('to a closed port is refused asynchronously', async () => {
     const listener = await network.listen({ host: '127.0.0.1', port: 0 }, () => {});
     await listener.close();
     const recorder = new Recorder();
@@ -316,10 +318,12 @@ describe('connecting', () => {
     await recorder.has('closed');
     expect(recorder.events).toEqual(['closed']);
     expect(recorder.error).toMatchObject({ name: 'NetworkError', code: 'ECONNREFUSED' });
-    expect(recorder.error?.message).toMatch(/^cannot connect to 127\.0\.0\.1:\d+: connection refused; nothing listens/);
+    expect(recorder.error?.message).toMatch(
+      /^cannot connect to 127\.0\.0\.1:\d+: connection refused; no server is listening/,
+    );
   });
 
-  test('to a port that cannot be fails like others', async () => {
+  test('to an invalid port fails asynchronously', async () => {
     const recorder = new Recorder();
     network.connect({ host: '127.0.0.1', port: 70_000 }, recorder);
     expect(recorder.events).toEqual([]);
@@ -327,7 +331,7 @@ describe('connecting', () => {
     expect(recorder.error).toMatchObject({ code: 'ERR_SOCKET_BAD_PORT' });
   });
 
-  test('is not told to a handler whose connection was ended meanwhile', async () => {
+  test('does not call `opened` if the connection has already been ended', async () => {
     const atServer = new Recorder();
     const atClient = new Recorder();
     const listener = await listen((connection) => connection.setHandler(atServer));
@@ -337,7 +341,7 @@ describe('connecting', () => {
     expect([atClient.error, atServer.error]).toEqual([null, null]);
   });
 
-  test('can be given up before it is open', async () => {
+  test('can be aborted before the connection is established', async () => {
     const listener = await listen((connection) => connection.setHandler(new Recorder()));
     const recorder = new Recorder();
     network.connect(listener.address, recorder).destroy();
@@ -346,7 +350,7 @@ describe('connecting', () => {
     expect(recorder.error).toBeNull();
   });
 
-  test('takes bytes to send before it is open', async () => {
+  test('buffers writes until the connection is established', async () => {
     const atServer = new Recorder();
     const listener = await listen((connection) => connection.setHandler(atServer));
     const connection = network.connect(listener.address, new Recorder());
@@ -357,15 +361,15 @@ describe('connecting', () => {
 });
 
 describe('listening', () => {
-  test('where another listens is refused with the code', async () => {
+  test('on a port that is in use fails with EADDRINUSE', async () => {
     const listener = await listen(() => {});
     const again = network.listen(listener.address, () => {});
     await expect(again).rejects.toBeInstanceOf(NetworkError);
     await expect(again).rejects.toMatchObject({ code: 'EADDRINUSE' });
-    await expect(again).rejects.toThrow(/^cannot listen on 127\.0\.0\.1:\d+: the port is in use/);
+    await expect(again).rejects.toThrow(/^cannot listen on 127\.0\.0\.1:\d+: address already in use/);
   });
 
-  test('stops, with its connections left open and its port free', async () => {
+  test('stops without closing established connections, and releases the port', async () => {
     const { client, server, atClient } = await pair();
     const [listener] = listeners;
     await listener?.close();
@@ -377,14 +381,14 @@ describe('listening', () => {
     client.destroy();
   });
 
-  test('tells the system how many may wait', async () => {
+  test('passes the backlog to the operating system', async () => {
     const listening = vi.spyOn(net.Server.prototype, 'listen');
     listeners.push(await network.listen({ host: '127.0.0.1', port: 0 }, () => {}, 3));
     expect(listening).toHaveBeenCalledWith({ host: '127.0.0.1', port: 0, backlog: 3 });
     listening.mockRestore();
   });
 
-  test('on every address shows an IPv4 peer as IPv4, and takes IPv6 where there is any', async () => {
+  test('on all addresses reports an IPv4 peer as IPv4, and accepts IPv6 if it is available', async () => {
     const remotes: string[] = [];
     const listener = await listen((connection) => {
       remotes.push(connection.remote.host);

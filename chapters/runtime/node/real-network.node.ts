@@ -1,7 +1,8 @@
 /**
- * TCP through Node's sockets. Delays by Nagle's algorithm are off: replies are put together above, once a turn.
+ * The `Network` implementation backed by Node's TCP sockets. Nagle's algorithm is disabled, because higher layers
+ * already batch their writes once per turn of the event loop.
  *
- * A peer that ends its side has closed the connection, as in Apache ZooKeeper: what was written before is still sent.
+ * As in Apache ZooKeeper, a peer's half-close closes the connection. Data that was already written is still sent.
  */
 import type { Buffer } from 'node:buffer';
 import { randomInt } from 'node:crypto';
@@ -20,12 +21,12 @@ import type { Resolution } from '#runtime/dns/host-resolver.js';
 import { systemResolver } from '#runtime/dns/system-resolver.node.js';
 import { formatAddress, networkError } from '#runtime/network-error.js';
 
-/** How long a connection that was ended, with everything sent, waits for the peer to close it too. */
+/** How long an ended, fully flushed connection waits for the peer to close its side. */
 const LINGER_MS = 2000;
 
 export class RealNetwork implements Network {
   protected readonly log: Log;
-  /** What a socket tells when it can be used. */
+  /** The socket event that signals that the connection is established. */
   protected readonly openEvent: string = 'connect';
 
   constructor(log: Log) {
@@ -54,12 +55,12 @@ export class RealNetwork implements Network {
     let socket: net.Socket;
     // An abandoned address usually drops packets, and the attempt would last until its timeout.
     const lookup = createLookup(this.log, () => {
-      if (socket.connecting) socket.destroy(new NetworkError('EHOSTMOVED', 'its address has changed'));
+      if (socket.connecting) socket.destroy(new NetworkError('EHOSTMOVED', "the host's address has changed"));
     });
     try {
       socket = this.dial({ host: address.host, port: address.port, noDelay: true, lookup });
     } catch (error) {
-      // Node throws at once for a port that can't be; to the caller that is a failure like others, and comes later.
+      // Node throws synchronously for an invalid port. Report it asynchronously, like any other connection failure.
       socket = new net.Socket().destroy(error instanceof Error ? error : new Error(String(error)));
     }
     const connection = new RealConnection(socket, address);
@@ -81,15 +82,15 @@ export class RealNetwork implements Network {
     return null;
   }
 
-  /** What is done with a socket that somebody has connected to. */
+  /** Creates the callback that handles accepted sockets. */
   protected createAcceptor(accept: (connection: Connection) => void): (socket: net.Socket) => void {
     return (socket) => acceptSocket(socket, accept);
   }
 }
 
 /**
- * One address is listened on. `localhost`, and many other names, have one of IPv4 and one of IPv6; Java listens on the
- * first, and connects to it only.
+ * Picks the single address to bind. Names such as `localhost` have both an IPv4 and an IPv6 address. IPv4 is preferred
+ * because Java binds and connects only to that one.
  */
 async function resolveBindAddress(host: string, log: Log): Promise<string> {
   if (host === '' || net.isIP(host)) return host;
@@ -98,9 +99,11 @@ async function resolveBindAddress(host: string, log: Log): Promise<string> {
 }
 
 /**
- * A name may have the address of each server behind it, and the first that takes a connection may be one that does not serve.
- * So each attempt begins with any of them. IPv4 and IPv6 stay in the order in which the system prefers them.
- * @param onAddressChanged called if the attempt went to a last known address, and a slow lookup then shows that the host has left it
+ * Creates the `lookup` function for outgoing sockets. A name may resolve to all the servers of an ensemble, and the
+ * first to accept a connection may not be serving, so each attempt starts at a random address. The system's preference
+ * between IPv4 and IPv6 is preserved.
+ * @param onAddressChanged called if the attempt used a last known address and a slow lookup then shows that the host
+ * has moved
  */
 function createLookup(log: Log, onAddressChanged: () => void): net.LookupFunction {
   return (host, options, callback) => {
@@ -119,7 +122,7 @@ function createLookup(log: Log, onAddressChanged: () => void): net.LookupFunctio
   };
 }
 
-/** @param certificate by which the peer has proved who it is, in DER */
+/** @param certificate the DER-encoded certificate with which the peer authenticated */
 export function acceptSocket(
   socket: net.Socket,
   accept: (connection: Connection) => void,
@@ -142,7 +145,7 @@ class RealListener implements Listener {
   }
 
   close(): Promise<void> {
-    // The port is free at once. Node's own callback is no use: it waits until every connection is gone.
+    // The port is released immediately. Node's close callback would wait for every connection to close.
     this.server.close();
     return Promise.resolve();
   }
@@ -163,7 +166,7 @@ class RealConnection implements Connection {
   constructor(socket: net.Socket, remote: Address) {
     this.socket = socket;
     this.remote = remote;
-    // Listened to from the start, since Node stops the process at an error that nobody listens to.
+    // Register this first, because an unhandled 'error' event terminates the process.
     socket.on('error', (error) => {
       this.failure ??= error;
     });
@@ -181,7 +184,7 @@ class RealConnection implements Connection {
     return this.socket.destroyed ? 0 : this.socket.writableLength;
   }
 
-  /** To be called as soon as the socket is open: a closed one does not know its addresses any more. */
+  /** Must be called as soon as the socket is open, because a closed socket no longer reports its addresses. */
   markOpen(peerCertificate: Buffer | null): void {
     this.peerCertificate = peerCertificate;
     this.wasOpen = true;
@@ -228,8 +231,8 @@ class RealConnection implements Connection {
     if (this.ended) return;
     this.ended = true;
     this.socket.end();
-    // What still comes is read and thrown away: to close with bytes unread would break the connection, and the peer
-    // could lose what was sent to it last. A peer that closes as well ends the wait at once.
+    // Keep reading and discard the input. Closing with unread data would send a reset, and the peer could lose the last
+    // bytes sent to it. The wait ends as soon as the peer closes its side.
     this.socket.resume();
     this.socket.once('finish', () => {
       this.lingerTimer = setTimeout(() => this.socket.destroy(), LINGER_MS);
@@ -241,7 +244,7 @@ class RealConnection implements Connection {
     this.socket.destroy();
   }
 
-  /** Node's own 'drain' only comes after more than a mark was written; this is called after every write. */
+  /** Runs after every write, because Node emits 'drain' only if the high-water mark was exceeded. */
   private readonly afterWrite = (): void => {
     if (!this.needsDrain || this.socket.destroyed || this.socket.writableLength > 0) return;
     this.needsDrain = false;
@@ -249,7 +252,7 @@ class RealConnection implements Connection {
   };
 }
 
-/** An IPv4 peer of an IPv6 socket is shown as IPv4, and a link-local address without the name of its interface. */
+/** Converts an IPv4-mapped IPv6 address to IPv4, and strips the zone ID from a link-local address. */
 export function normalizeHost(host: string): string {
   return host.replace(/^::ffff:(?=\d+\.)/i, '').replace(/%.*$/, '');
 }

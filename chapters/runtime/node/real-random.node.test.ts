@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { RealRandom } from '#runtime/node/real-random.node.js';
 
-test('numbers are whole, in range, and all of a small range come up', () => {
+test('returns integers in range, and covers a small range completely', () => {
   const random = new RealRandom();
   const seen = new Set<number>();
   for (let i = 0; i < 1000; i++) seen.add(random.integer(5));

@@ -1,4 +1,7 @@
-/** Random numbers that nobody can guess: session passwords may be made of them. */
+/**
+ * The `Random` implementation for real processes. It is cryptographically secure, because session passwords depend on
+ * it.
+ */
 import { randomInt } from 'node:crypto';
 import type { Random } from '#00-introduction/world.js';
 

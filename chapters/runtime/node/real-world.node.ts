@@ -1,4 +1,4 @@
-/** The world as it is: Node's clock, sockets, files and random numbers. */
+/** The real `World`: Node's clock, sockets, file system and random numbers. */
 
 import type { Log, World } from '#00-introduction/world.js';
 import { RealClock } from '#runtime/node/real-clock.node.js';
@@ -8,7 +8,7 @@ import { RealNetwork } from '#runtime/node/real-network.node.js';
 import { RealRandom } from '#runtime/node/real-random.node.js';
 
 export interface RealWorldOptions {
-  /** Default: lines to standard error. */
+  /** Default: a `RealLog` that writes to standard error. */
   readonly log?: Log;
 }
 

@@ -1,8 +1,8 @@
-/** Tells whether a bundle is older than the sources that it was built from. */
+/** Detects whether a bundle is older than its sources. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Recurses by hand: Node's recursive `readdir` takes several times as long, and this runs at every start. */
+/** Recurses manually, because Node's recursive `readdir` is several times slower and this runs at every startup. */
 export function hasSourceNewerThan(directory: string, builtMs: number): boolean {
   return readdirSync(directory, { withFileTypes: true }).some((entry) => {
     const path = join(directory, entry.name);

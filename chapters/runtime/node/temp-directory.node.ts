@@ -1,4 +1,4 @@
-/** Folders that are of use to nobody when the process has ended, whatever ends it: a test may fail, or be told to stop. */
+/** Temporary directories that are removed when the process exits, even if a test fails or a signal stops it. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { absolutePath } from '#runtime/node/real-disk.node.js';
 const directories = new Set<string>();
 let removeExitHandler = (): void => {};
 
-/** @returns its path in the form that a `Disk` takes */
+/** @returns the directory's path, in the form that a `Disk` expects */
 export function createTempDirectory(): string {
   if (directories.size === 0) removeExitHandler = onExit(removeAll);
   const directory = absolutePath(mkdtempSync(join(tmpdir(), 'zoowalk-')));
@@ -17,14 +17,14 @@ export function createTempDirectory(): string {
   return directory;
 }
 
-/** Does nothing to a folder that was not made for this. */
+/** Does nothing unless `createTempDirectory` created the directory. */
 export function removeTempDirectory(directory: string): void {
   if (!directories.delete(directory)) return;
   rmSync(directory, { recursive: true, force: true });
   if (directories.size === 0) removeExitHandler();
 }
 
-/** Other programs may end at the same moment, and still write there. */
+/** Retries, because other processes that are exiting at the same time may still be writing there. */
 function removeAll(): void {
   for (const directory of directories) rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -20,12 +20,12 @@ function outcome(run: () => unknown): string {
     run();
     return 'allowed';
   } catch (error) {
-    return error instanceof NondeterminismError ? error.message : `something else: ${error}`;
+    return error instanceof NondeterminismError ? error.message : `unexpected error: ${error}`;
   }
 }
 
 describe('while nondeterminism is forbidden', () => {
-  test.each(Object.keys(FORBIDDEN))('%s throws and names what to use instead', (name) => {
+  test.each(Object.keys(FORBIDDEN))('%s throws an error that names the alternative', (name) => {
     const run = FORBIDDEN[name] as () => unknown;
     expect(outcome(run)).toBe('allowed');
     const allow = forbidNondeterminism();
@@ -37,7 +37,7 @@ describe('while nondeterminism is forbidden', () => {
     expect(outcome(run)).toBe('allowed');
   });
 
-  test('arithmetic with dates stays allowed', () => {
+  test('date arithmetic is still allowed', () => {
     const allow = forbidNondeterminism();
     const date = new Date(1234);
     const results = [date.getTime(), date instanceof Date, Date.UTC(1970, 0, 2), new Date(0).toISOString()];
@@ -46,7 +46,7 @@ describe('while nondeterminism is forbidden', () => {
     expect(date instanceof Date && date.constructor === Date).toBe(true);
   });
 
-  test('it stays so until the last one who asked for it has let go', () => {
+  test('the guard stays active until the last caller releases it', () => {
     const first = forbidNondeterminism();
     const second = forbidNondeterminism();
     first();
@@ -57,7 +57,7 @@ describe('while nondeterminism is forbidden', () => {
   });
 });
 
-test('afterwards every function is the one that it was', () => {
+test('removing the guard restores the original functions', () => {
   const before = [Date, Date.now, performance.now, Math.random, setTimeout, setInterval, setImmediate];
   const ownBefore = Object.getOwnPropertyNames(performance);
   const guard = guardDeterminism();
@@ -70,13 +70,13 @@ test('afterwards every function is the one that it was', () => {
 });
 
 describe('in a simulation', () => {
-  test('the guard holds inside an event', async () => {
+  test('the guard is active inside an event', async () => {
     const simulation = new Simulation({ seed: 1 });
     simulation.machine('a').world.clock.schedule(1, () => void Date.now());
     await expect(simulation.runFor(10)).rejects.toThrow(/Date\.now\(\) in a simulated run/);
   });
 
-  test.each(Object.keys(FORBIDDEN))('the guard holds for %s after awaits inside an event', async (name) => {
+  test.each(Object.keys(FORBIDDEN))('the guard still rejects %s after awaits inside an event', async (name) => {
     const simulation = new Simulation({ seed: 1 });
     const { clock, disk } = simulation.machine('a').world;
     const outcomes: string[] = [];
@@ -93,7 +93,7 @@ describe('in a simulation', () => {
     for (const text of outcomes) expect(text).toContain(`${name} in a simulated run`);
   });
 
-  test('a test itself may use them between events and afterwards', async () => {
+  test('the test itself may call guarded functions between events and after the run', async () => {
     const simulation = new Simulation({ seed: 1 });
     simulation.machine('a').world.clock.schedule(1, () => {});
     const outcomes: string[] = [];
@@ -107,7 +107,7 @@ describe('in a simulation', () => {
     expect(outcome(() => performance.now())).toBe('allowed');
   });
 
-  test('two runs at once guard each other’s events and let go at the end', async () => {
+  test('two concurrent simulations are both guarded, and release the guard when they finish', async () => {
     const outcomes: string[] = [];
     const runs = [1, 2].map((seed) => {
       const simulation = new Simulation({ seed });

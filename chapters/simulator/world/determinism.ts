@@ -1,37 +1,35 @@
 /**
- * Takes the clock, the timers and the dice away from code that runs in a simulation, so that the same seed always
- * gives the same run.
+ * The determinism guard, which makes the real clock, timers and random numbers throw inside a simulation, so that a
+ * seed always reproduces the same run.
  *
- * Guarded, while an event runs and while the promises that it has settled run on: `Date.now`, `new Date()` and
- * `Date()` without arguments, `performance.now`, `Math.random`, `setTimeout`, `setInterval`, `setImmediate`,
- * `crypto.getRandomValues`, `crypto.randomUUID`. Allowed: `new Date(ms)`, `queueMicrotask`, clearing a timer.
+ * The guard is active while an event and the promise callbacks that it triggers are running. It covers `Date.now`, `new
+ * Date()` and `Date()` without arguments, `performance.now`, `Math.random`, `setTimeout`, `setInterval`,
+ * `setImmediate`, `crypto.getRandomValues` and `crypto.randomUUID`. It allows `new Date(ms)`, `queueMicrotask` and
+ * clearing a timer.
  *
- * Not guarded: functions that a module took from these places before the first run; modules of Node such as
- * `node:crypto`, `node:timers` and `node:fs`; `process`. A lint rule keeps those out of files that are not `*.node.ts`.
+ * It cannot cover references to these functions that were captured before the first run, Node modules such as
+ * `node:crypto`, `node:timers` and `node:fs`, or `process`. A lint rule restricts those to `*.node.ts` files.
  *
- * Between two events the guard lets everything pass, since the event loop is then with others (a test runner has timers
- * of its own). But another task of the event loop that comes up in the very moment between an event and the end of its
- * promises is guarded too, although it has nothing to do with the simulation.
+ * Between events the guard is inactive, because other code shares the event loop (a test runner has its own timers).
+ * One limitation is that an unrelated task is also guarded if it runs between an event and the end of that event's
+ * promise callbacks.
  */
 
-/** Code in a simulated run asked the computer for something that is not the same the next time. */
+/** Thrown when simulated code calls a nondeterministic function. */
 export class NondeterminismError extends Error {
   override readonly name = 'NondeterminismError';
 }
 
 export interface DeterminismGuard {
-  /** From here on the guarded functions throw … */
+  /** Makes the guarded functions throw until the matching `leave`. */
   enter(): void;
-  /** … to here. The calls are counted. */
+  /** Undoes one `enter`. Calls may be nested. */
   leave(): void;
-  /** Puts the functions back as they were, when nobody else has a guard. */
+  /** Restores the original functions, unless another guard is still installed. */
   remove(): void;
 }
 
-/**
- * Forbids them until the returned function is called.
- * @throws {NondeterminismError} from any of the guarded functions meanwhile
- */
+/** Makes the guarded functions throw `NondeterminismError` until the returned function is called. */
 export function forbidNondeterminism(): () => void {
   const guard = guardDeterminism();
   guard.enter();
@@ -44,7 +42,7 @@ export function forbidNondeterminism(): () => void {
   };
 }
 
-/** Puts the guard in place, open. It costs nothing per event: entering and leaving only count. */
+/** Installs an inactive guard. `enter` and `leave` only update a counter, so the cost per event is negligible. */
 export function guardDeterminism(): DeterminismGuard {
   if (guardCount++ === 0) restore = replaceFunctions();
   let removed = false;
@@ -90,11 +88,11 @@ function replaceFunctions(): () => void {
 
 function throwIfGuarded(description: string, hint: string): void {
   if (depth > 0) {
-    throw new NondeterminismError(`${description} in a simulated run differs from run to run: ${hint}`);
+    throw new NondeterminismError(`${description} in a simulated run is nondeterministic: ${hint}`);
   }
 }
 
-/** @param owner may be missing, and so may the function: browsers have no `setImmediate` */
+/** Does nothing if `owner` or the function does not exist. Browsers have no `setImmediate`, for example. */
 function replaceFunction(owner: object | undefined, name: string, description: string, hint: string): () => void {
   const original: unknown = owner === undefined ? undefined : Reflect.get(owner, name);
   if (owner === undefined || typeof original !== 'function') return () => {};
@@ -107,7 +105,7 @@ function replaceFunction(owner: object | undefined, name: string, description: s
   return replaceProperty(owner, name, guarded);
 }
 
-/** `new Date(1234)` stays allowed: it is arithmetic. */
+/** `new Date(1234)` is deterministic, so it is allowed. */
 function replaceDate(): () => void {
   const guarded: DateConstructor = new Proxy(Date, {
     apply: (target, self, args) => {
@@ -122,7 +120,9 @@ function replaceDate(): () => void {
   return replaceProperty(globalThis, 'Date', guarded);
 }
 
-/** A function that was inherited is shadowed, and shown again afterwards. */
+/**
+ * Returns a function that undoes the replacement. An inherited property is shadowed, and the undo deletes the shadow.
+ */
 function replaceProperty(owner: object, name: string, value: unknown): () => void {
   const originalDescriptor = Object.getOwnPropertyDescriptor(owner, name);
   Object.defineProperty(owner, name, {

@@ -1,24 +1,24 @@
 /**
- * What is still to happen, in the order of (time, sequence number). Two things at the same moment happen in the order in
- * which they were scheduled, so there is never a choice that another run could make otherwise.
+ * The simulator's queue of pending events, ordered by time and then by sequence number. Events due at the same time run
+ * in the order in which they were scheduled, so the order is deterministic.
  *
- * A binary heap. Every event knows its place in it, so that cancelling one is as cheap as adding one.
+ * It is a binary heap in which each event stores its index, so canceling an event is as cheap as adding one.
  */
 import type { Timer } from '#00-introduction/world.js';
 
-/** Whose event it is: a machine between its start and its crash. */
+/** The owner of an event: one incarnation of a machine, from its start to its crash. */
 export interface EventOwner {
   readonly name: string;
-  /** Until then its events wait. */
+  /** The owner's events are deferred until this time. */
   readonly frozenUntilMs: number;
   run(callback: () => void): void;
 }
 
 export class ScheduledEvent implements Timer {
-  /** When it happens, in microseconds of simulated time. */
+  /** When the event is due, in microseconds of simulated time. */
   atMicros = 0;
   sequence = 0;
-  /** -1 when it is not in the queue: it has happened, or never will. */
+  /** -1 if the event is not in the queue, because it has run or was canceled. */
   heapIndex = -1;
   readonly description: string;
   readonly owner: EventOwner | null;
@@ -52,7 +52,7 @@ export class EventQueue {
     this.siftUp(event);
   }
 
-  /** Harmless when the event is not in the queue. */
+  /** Does nothing if the event is not in the queue. */
   remove(event: ScheduledEvent): void {
     const hole = event.heapIndex;
     if (hole === -1) return;
@@ -70,7 +70,7 @@ export class EventQueue {
       if (event.owner === owner) event.heapIndex = -1;
       else remaining.push(event);
     }
-    // A sorted list is a heap.
+    // A sorted array is a valid heap.
     this.heap = remaining.sort((left, right) => (isBefore(left, right) ? -1 : 1));
     remaining.forEach((event, index) => {
       event.heapIndex = index;

@@ -1,17 +1,18 @@
 /**
- * One life of a simulated machine: from a start to the next crash. Everything that a World hands out belongs to a life,
- * and is dead when the life is over; so what a crashed program left behind can't act on the machine that comes after it.
+ * One incarnation of a simulated machine, from a start to the next crash. Every timer, socket and file of a `World`
+ * belongs to an incarnation and stops working when it ends, so leftover code from before a crash cannot affect the
+ * restarted machine.
  */
 
 import type { Timer } from '#00-introduction/world.js';
 import type { EventOwner } from '#simulator/world/event-queue.js';
 import type { Timeline } from '#simulator/world/timeline.js';
 
-/** Code of a crashed machine went on, and asked its disk for something. A real one would not have come so far. */
+/** Thrown when leftover code of a crashed machine uses its disk. On a real machine, that code would not have run. */
 export class MachineCrashedError extends Error {
   override readonly name = 'MachineCrashedError';
   constructor(machine: string) {
-    super(`machine ${machine} has crashed, and this World went with it: take the one that restart() returns`);
+    super(`machine ${machine} has crashed, so this World is no longer valid: use the one that restart() returns`);
   }
 }
 
@@ -32,7 +33,7 @@ export class MachineIncarnation implements EventOwner {
     return this.ended;
   }
 
-  /** Nothing that was scheduled by this life happens any more. */
+  /** Ends the incarnation and cancels all its pending events. */
   end(): void {
     this.ended = true;
     this.timeline.removeAllOf(this);
@@ -62,7 +63,7 @@ export class MachineIncarnation implements EventOwner {
     try {
       callback();
     } catch (error) {
-      // The machine crashed while the callback ran: this is how the rest of it was kept from running.
+      // If the machine crashed during the callback, this exception is what aborted the rest of it.
       if (!(this.ended && error instanceof MachineCrashedError)) throw error;
     }
   }

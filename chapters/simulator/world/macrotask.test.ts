@@ -4,10 +4,10 @@ import { createMessageChannelScheduler, queueMacrotask } from '#simulator/world/
 const channel = new MessageChannel();
 
 describe.each([
-  ['the hop of this platform', queueMacrotask],
-  ['the hop of a browser', createMessageChannelScheduler(channel)],
+  ["this platform's scheduler", queueMacrotask],
+  ['the MessageChannel scheduler', createMessageChannelScheduler(channel)],
 ] as const)('%s', (_name, hopNow) => {
-  test('runs its callbacks in order, each after all promises', async () => {
+  test('runs callbacks in order, each after all pending microtasks', async () => {
     const order: string[] = [];
     await new Promise<void>((resolve) => {
       hopNow(() => {
@@ -27,6 +27,6 @@ describe.each([
   });
 });
 
-test('a browser’s channel can be closed', () => {
+test('the MessageChannel can be closed', () => {
   expect(() => channel.port1.close()).not.toThrow();
 });

@@ -1,11 +1,11 @@
 /**
- * The way back to the event loop: what is given to `queueMacrotask` runs after every promise that can settle has settled.
+ * Portable macrotask scheduling. A callback passed to `queueMacrotask` runs after all pending microtasks.
  *
- * The one file outside `*.node.ts` that may touch a timer. It takes it when it is loaded, before a simulated run
- * forbids timers to everybody else. Nothing of the order in which things happen in a run depends on it.
+ * This is the only file outside `*.node.ts` that may use a real timer. It captures the timer at module load, before the
+ * determinism guard replaces it. The order of simulated events does not depend on it.
  */
 
-/** Runs `callback` as a task of its own. Callbacks keep their order. */
+/** Runs `callback` in its own task. Callbacks run in FIFO order. */
 export const queueMacrotask: (callback: () => void) => void =
   typeof setImmediate === 'function'
     ? createImmediateScheduler(setImmediate)
@@ -15,13 +15,13 @@ function createImmediateScheduler(schedule: typeof setImmediate): (callback: () 
   return (callback) => void schedule(callback);
 }
 
-/** What is used of a MessageChannel. */
+/** The subset of `MessageChannel` that the scheduler uses. */
 export interface Channel {
   readonly port1: { onmessage?: unknown; close(): void };
   readonly port2: { postMessage(message: null): void };
 }
 
-/** For browsers, where `setTimeout` waits 4 ms after a few calls in a row and a message does not. */
+/** The scheduler for browsers, which clamp nested `setTimeout` calls to 4 ms but do not delay messages. */
 export function createMessageChannelScheduler({ port1, port2 }: Channel): (callback: () => void) => void {
   const callbacks: (() => void)[] = [];
   port1.onmessage = () => callbacks.shift()?.();

@@ -6,7 +6,7 @@ function draw(random: SeededRandom, count = 8): number[] {
 }
 
 describe('a stream', () => {
-  test('is the same for the same seed, today and in every version', () => {
+  test('is fixed for a given seed, across versions', () => {
     expect(draw(new SeededRandom(7), 4)).toEqual(draw(new SeededRandom(7), 4));
     expect(draw(new SeededRandom(1), 4)).toMatchInlineSnapshot(`
       [
@@ -26,14 +26,14 @@ describe('a stream', () => {
     `);
   });
 
-  test('differs with every bit of the seed', () => {
+  test('depends on both the low and the high bits of the seed', () => {
     const seeds = [0, 1, 2, 3, -1, 2 ** 31, 2 ** 32, 2 ** 32 + 1, 2 ** 52];
     expect(new Set(seeds.map((seed) => draw(new SeededRandom(seed)).join())).size).toBe(seeds.length);
   });
 });
 
 describe('a fork', () => {
-  test('depends on seed and name, not on what was drawn before', () => {
+  test('depends on the seed and the name, but not on earlier draws', () => {
     const random = new SeededRandom(7);
     const before = draw(random.fork('a'));
     draw(random);
@@ -46,8 +46,8 @@ describe('a fork', () => {
   });
 });
 
-describe('numbers', () => {
-  test('are spread evenly over their range', () => {
+describe('generated values', () => {
+  test('are uniformly distributed', () => {
     const random = new SeededRandom(3);
     const counts = Array.from({ length: 7 }, () => 0);
     for (let i = 0; i < 70_000; i++) {
@@ -57,7 +57,7 @@ describe('numbers', () => {
     for (const count of counts) expect(Math.abs(count - 10_000)).toBeLessThan(500);
   });
 
-  test('are spread evenly where the range is no divisor of 2^32', () => {
+  test('have no modulo bias when the bound does not divide 2^32', () => {
     const random = new SeededRandom(3);
     const below = 3 * 2 ** 30;
     let inLastThird = 0;
@@ -65,7 +65,7 @@ describe('numbers', () => {
     expect(Math.abs(inLastThird - 10_000)).toBeLessThan(500);
   });
 
-  test('of chances and times keep to what was asked', () => {
+  test('respect the requested probability and time range', () => {
     const random = new SeededRandom(5);
     let hits = 0;
     for (let i = 0; i < 10_000; i++) if (random.withProbability(0.25)) hits++;

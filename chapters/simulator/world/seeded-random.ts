@@ -1,23 +1,23 @@
 /**
- * Random numbers that come out the same every time: sfc32, a small generator that passes the usual statistical tests.
- * Not for secrets.
+ * A seeded pseudorandom number generator: sfc32, which is small and passes the standard statistical tests. It is not
+ * cryptographically secure.
  *
- * Each part of a simulation draws from a stream of its own (`fork`). So a part that draws once more does not change
- * what all the others get.
+ * Each component of a simulation draws from its own stream (see `fork`), so an extra draw in one component does not
+ * change the values that the others get.
  */
 import type { Random } from '#00-introduction/world.js';
 
 const TWO_POW_32 = 2 ** 32;
 
 export class SeededRandom implements Random {
-  /** The seed, and the names of the forks that led here. */
+  /** The seed, followed by the names of the forks that led to this stream. */
   private readonly path: string;
   private a: number;
   private b: number;
   private c: number;
   private counter = 1;
 
-  /** @param seed a number; as text it is where the path of a fork begins */
+  /** @param seed a number, or a string such as the path of a fork */
   constructor(seed: number | string) {
     this.path = String(seed);
     this.a = hash(this.path, 0x811c9dc5);
@@ -26,30 +26,30 @@ export class SeededRandom implements Random {
     for (let i = 0; i < 15; i++) this.next();
   }
 
-  /** A stream of its own, the same for the same seed and name, however much was drawn here. */
+  /** Returns an independent stream that depends only on this stream's seed and `name`, not on earlier draws. */
   fork(name: string): SeededRandom {
     return new SeededRandom(`${this.path}/${name}`);
   }
 
   integer(bound: number): number {
-    // Numbers above the last whole multiple of `bound` would come up too often: draw again.
+    // Rejection sampling avoids modulo bias.
     const limit = TWO_POW_32 - (TWO_POW_32 % bound);
     let sample = this.next();
     while (sample >= limit) sample = this.next();
     return sample % bound;
   }
 
-  /** True in `probability` of the cases, 0 to 1. Always draws once, so that the stream goes on alike. */
+  /** Returns true with the given probability, from 0 to 1. Always draws exactly once, so later draws are unaffected. */
   withProbability(probability: number): boolean {
     return this.next() < probability * TWO_POW_32;
   }
 
-  /** A time between two others, in whole microseconds. */
+  /** Returns a duration in the inclusive range, in milliseconds with microsecond resolution. */
   betweenMs([minMs, maxMs]: readonly [number, number]): number {
     return minMs + this.integer(Math.round((maxMs - minMs) * 1000) + 1) / 1000;
   }
 
-  /** 32 random bits. */
+  /** Returns 32 random bits. */
   private next(): number {
     const sum = (this.a + this.b + this.counter) | 0;
     this.counter = (this.counter + 1) | 0;
@@ -60,7 +60,10 @@ export class SeededRandom implements Random {
   }
 }
 
-/** FNV-1a over the UTF-16 units, with the last step of MurmurHash3, so that every bit of the text reaches every bit. */
+/**
+ * FNV-1a over the UTF-16 code units, followed by MurmurHash3's finalizer so that every input bit affects every output
+ * bit.
+ */
 function hash(text: string, basis: number): number {
   let value = basis;
   for (let i = 0; i < text.length; i++) value = Math.imul(value ^ text.charCodeAt(i), 0x01000193);

@@ -1,9 +1,9 @@
 /**
- * Makes the plan of a failed run smaller, as long as runs fail that go by what is left of it: a person who looks for the
- * reason has less to look at.
+ * Shrinks the plan of a failing run to a smaller one that fails in the same way, which makes the failure easier to
+ * debug.
  *
- * @param smallerPlans what a little is left out of, most first
- * @param reproduce runs a plan; null when it does not fail in the same way
+ * @param smallerPlans yields reduced versions of a plan, largest reduction first
+ * @param reproduce runs a plan; returns null if it does not fail in the same way
  */
 export async function shrinkPlan<P, F extends { readonly plan: P }>(
   failure: F,

@@ -1,16 +1,16 @@
-/** The clock of a simulated machine. All machines have the same monotonic time; each has its own idea of the date. */
+/** The clock of a simulated machine. All machines share one monotonic clock, but each has its own wall clock. */
 
 import type { Clock, Timer } from '#00-introduction/world.js';
 import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { TIMER } from '#simulator/world/timeline.js';
 
-/** A turn of the event loop takes up to this long, so that several things can arrive in the same one. */
+/** The maximum duration of a turn of the event loop. It is nonzero so that several events can arrive in one turn. */
 const MAX_TURN_MS = 0.2;
 
-/** The hardware clock of a machine: it survives crashes. */
+/** A machine's hardware clock, which survives crashes. */
 export interface WallClock {
-  /** What has to be added to simulated time to get milliseconds since 1970. */
+  /** The offset that converts simulated time to milliseconds since the Unix epoch. */
   offsetMs: number;
 }
 
@@ -40,7 +40,7 @@ export class SimulatedClock implements Clock {
 
   atEndOfTurn(run: () => void): void {
     const { nowMs } = this.incarnation.timeline;
-    // At the very end of a turn, what is asked for belongs to the next one.
+    // A callback that is registered at the very end of a turn belongs to the next turn.
     if (this.turnEndMs <= nowMs) this.turnEndMs = nowMs + this.random.betweenMs([0, MAX_TURN_MS]);
     this.incarnation.scheduleAt(this.turnEndMs, 'end of turn', run);
   }

@@ -1,4 +1,4 @@
-/** The log of a simulated machine: kept in memory, and told to those who listen to the simulation. */
+/** The log of a simulated machine. Entries are kept in memory and emitted as simulation events. */
 
 import type { Log } from '#00-introduction/world.js';
 import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
@@ -10,14 +10,14 @@ export interface LogEntry {
   readonly cause: unknown;
 }
 
-/** How many entries a machine keeps; the oldest go first. */
+/** The number of entries that a machine retains. The oldest are dropped first. */
 const MAX_ENTRIES = 1000;
 
 export class SimulatedLog implements Log {
   private readonly incarnation: MachineIncarnation;
   private readonly entries: LogEntry[];
 
-  /** @param entries where they are kept; it outlives the machine's crash */
+  /** @param entries the array that stores the entries; it survives crashes */
   constructor(incarnation: MachineIncarnation, entries: LogEntry[]) {
     this.incarnation = incarnation;
     this.entries = entries;

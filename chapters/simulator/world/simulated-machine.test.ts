@@ -9,7 +9,7 @@ function ignore(): void {}
 const QUIET = { data: ignore, closed: ignore };
 
 describe('a crash', () => {
-  test('stops timers, turns, arrivals and disk work of the machine', async () => {
+  test("cancels the machine's timers, end-of-turn callbacks, incoming connections and disk operations", async () => {
     const simulation = new Simulation({ seed: 1 });
     const machine = simulation.machine('a');
     const { clock, disk, network } = machine.world;
@@ -33,11 +33,13 @@ describe('a crash', () => {
     simulation.machine('b').world.network.connect({ host: 'a', port: 1 }, peer);
     simulation.schedule(5, () => machine.crash());
     await simulation.runFor(1000);
-    expect(ran).toEqual(['peer: cannot connect to a:1: connection refused; nothing listens there (ECONNREFUSED)']);
+    expect(ran).toEqual([
+      'peer: cannot connect to a:1: connection refused; no server is listening on that port (ECONNREFUSED)',
+    ]);
     expect(machine.isRunning).toBe(false);
   });
 
-  test('breaks connections as the peers see it, a while later', async () => {
+  test("resets the peers' connections after the network latency", async () => {
     const simulation = new Simulation({ seed: 1 });
     simulation.network.conditions.latencyMs = [7, 7];
     const told: string[] = [];
@@ -56,7 +58,7 @@ describe('a crash', () => {
     expect(told).toEqual(['107 client ECONNRESET']);
   });
 
-  test('reaches a client whose connection was being accepted', async () => {
+  test('is reported to a client whose connection was being accepted', async () => {
     const errors: unknown[] = [];
     for (let crashAtMs = 0; crashAtMs <= 4; crashAtMs += 0.5) {
       const simulation = new Simulation({ seed: 1 });
@@ -80,7 +82,7 @@ describe('a crash', () => {
     expect(errors.every((error) => error instanceof Error)).toBe(true);
   });
 
-  test('of a client that is connecting leaves nothing behind', async () => {
+  test('of a connecting client leaves no open connection on the server', async () => {
     for (let crashAtMs = 0; crashAtMs <= 3; crashAtMs += 0.5) {
       const simulation = new Simulation({ seed: 1 });
       simulation.network.conditions.latencyMs = [1, 1];
@@ -111,7 +113,7 @@ describe('a World whose machine has crashed', () => {
     return { simulation, stale, connection };
   }
 
-  test('does nothing any more, while the new one works', async () => {
+  test('has no effect, while the new World works', async () => {
     const { simulation, stale, connection } = await staleWorld();
     await simulation.runFor(10);
     const events: string[] = [];
@@ -137,7 +139,7 @@ describe('a World whose machine has crashed', () => {
     expect(ran).toEqual(['new timer']);
   });
 
-  test('refuses its disk', async () => {
+  test('throws on disk access', async () => {
     const { simulation, stale } = await staleWorld();
     expect(() => stale.disk.exists('/f')).toThrow(MachineCrashedError);
     expect(() => stale.disk.open('/f', 'create')).toThrow(MachineCrashedError);
@@ -145,7 +147,7 @@ describe('a World whose machine has crashed', () => {
     expect(simulation.machine('a').world.disk.list('/')).toEqual([]);
   });
 
-  test('refuses files that were open, and their promises stay open for ever', async () => {
+  test('throws on files that were open, and never settles their promises', async () => {
     const simulation = new Simulation({ seed: 1 });
     const machine = simulation.machine('a');
     const file = machine.world.disk.open('/f', 'create');
@@ -168,7 +170,7 @@ describe('a World whose machine has crashed', () => {
   });
 });
 
-test('a machine that crashes in the middle of its own code gets no further', async () => {
+test('a crash in the middle of a callback aborts the rest of it', async () => {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('a');
   const { clock, disk } = machine.world;
@@ -188,16 +190,16 @@ test('a machine that crashes in the middle of its own code gets no further', asy
   expect(reached).toEqual(['write 0', 'write 1']);
 });
 
-test('a machine is started again only after it went down', () => {
+test('a machine can be restarted only after a crash or a kill', () => {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('a');
-  expect(() => machine.restart()).toThrow('machine a is running: crash() or kill() it first');
+  expect(() => machine.restart()).toThrow('machine a is still running: call crash() or kill() first');
   machine.kill();
   machine.restart();
   expect(machine.isRunning).toBe(true);
 });
 
-test('ports of a crashed machine are free after its restart', async () => {
+test("a crashed machine's ports are free after it restarts", async () => {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('a');
   await machine.world.network.listen({ host: '', port: 1 }, ignore);
@@ -206,7 +208,7 @@ test('ports of a crashed machine are free after its restart', async () => {
   expect(listener.address.port).toBe(1);
 });
 
-test('a frozen machine does everything late, in the right order', async () => {
+test('a paused machine runs its overdue timers in order when it resumes', async () => {
   const simulation = new Simulation({ seed: 1 });
   const { clock } = simulation.machine('a').world;
   const ran: string[] = [];
@@ -223,11 +225,11 @@ test('a frozen machine does everything late, in the right order', async () => {
   expect(ran.indexOf('20 at 100')).toBeLessThan(ran.indexOf('30 at 100'));
 });
 
-test('a freeze ends at a moment that no rounding can put off', async () => {
+test('floating-point rounding does not delay the end of a pause', async () => {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('a');
   await simulation.runFor(0.1);
-  // 0.1 + 0.2 is a little more than 0.3.
+  // In floating point, 0.1 + 0.2 is slightly more than 0.3.
   machine.freeze(0.2);
   let ranAtMs = 0;
   machine.world.clock.schedule(0.1, () => {
@@ -258,7 +260,7 @@ test.each([
   expect(atMs).toEqual({ timer: timerMs, synced: 500 });
 });
 
-test('a freeze ends with the life of the machine', async () => {
+test('a pause does not carry over to the next incarnation', async () => {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('a');
   machine.freeze(1000);
@@ -271,7 +273,7 @@ test('a freeze ends with the life of the machine', async () => {
   expect(ranAtMs).toBe(5);
 });
 
-test('wall clocks differ a little, jump, and survive a crash; time itself does not jump', async () => {
+test('wall clocks are skewed, can jump and survive a crash, while monotonic time is unaffected', async () => {
   const simulation = new Simulation({ seed: 1, startWallMs: 1_000_000 });
   const names = ['a', 'b', 'c', 'd'];
   const start = names.map((name) => simulation.machine(name).world.clock.wallMs());
@@ -286,7 +288,7 @@ test('wall clocks differ a little, jump, and survive a crash; time itself does n
   expect(machine.restart().clock.wallMs()).toBe((start[0] ?? 0) - 3_600_000 + 500);
 });
 
-test('each machine and each life has random numbers of its own', () => {
+test('each machine and each incarnation has its own random stream', () => {
   const draw = (world: World): number[] => Array.from({ length: 4 }, () => world.random.integer(2 ** 32));
   const simulation = new Simulation({ seed: 1 });
   const first = draw(simulation.machine('a').world);
@@ -298,7 +300,7 @@ test('each machine and each life has random numbers of its own', () => {
   expect(draw(again.machine('a').world)).toEqual(first);
 });
 
-test('an entry in the log of a machine is kept over its lives, the last thousand', () => {
+test('a machine keeps its last 1,000 log entries across restarts', () => {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('a');
   machine.world.log.error('first');

@@ -1,6 +1,6 @@
 /**
- * A machine in a simulation. It can crash and start again: its disk, its hardware clock and its name stay, all else is
- * new. A program gets `machine.world`, the World of the machine's present life.
+ * A simulated machine that can crash and restart. Its disk, hardware clock and name survive a restart, and all other
+ * state is lost. Programs use `machine.world`, the `World` of the current incarnation.
  */
 
 import type { World } from '#00-introduction/world.js';
@@ -14,14 +14,14 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { SimulatedClock, type WallClock } from '#simulator/world/simulated-clock.js';
 import { type LogEntry, SimulatedLog } from '#simulator/world/simulated-log.js';
 
-/** The clocks of two machines differ by up to twice this much from the start. */
+/** The maximum initial offset of a wall clock. Two machines can differ by twice this amount. */
 const INITIAL_OFFSET_MS = 50;
 
 export class SimulatedMachine {
-  /** Also its host name. */
+  /** The machine's name, which is also its host name. */
   readonly name: string;
   readonly disk: SimulatedDisk;
-  /** What it has logged, over all its lives; the last 1000 entries. */
+  /** The last 1,000 log entries, across all incarnations. */
   readonly logEntries: readonly LogEntry[] = [];
   private readonly network: SimulatedNetwork;
   private readonly random: SeededRandom;
@@ -30,7 +30,7 @@ export class SimulatedMachine {
   private incarnation: MachineIncarnation;
   private currentWorld: World;
 
-  /** @param random the machine's own stream */
+  /** @param random the machine's own random stream */
   constructor(name: string, network: SimulatedNetwork, random: SeededRandom, startWallMs: number) {
     this.name = name;
     this.network = network;
@@ -43,7 +43,7 @@ export class SimulatedMachine {
     this.currentWorld = this.createWorld();
   }
 
-  /** The World of this life. After a crash it is dead, whoever still holds it. */
+  /** The `World` of the current incarnation. It stops working when the machine crashes. */
   get world(): World {
     return this.currentWorld;
   }
@@ -53,8 +53,8 @@ export class SimulatedMachine {
   }
 
   /**
-   * Cuts the power. Nothing of the machine runs any more, peers see its connections broken, and the disk loses what was
-   * not synced, in part or whole.
+   * Simulates a power loss. All code on the machine stops, its peers see their connections reset, and the disk loses
+   * some or all of the data that was not fsynced.
    */
   crash(lossMode?: PowerLossMode): void {
     if (this.incarnation.hasEnded) return;
@@ -62,17 +62,18 @@ export class SimulatedMachine {
     this.disk.losePower(lossMode);
   }
 
-  /** Kills the process. As a crash, but the operating system lives on, and keeps all that was written. */
+  /** Kills the process. Unlike in a crash, the operating system survives, so no written data is lost. */
   kill(): void {
     if (!this.incarnation.hasEnded) this.endIncarnation('kill');
   }
 
   /**
-   * Starts the machine again after a crash. No program runs on it until one is started.
-   * @returns the new World
+   * Restarts the machine after a crash or a kill. It does not start any program.
+   * @returns the `World` of the new incarnation
    */
   restart(): World {
-    if (!this.incarnation.hasEnded) throw new Error(`machine ${this.name} is running: crash() or kill() it first`);
+    if (!this.incarnation.hasEnded)
+      throw new Error(`machine ${this.name} is still running: call crash() or kill() first`);
     this.incarnation = new MachineIncarnation(this.name, this.network.timeline);
     this.currentWorld = this.createWorld();
     const { timeline } = this.network;
@@ -80,12 +81,12 @@ export class SimulatedMachine {
     return this.currentWorld;
   }
 
-  /** Stops its processor for a while, like a long pause of a garbage collector: then everything comes at once. */
+  /** Pauses the machine, like a long GC pause. When it resumes, all overdue events run at once. */
   freeze(forMs: number): void {
     this.incarnation.freeze(forMs);
   }
 
-  /** Makes the disk hang for a while. A program that waits for it on the event loop freezes too. */
+  /** Stalls the disk. A program that makes a blocking disk call during the stall is paused too. */
   stallDisk(forMs: number): void {
     const { faults } = this.disk;
     faults.stalledUntilMs = Math.max(faults.stalledUntilMs, this.network.timeline.nowMs + forMs);

@@ -1,12 +1,12 @@
 /**
- * What happens in a simulated run, told as a list. The list is the same for the same seed, to the last byte: it is
- * what transcripts, diagrams and checkers are made of.
+ * The events that a simulation emits. The same seed always produces exactly the same sequence. Transcripts, diagrams
+ * and checkers are built from it.
  */
 import type { Buffer } from 'node:buffer';
 
 export type SimulationEvent = { readonly atMs: number } & SimulationEventDetails;
 
-/** Machines go by their names; connections by a number that counts from 1 in the whole simulation. */
+/** Machines are identified by name, and connections by a simulation-wide number that starts at 1. */
 export type SimulationEventDetails =
   | NetworkEvent
   | DiskEvent
@@ -16,25 +16,25 @@ export type SimulationEventDetails =
       readonly machine: string;
       readonly level: 'info' | 'warn' | 'error';
       readonly message: string;
-      /** Name and message of what caused it, without the stack; null when none was given. */
+      /** The name and message of the cause, without its stack trace; null if there is no cause. */
       readonly cause: string | null;
     };
 
 export type NetworkEvent =
   | { readonly kind: 'listen'; readonly machine: string; readonly port: number }
-  /** `from` asks for a connection; `open` or `refused` follows. */
+  /** `from` attempts to connect. It is followed by `open` or `refused`. */
   | ({ readonly kind: 'connect' | 'refused'; readonly port: number } & Link)
-  /** `to` has accepted it. */
+  /** `to` accepted the connection. */
   | ({ readonly kind: 'open'; readonly port: number } & Link)
-  /** Bytes left `from`, as they were written … */
+  /** `from` wrote these bytes. */
   | ({ readonly kind: 'send'; readonly bytes: Buffer } & Link)
-  /** … and reached `to`, in pieces of another size. */
+  /** `to` received these bytes. Chunk boundaries may differ from those of the writes. */
   | ({ readonly kind: 'data'; readonly bytes: Buffer } & Link)
-  /** A machine learns that a connection is gone; `error` is the code, null when it was closed in good order. */
+  /** A machine sees a connection close. `error` is the error code, or null for an orderly close. */
   | { readonly kind: 'close'; readonly connection: number; readonly machine: string; readonly error: string | null }
-  /** A connection was broken by a fault. */
+  /** An injected fault reset the connection. */
   | ({ readonly kind: 'break' } & Link)
-  /** Nothing gets from one machine to the other, until it is healed. */
+  /** Traffic from `from` to `to` is blocked or restored. */
   | { readonly kind: 'partition' | 'heal'; readonly from: string; readonly to: string };
 
 interface Link {
@@ -52,9 +52,9 @@ export type DiskEvent =
       readonly sizeBytes: number;
     }
   | { readonly kind: 'truncate'; readonly machine: string; readonly path: string; readonly sizeBytes: number }
-  /** A file or a folder was synced; `error` is the code of a failure. */
+  /** A file or directory was fsynced. `error` is the error code if that failed. */
   | { readonly kind: 'sync'; readonly machine: string; readonly path: string; readonly error: string | null }
-  /** Something else failed because the disk is full or a test has asked for it; `error` is the code. */
+  /** Another operation failed because of a full disk or an injected fault. `error` is the error code. */
   | {
       readonly kind: 'fault';
       readonly machine: string;

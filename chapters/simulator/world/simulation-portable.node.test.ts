@@ -1,6 +1,6 @@
 /**
- * The same seed gives the same run, byte by byte, also in another process and where there is no Node: the simulation is
- * bundled as for a browser, and runs among nothing but what the language and a browser have.
+ * Checks that a seed produces the identical run in another process, and in a browser bundle that runs without Node's
+ * globals.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -10,16 +10,16 @@ import { runSampleSimulation } from '#testing/fixtures/sample-simulation.js';
 import { bundleScript } from '#testing/harness/bundle-script.node.js';
 
 const SEED = 7;
-const ENTRY = `import { busyRun } from '#testing/fixtures/sample-simulation.js';
-busyRun(${SEED}).then((lines) => report(lines.join('\\n')));`;
+const ENTRY = `import { runSampleSimulation } from '#testing/fixtures/sample-simulation.js';
+runSampleSimulation(${SEED}).then((lines) => report(lines.join('\\n')));`;
 
-test('in another process', async () => {
+test('a seed produces the same run in another process', async () => {
   const program = `const report = (text) => process.stdout.write(text);\n${await bundleScript(ENTRY, 'node')}`;
   const { stdout } = await promisify(execFile)(process.execPath, ['-e', program], { maxBuffer: 1 << 26 });
   expect(stdout.split('\n')).toEqual(await runSampleSimulation(SEED));
 });
 
-test('without Node', async () => {
+test('a seed produces the same run in a browser bundle', async () => {
   const program = await bundleScript(ENTRY, 'browser');
   const channels: InstanceType<typeof MessageChannel>[] = [];
   class NotedChannel extends MessageChannel {

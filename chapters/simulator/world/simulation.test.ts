@@ -4,7 +4,7 @@ import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 import { runSampleSimulation, startTrafficGenerator } from '#testing/fixtures/sample-simulation.js';
 
 describe('a run', () => {
-  test('with the same seed is the same, event by event and byte by byte', async () => {
+  test('with the same seed has identical events and bytes', async () => {
     const first = await runSampleSimulation(7);
     expect(await runSampleSimulation(7)).toEqual(first);
     const kinds = new Set(first.map((line) => (JSON.parse(line) as SimulationEvent).kind));
@@ -35,11 +35,11 @@ describe('a run', () => {
     ]);
   });
 
-  test('with another seed is another', async () => {
+  test('with a different seed differs', async () => {
     expect(await runSampleSimulation(8)).not.toEqual(await runSampleSimulation(7));
   });
 
-  test('is not changed by being watched', async () => {
+  test('is not affected by event listeners', async () => {
     const ends: string[] = [];
     for (const isWatched of [true, false]) {
       const simulation = new Simulation({ seed: 3 });
@@ -58,7 +58,7 @@ describe('a run', () => {
 });
 
 describe('time', () => {
-  test('stands still while code runs, and passes only between events', async () => {
+  test('advances only between events', async () => {
     const simulation = new Simulation({ seed: 1, startWallMs: 1_000_000 });
     const { clock } = simulation.machine('a').world;
     const seen: number[] = [];
@@ -72,7 +72,7 @@ describe('time', () => {
     expect(Math.abs(clock.wallMs() - 1_000_100)).toBeLessThanOrEqual(50);
   });
 
-  test('orders events by moment, then by who came first', async () => {
+  test('orders events by time, then by scheduling order', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     const order: string[] = [];
@@ -89,7 +89,7 @@ describe('time', () => {
     expect(order).toEqual(['1', '1, later', '2', '2, second', '2, later']);
   });
 
-  test('a timer is not early even by a fraction, and looking again ends', async () => {
+  test('a timer never fires early, so re-arming for the remainder terminates', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     const dueMs = 0.1 + 0.2;
@@ -104,7 +104,7 @@ describe('time', () => {
     expect(looks).toBeLessThanOrEqual(3);
   });
 
-  test('many timers come in order, cancelled ones not at all', async () => {
+  test('many timers fire in order, and canceled ones do not fire', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock, random } = simulation.machine('a').world;
     const came: number[] = [];
@@ -120,7 +120,7 @@ describe('time', () => {
     expect(came).toEqual(kept.map(({ delayMs }) => delayMs).sort((left, right) => left - right));
   });
 
-  test('the end of a turn comes once for all that asked in it, after a little while', async () => {
+  test('all end-of-turn callbacks of a turn run together, after a short delay', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     const order: string[] = [];
@@ -142,7 +142,7 @@ describe('time', () => {
 });
 
 describe('running', () => {
-  test('settles every promise of an event before the next event', async () => {
+  test('runs all promise callbacks of an event before the next event', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     const order: string[] = [];
@@ -156,7 +156,7 @@ describe('running', () => {
     expect(order).toEqual(['one', 'the end of one', 'two']);
   });
 
-  test('goes one step, up to a time, until something is so, or to the end', async () => {
+  test('can single-step, run to a time, run until a condition holds, or run until idle', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     const came: number[] = [];
@@ -174,7 +174,7 @@ describe('running', () => {
     expect(simulation.nowMs).toBe(15);
   });
 
-  test('fails where an event throws, and can go on after it', async () => {
+  test('rejects if an event throws, and can be resumed afterward', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     let went = false;
@@ -190,7 +190,7 @@ describe('running', () => {
     expect(went).toBe(true);
   });
 
-  test('gives a promise’s value or error, and can be waited for inside the simulation only', async () => {
+  test("settle returns a promise's value or error, and fails if the simulation goes idle first", async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     const later = (): Promise<void> => new Promise((resolve) => clock.schedule(10, resolve));
@@ -199,10 +199,10 @@ describe('running', () => {
       throw new Error('no luck');
     });
     await expect(simulation.settle(failing)).rejects.toThrow('no luck');
-    await expect(simulation.settle(new Promise(() => {}))).rejects.toThrow(/nothing is left to happen/);
+    await expect(simulation.settle(new Promise(() => {}))).rejects.toThrow(/went idle before the condition was met/);
   });
 
-  test('that does not end is caught by its steps, and shows the last events', async () => {
+  test('fails at the event limit and shows the last events', async () => {
     const simulation = new Simulation({ seed: 9 });
     const { clock } = simulation.machine('a').world;
     const again = (): void => void clock.schedule(0, again);
@@ -211,33 +211,33 @@ describe('running', () => {
     expect(error).toBeInstanceOf(SimulationError);
     const lines = String(error).split('\n');
     expect(lines[0]).toBe(
-      'SimulationError: no end after 1000 events (seed 9, 0 ms of simulated time). The last events:',
+      'SimulationError: still running after 1000 events (seed 9, 0 ms of simulated time). The last events:',
     );
     expect(lines).toHaveLength(21);
     expect(lines[20]).toBe('  0.000 ms  a: timer');
     expect(simulation.eventCount).toBe(1000);
   });
 
-  test('up to something that does not come says so', async () => {
+  test('times out if the condition is never met', async () => {
     const simulation = new Simulation({ seed: 9 });
     const { clock } = simulation.machine('a').world;
     const tick = (): void => void clock.schedule(100, tick);
     tick();
     await expect(simulation.runUntil(() => false, { withinMs: 1000 })).rejects.toThrow(
-      /^not so within 1000 ms \(seed 9, 1000 ms of simulated time\)/,
+      /^timed out after 1000 ms \(seed 9, 1000 ms of simulated time\)/,
     );
   });
 
-  test('twice at once is refused', async () => {
+  test('rejects a second concurrent run', async () => {
     const simulation = new Simulation({ seed: 1 });
     const run = simulation.runFor(10);
-    await expect(simulation.runFor(10)).rejects.toThrow(/running already/);
+    await expect(simulation.runFor(10)).rejects.toThrow(/already running/);
     await run;
     await simulation.runFor(10);
     expect(simulation.nowMs).toBe(20);
   });
 
-  test('tells events to those who listen, until they stop', async () => {
+  test('delivers events to a listener until it unsubscribes', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { log } = simulation.machine('a').world;
     const events: SimulationEvent[] = [];

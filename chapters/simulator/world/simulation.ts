@@ -1,14 +1,14 @@
 /**
- * A world in one process, where nothing happens by chance: machines, the network between them, and time, all from one
- * seed. The same seed gives the same run, event by event and byte by byte, in Node and in a browser.
+ * A deterministic simulation of machines, the network between them and time, in a single process. A seed determines
+ * every event and every byte of a run, both in Node and in a browser.
  *
  *     const simulation = new Simulation({ seed: 7 });
  *     const server = await simulation.settle(startServer(simulation.machine('server').world));
  *     simulation.network.partition('server', 'client');
  *     await simulation.runFor(30_000);
  *
- * Between two events there is one hop of the event loop, so every promise that an event settles runs on before the next
- * event. Programs in the simulation can't reach the real clock or real chance (determinism.ts).
+ * Each event runs in its own macrotask, so all the promise callbacks that it triggers run before the next event.
+ * Simulated code cannot use the real clock or real randomness (see determinism.ts).
  */
 
 import type { Timer } from '#00-introduction/world.js';
@@ -21,16 +21,16 @@ import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 import { Timeline } from '#simulator/world/timeline.js';
 
 export interface SimulationOptions {
-  /** A whole number. */
+  /** An integer. */
   readonly seed: number;
-  /** What the clocks on the walls show at the start, give or take 50 ms; milliseconds since 1970. */
+  /** The initial wall-clock time, in milliseconds since the Unix epoch. Each machine is skewed by up to 50 ms. */
   readonly startWallMs?: number;
 }
 
 export interface RunLimits {
-  /** How many events may happen before the run is taken for a hang. Default: 500 000. */
+  /** The number of events after which the run is considered hung. Default: 500,000. */
   readonly maxEvents?: number;
-  /** How much simulated time may pass before it fails. Default: 10 minutes. */
+  /** The timeout, in simulated time. Default: 10 minutes. */
   readonly withinMs?: number;
 }
 
@@ -40,16 +40,18 @@ const DEFAULT_WITHIN_MS = 600_000;
 /** 2026-01-01. */
 const DEFAULT_START_WALL_MS = 1_767_225_600_000;
 
-/** A run did not come to where it should; the message names the seed and the last events. */
+/**
+ * A run exceeded a limit or went idle before its condition was met. The message includes the seed and the last events.
+ */
 export class SimulationError extends Error {
   override readonly name = 'SimulationError';
 }
 
 export class Simulation {
   readonly seed: number;
-  /** For the choices of a test: a stream that nothing else draws from. */
+  /** A random stream reserved for the test's own choices. */
   readonly random: SeededRandom;
-  /** Partitions, latencies and other faults. */
+  /** Controls partitions, latency and other network faults. */
   readonly network: SimulatedNetwork;
   private readonly timeline = new Timeline();
   private readonly root: SeededRandom;
@@ -65,7 +67,7 @@ export class Simulation {
     this.network = new SimulatedNetwork(this.timeline, this.root.fork('network'));
   }
 
-  /** The machine of that name; it is made, and runs, when it is asked for the first time. */
+  /** Returns the machine with this name, creating and starting it on first use. */
   machine(name: string): SimulatedMachine {
     let machine = this.machines.get(name);
     if (machine === undefined) {
@@ -75,29 +77,29 @@ export class Simulation {
     return machine;
   }
 
-  /** Simulated time since the start. */
+  /** The simulated time since the start. */
   get nowMs(): number {
     return this.timeline.nowMs;
   }
 
-  /** How many events have happened. */
+  /** The number of events that have run. */
   get eventCount(): number {
     return this.timeline.eventCount;
   }
 
-  /** Nothing is left to happen: everybody waits for somebody else. */
+  /** Whether no events are pending. */
   get isIdle(): boolean {
     return this.timeline.nextMs === Number.POSITIVE_INFINITY;
   }
 
-  /** Does something at a time, for a test: it belongs to no machine, so no crash stops it. */
+  /** Schedules a test action. It belongs to no machine, so crashes and pauses do not affect it. */
   schedule(delayMs: number, run: () => void): Timer {
-    return this.timeline.schedule(delayMs, 'the test acts', null, run);
+    return this.timeline.schedule(delayMs, 'test action', null, run);
   }
 
   /**
-   * Tells what happens, in order, from now on.
-   * @returns stops telling
+   * Subscribes to simulation events, which are delivered in order.
+   * @returns a function that unsubscribes
    */
   onEvent(listener: (event: SimulationEvent) => void): () => void {
     return this.timeline.listen(listener);
@@ -105,7 +107,7 @@ export class Simulation {
 
   // ------------------------------------------------------------------------------------------ running
 
-  /** Runs one event. @returns false when there is none */
+  /** Runs one event. @returns false if no event is pending */
   async step(): Promise<boolean> {
     if (this.isIdle) return false;
     let steps = 0;
@@ -114,9 +116,9 @@ export class Simulation {
   }
 
   /**
-   * Runs until one of the two is reached, or nothing is left to happen.
-   * @param options.untilMs a time since the start of the simulation
-   * @param options.until looked at between events
+   * Runs until `untilMs` is reached, `until` returns true, or no events are pending.
+   * @param options.untilMs an absolute simulated time
+   * @param options.until a condition that is checked between events
    */
   async run(
     options: { readonly untilMs?: number; readonly until?: () => boolean; readonly maxEvents?: number } = {},
@@ -130,34 +132,34 @@ export class Simulation {
     if (!isDone && untilMs !== Number.POSITIVE_INFINITY) this.timeline.advanceTo(untilMs);
   }
 
-  /** Lets an amount of simulated time pass. */
+  /** Runs for a duration of simulated time. */
   runFor(durationMs: number, limits: Pick<RunLimits, 'maxEvents'> = {}): Promise<void> {
     return this.run({ ...limits, untilMs: this.nowMs + durationMs });
   }
 
-  /** Runs until nothing is left to happen. A program with a periodic timer never gets there. */
+  /** Runs until no events are pending. A program with a periodic timer never becomes idle. */
   runUntilIdle(limits: Pick<RunLimits, 'maxEvents'> = {}): Promise<void> {
     return this.run(limits);
   }
 
   /**
-   * Runs until something is true.
-   * @throws {SimulationError} when it does not become true in time
+   * Runs until `predicate` returns true.
+   * @throws {SimulationError} if it does not within the limits
    */
   async runUntil(predicate: () => boolean, limits: RunLimits = {}): Promise<void> {
     const { withinMs = DEFAULT_WITHIN_MS, maxEvents = DEFAULT_MAX_EVENTS } = limits;
     await this.run({ until: predicate, untilMs: this.nowMs + withinMs, maxEvents });
     if (predicate()) return;
     throw this.error(
-      this.isIdle ? 'nothing is left to happen, and what was waited for is not so' : `not so within ${withinMs} ms`,
+      this.isIdle ? 'the simulation went idle before the condition was met' : `timed out after ${withinMs} ms`,
     );
   }
 
   /**
-   * Runs until a promise is settled: the way to wait for anything asynchronous in the simulation. A plain `await` would
-   * wait for ever, since nothing happens unless the simulation runs.
-   * @returns what the promise gives
-   * @throws what the promise is rejected with; {SimulationError} when it is not settled in time
+   * Runs until a promise settles. Use this to wait for any asynchronous operation in the simulation: a plain `await`
+   * would hang, because simulated time advances only while the simulation runs.
+   * @returns the promise's value
+   * @throws the promise's rejection reason, or a {SimulationError} if it does not settle within the limits
    */
   async settle<T>(promise: Promise<T>, limits: RunLimits = {}): Promise<T> {
     let isSettled = false;
@@ -169,9 +171,9 @@ export class Simulation {
     return promise;
   }
 
-  /** The loop. It makes no promise per event, for speed. */
+  /** The main loop. For speed, it uses callbacks instead of a promise per event. */
   private async runLoop(isDone: () => boolean, maxEvents: number): Promise<void> {
-    if (this.isRunning) throw new Error('the simulation is running already: await one run before the next');
+    if (this.isRunning) throw new Error('the simulation is already running: await one run before starting the next');
     this.isRunning = true;
     const guard = guardDeterminism();
     try {
@@ -180,7 +182,7 @@ export class Simulation {
         const next = (): void => {
           try {
             if (isDone() || this.isIdle) resolve();
-            else if (events++ === maxEvents) throw this.error(`no end after ${maxEvents} events`);
+            else if (events++ === maxEvents) throw this.error(`still running after ${maxEvents} events`);
             else {
               this.runGuarded(guard);
               queueMacrotask(afterPromises);
@@ -193,7 +195,7 @@ export class Simulation {
           guard.leave();
           next();
         };
-        // What the caller has started before runs on as far as it can, as if that had been an event.
+        // Let the caller's pending promise callbacks run before the first event.
         queueMacrotask(next);
       });
     } finally {
@@ -202,7 +204,7 @@ export class Simulation {
     }
   }
 
-  /** The guard stays closed until the promises have run on. */
+  /** Leaves the guard active, so that it also covers the event's promise callbacks. */
   private runGuarded(guard: DeterminismGuard): void {
     guard.enter();
     try {

@@ -1,20 +1,20 @@
 /**
- * Simulated time. It stands still while code runs, and jumps from one event to the next in between.
+ * Simulated time, which does not advance while code runs and jumps from one event to the next.
  *
- * Also the place where what happens is told to those who listen, since a transcript is a matter of order too.
+ * The timeline also delivers simulation events to listeners, so that they see them in execution order.
  */
 import type { Buffer } from 'node:buffer';
 import type { Timer } from '#00-introduction/world.js';
 import { type EventOwner, EventQueue, ScheduledEvent } from '#simulator/world/event-queue.js';
 import type { SimulationEvent, SimulationEventDetails } from '#simulator/world/simulation-event.js';
 
-/** How many of the last events are kept for an error message. */
+/** The number of recent events to keep for error messages. */
 const RECENT_EVENT_COUNT = 20;
 
 /** The description of an event that a program scheduled on its clock. */
 export const TIMER = 'timer';
 
-/** Time is counted in whole microseconds inside, so that adding up delays never leaves a rounding error. */
+/** Time is stored in integer microseconds, so that adding delays does not accumulate rounding errors. */
 export class Timeline {
   private nowMicros = 0;
   private readonly queue = new EventQueue();
@@ -23,25 +23,25 @@ export class Timeline {
   /** Replaced instead of changed, so that listeners can be added and removed while an event is delivered. */
   private listeners: readonly ((event: SimulationEvent) => void)[] = [];
 
-  /** Milliseconds since the simulation began. */
+  /** Milliseconds since the simulation started. */
   get nowMs(): number {
     return this.nowMicros / 1000;
   }
 
-  /** How many events have run. */
+  /** The number of events that have run. */
   get eventCount(): number {
     return this.executedCount;
   }
 
-  /** When the next event is; Infinity when there is none. */
+  /** The time of the next event; Infinity if there is none. */
   get nextMs(): number {
     return (this.queue.first?.atMicros ?? Number.POSITIVE_INFINITY) / 1000;
   }
 
   /**
-   * @param delayMs rounded up to a microsecond, so that nothing is early
-   * @param description a few words for the list of last events
-   * @param owner null when it is nobody's: then neither a crash nor a freeze stops it
+   * @param delayMs rounded up to a whole microsecond, so that the event never runs early
+   * @param description a short label for the list of recent events
+   * @param owner null for an event that no crash or pause should affect
    */
   schedule(delayMs: number, description: string, owner: EventOwner | null, run: () => void): Timer {
     return this.add(this.nowMicros + Math.ceil(delayMs * 1000), description, owner, run);
@@ -51,7 +51,7 @@ export class Timeline {
     return this.add(Math.round(timeMs * 1000), description, owner, run);
   }
 
-  /** Moves on to the next event and runs it. */
+  /** Advances to the next event and runs it. */
   runNext(): void {
     const event = this.queue.first;
     if (event === undefined) return;
@@ -70,7 +70,7 @@ export class Timeline {
     else owner.run(event.run);
   }
 
-  /** Lets time pass in which nothing happens. */
+  /** Advances to `timeMs`, unless an event is due earlier. */
   advanceTo(timeMs: number): void {
     if (timeMs > this.nowMs && timeMs <= this.nextMs) this.nowMicros = Math.round(timeMs * 1000);
   }
@@ -79,7 +79,7 @@ export class Timeline {
     this.queue.removeAllOf(owner);
   }
 
-  /** The last events, oldest first, a line each. */
+  /** Formats the recent events, oldest first, one per line. */
   formatRecentEvents(): string {
     const oldest = this.executedCount % RECENT_EVENT_COUNT;
     return [...this.recentEvents.slice(oldest), ...this.recentEvents.slice(0, oldest)]
@@ -90,7 +90,7 @@ export class Timeline {
       .join('\n');
   }
 
-  /** @returns stops listening */
+  /** @returns a function that removes the listener */
   listen(listener: (event: SimulationEvent) => void): () => void {
     this.listeners = [...this.listeners, listener];
     return () => {
@@ -99,7 +99,7 @@ export class Timeline {
     };
   }
 
-  /** False: an event need not even be put together. */
+  /** Lets callers skip building an event that no listener would receive. */
   get hasListeners(): boolean {
     return this.listeners.length > 0;
   }
@@ -108,7 +108,7 @@ export class Timeline {
     this.deliver({ atMs: this.nowMs, ...details });
   }
 
-  /** `emit` for the two most frequent events, without its object spread, which is slow. */
+  /** A faster `emit` for the two most frequent events, which avoids the object spread. */
   emitBytes(kind: 'send' | 'data', connection: number, from: string, to: string, bytes: Buffer): void {
     this.deliver({ atMs: this.nowMs, kind, connection, from, to, bytes });
   }

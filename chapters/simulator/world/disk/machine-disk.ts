@@ -1,4 +1,4 @@
-/** A simulated disk as the program on its machine sees it. */
+/** The `Disk` implementation that programs on a simulated machine use. */
 import { Buffer } from 'node:buffer';
 import { gzipSync } from 'fflate/browser';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
@@ -109,24 +109,24 @@ export class MachineDisk implements Disk {
   }
 
   openAsync(path: string, mode: 'read' | 'write' | 'create'): Promise<DiskFile> {
-    return this.access.runAsync(0, `${path} is opened`, () => this.open(path, mode));
+    return this.access.runAsync(0, `open ${path}`, () => this.open(path, mode));
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    return this.access.runAsync(0, `${from} is renamed`, () => this.rename(from, to));
+    return this.access.runAsync(0, `rename ${from}`, () => this.rename(from, to));
   }
 
   removeAsync(path: string): Promise<void> {
-    return this.access.runAsync(0, `${path} is removed`, () => this.remove(path));
+    return this.access.runAsync(0, `remove ${path}`, () => this.remove(path));
   }
 
   syncDirectoryAsync(directory: string): Promise<void> {
-    return this.access.runAsync(0, `${directory} is synced`, () => this.syncDirectory(directory));
+    return this.access.runAsync(0, `fsync ${directory}`, () => this.syncDirectory(directory));
   }
 
   async gzip(bytes: Uint8Array): Promise<Uint8Array> {
     this.access.incarnation.checkAlive();
-    // Without the time of day, which would be that of the real world.
+    // By default the gzip header includes the real time, which is nondeterministic.
     return gzipSync(bytes, { mtime: 0 });
   }
 
@@ -157,7 +157,7 @@ class MachineFile implements DiskFile {
     this.path = path;
     this.file = file;
     this.isWritable = isWritable;
-    this.syncDescription = `${path} is synced`;
+    this.syncDescription = `fsync ${path}`;
   }
 
   sizeBytes(): number {
@@ -182,7 +182,7 @@ class MachineFile implements DiskFile {
 
   write(bytes: Uint8Array, positionBytes: number): Promise<void> {
     const { faults, random } = this.access.disk;
-    return this.runAsync('write', random.betweenMs(faults.writeMs), `${bytes.length} bytes are written`, () =>
+    return this.runAsync('write', random.betweenMs(faults.writeMs), `write ${bytes.length} bytes`, () =>
       this.store(bytes, positionBytes),
     );
   }
@@ -249,7 +249,7 @@ class MachineFile implements DiskFile {
   }
 }
 
-/** A disk in the hands of one life of its machine. */
+/** Access to a disk by one incarnation of its machine. */
 class DiskAccess {
   readonly disk: SimulatedDisk;
   readonly incarnation: MachineIncarnation;
@@ -263,7 +263,9 @@ class DiskAccess {
     return this.disk.namespace;
   }
 
-  /** @returns the path in its plain form */
+  /**
+   * Starts an operation: checks that the machine is alive and injects any pending fault. @returns the normalized path
+   */
   begin(action: string, path: string, fault?: CountedFault): string {
     this.incarnation.checkAlive();
     const name = normalizePath(path);
@@ -271,7 +273,7 @@ class DiskAccess {
     return name;
   }
 
-  /** Runs an operation off the event loop. After a crash the promise never settles: no program is left to notice. */
+  /** Runs an operation asynchronously, after a delay. If the machine crashes first, the promise never settles. */
   runAsync<T>(delayMs: number, description: string, run: () => T): Promise<T> {
     const { incarnation } = this;
     return new Promise((resolve, reject) => {
@@ -290,7 +292,7 @@ class DiskAccess {
     });
   }
 
-  /** Runs an asynchronous read. Reads take no simulated time. After a crash the promise never settles, as with `later`. */
+  /** Runs an asynchronous read, which takes no simulated time. As in `runAsync`, it never settles after a crash. */
   readWithoutDelay<T>(read: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
       try {
@@ -314,9 +316,9 @@ class DiskAccess {
     throw diskError(code, action, path);
   }
 
-  /** A listener may crash the machine at this very point; then the program must not go on. */
+  /** A listener may crash the machine in response to the event. In that case this throws, to stop the program. */
   emit(event: DiskEvent): void {
-    // Only a blocking call changes a stalled disk. The caller's current turn still finishes, but its next one waits.
+    // Only a blocking call can modify a stalled disk. The caller finishes its current turn and is then paused.
     if (this.stallRemainingMs > 0) this.incarnation.freeze(this.stallRemainingMs);
     if (!this.incarnation.timeline.hasListeners) return;
     this.incarnation.timeline.emit(event);
@@ -325,11 +327,11 @@ class DiskAccess {
 }
 
 function normalizePath(path: string): string {
-  if (!path.startsWith('/')) throw new RangeError(`a path on a disk is absolute, ${path} is not`);
+  if (!path.startsWith('/')) throw new RangeError(`disk paths must be absolute, but got ${path}`);
   return `/${path.split('/').filter(Boolean).join('/')}`;
 }
 
-/** `/a`, `/a/b` and `/a/b/c` for the last of them. */
+/** For `/a/b/c`, returns `/a`, `/a/b` and `/a/b/c`. */
 function pathPrefixes(path: string): string[] {
   return path
     .split('/')
@@ -337,7 +339,7 @@ function pathPrefixes(path: string): string[] {
     .map((_, i, names) => `/${names.slice(0, i + 1).join('/')}`);
 }
 
-/** The words are those of the real disk. */
+/** These match the messages of the real disk. */
 const ERROR_MESSAGES = {
   EBADF: 'bad file descriptor',
   EEXIST: 'file already exists',

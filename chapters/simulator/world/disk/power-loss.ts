@@ -1,10 +1,11 @@
 /**
- * What a power cut leaves of the writes that were not synced.
+ * The power loss model, which decides what survives of the writes that were not fsynced.
  *
- * The operating system keeps them in memory and writes them out when it likes, in any order, a sector of 512 bytes at
- * a time. So each sector holds what it held at some moment since the last sync, on its own: a write may be kept, lost,
- * or torn, and a later one may be there without an earlier one. A sector is not mixed: what a later write left of an
- * earlier one in it comes along. Only the very last sector of a torn write may be cut inside.
+ * The operating system caches writes and flushes them at any time and in any order, one 512-byte sector at a time. Each
+ * sector therefore independently holds the contents that it had at some point since the last fsync. A write may be
+ * persisted, lost or torn, and a later write may survive without an earlier one. Within a sector, writes are not
+ * reordered: if a write survives there, so do the earlier writes to that sector. Only the last sector of a torn write
+ * can be partially written.
  */
 
 import type { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
@@ -13,13 +14,13 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 const SECTOR_BYTES = 512;
 
 /**
- * What a power cut does to the changes that were not synced:
+ * What a power loss does to the changes that were not fsynced:
  *
- * - `any`: each has its own fate, by chance; over many seeds that is everything below, and more
- * - `lost`: none is there, neither bytes nor names
- * - `emptied`: the new names are there, and the bytes are not
- * - `torn`: all are there, but of each file the last write ends in its middle
- * - `reordered`: the latest is there, and those before it are not
+ * - `any`: the outcome of each change is random. Across seeds this covers all the modes below, and more.
+ * - `lost`: all changes to file contents and directory entries are lost.
+ * - `emptied`: directory entries survive, but file contents are lost.
+ * - `torn`: all changes survive, except that the last write to each file stops halfway.
+ * - `reordered`: only the most recent change survives.
  */
 export type PowerLossMode = 'any' | 'lost' | 'emptied' | 'torn' | 'reordered';
 
@@ -27,15 +28,15 @@ export type FileChange =
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: 'resize'; readonly sizeBytes: number };
 
-/** Whose turn it was last in a sector, and how far it came. */
+/** The last write that reached a sector, and the position up to which it was persisted. */
 interface LastWrite {
   readonly change: number;
   readonly end: number;
 }
 
 /**
- * Adds to the durable content what happens to survive of the changes since.
- * @param changes all that were made since the last sync, oldest first
+ * Applies to `durable` the changes that survive a power loss.
+ * @param changes all changes since the last fsync, oldest first
  */
 export function applySurvivingChanges(
   durable: SparseBytes,
@@ -70,7 +71,7 @@ export function applySurvivingChanges(
       durable.write(change.bytes.subarray(start - change.position, pieceEnd - change.position), start);
     });
   });
-  // The size of a file is kept elsewhere than its bytes: it may have grown before they were there.
+  // The file size is metadata, so it can be persisted before the data is.
   if (lossMode === 'any' && random.integer(4) === 0) durable.resize(Math.max(durable.sizeBytes, fullSizeBytes));
 }
 
@@ -82,7 +83,7 @@ function sizeAfter(sizeBytes: number, changes: readonly FileChange[]): number {
   );
 }
 
-/** How far a write got in a sector: the position up to which it is there, 0 when not at all. */
+/** Returns the position up to which a write was persisted in a sector, or 0 if none of it was. */
 type WriteOutcome = (sector: number, endOfPiece: number) => number;
 
 const PERSISTED: WriteOutcome = (_sector, endOfPiece) => endOfPiece;
@@ -96,7 +97,7 @@ function outcomeOf(change: FileChange, isLast: boolean, lossMode: Exclude<PowerL
   return (_sector, end) => Math.min(end, middle);
 }
 
-/** All lost, all kept, kept up to a point in time, or each write for itself. */
+/** Picks one of: all lost, all persisted, a prefix persisted, or an independent outcome for each change. */
 function randomOutcomes(changes: readonly FileChange[], random: SeededRandom): WriteOutcome[] {
   const mode = random.integer(5);
   if (mode === 0) return changes.map(() => LOST);
@@ -115,11 +116,11 @@ function randomTornWrite(change: FileChange, random: SeededRandom): WriteOutcome
   const { position, bytes } = change;
   const tearPosition = position + random.integer(bytes.length + 1);
   switch (random.integer(3)) {
-    case 0: // a first part, in whole sectors
+    case 0: // a prefix of whole sectors
       return (_sector, end) => (end <= tearPosition ? end : 0);
-    case 1: // a first part, up to any byte
+    case 1: // a prefix that ends at any byte
       return (_sector, end) => Math.min(end, tearPosition);
-    default: // any of its sectors
+    default: // any subset of the sectors
       return randomSectorSubset(change, random);
   }
 }

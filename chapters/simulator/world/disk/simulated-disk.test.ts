@@ -16,7 +16,7 @@ function begin(seed: number): void {
   disk = machine.world.disk;
 }
 
-/** Makes a file whose content and name are certain. */
+/** Creates a file whose contents and directory entry are durable. */
 function durableFile(path: string, bytes: Uint8Array): void {
   const file = disk.open(path, 'create');
   file.writeNow(bytes, 0);
@@ -25,7 +25,7 @@ function durableFile(path: string, bytes: Uint8Array): void {
   disk.syncDirectory(path.slice(0, path.lastIndexOf('/')) || '/');
 }
 
-/** What is in the file after a power cut, over many seeds; null when there is no file. */
+/** Returns the file's contents after a power loss, for each seed; null if the file does not exist. */
 function afterCrashes(path: string, prepare: () => void, seeds = 200): (string | null)[] {
   return Array.from({ length: seeds }, (_, seed) => {
     begin(seed);
@@ -45,7 +45,7 @@ describe('unsynced writes after a crash', () => {
       }),
     );
 
-  test('are kept, lost, torn, or zeroes', () => {
+  test('may be persisted, lost, torn or zero-filled', () => {
     const seen = outcomes();
     expect(seen).toContain('durable');
     expect(seen).toContain('durableABC');
@@ -54,7 +54,7 @@ describe('unsynced writes after a crash', () => {
     for (const text of seen) expect(text).toMatch(/^durable(A?|AB|ABC|A?\0*|AB\0)$/);
   });
 
-  test('are no danger to what was synced', () => {
+  test('do not damage fsynced data outside their range', () => {
     const bytes = Buffer.alloc(5000, 'd');
     const seen = afterCrashes('/f', () => {
       durableFile('/f', bytes);
@@ -69,7 +69,7 @@ describe('unsynced writes after a crash', () => {
     }
   });
 
-  test('are all there once they were synced, at once or later', async () => {
+  test('all survive after a blocking or an asynchronous fsync', async () => {
     for (let seed = 0; seed < 50; seed++) {
       begin(seed);
       durableFile('/f', Buffer.alloc(0));
@@ -83,7 +83,7 @@ describe('unsynced writes after a crash', () => {
     }
   });
 
-  test('a write that comes while a sync runs is not part of it', async () => {
+  test('an fsync does not cover a write that is issued while it is in flight', async () => {
     durableFile('/f', Buffer.alloc(0));
     const file = disk.open('/f', 'write');
     file.writeNow(Buffer.from('one'), 0);
@@ -94,7 +94,7 @@ describe('unsynced writes after a crash', () => {
     expect(disk.readFile('/f').toString()).toBe('onetwo');
   });
 
-  test('a crash while a sync runs leaves them uncertain', () => {
+  test('may or may not survive a crash during the fsync', () => {
     const seen = new Set(
       afterCrashes('/f', () => {
         durableFile('/f', Buffer.alloc(0));
@@ -107,7 +107,7 @@ describe('unsynced writes after a crash', () => {
     expect(seen).toContain('x');
   });
 
-  test('of several sectors are torn between sectors, in any order, also across writes', () => {
+  test('that span several sectors may persist any subset of them, even across writes', () => {
     const seen = afterCrashes('/f', () => {
       durableFile('/f', Buffer.alloc(4096, '.'));
       const file = disk.open('/f', 'write');
@@ -126,7 +126,7 @@ describe('unsynced writes after a crash', () => {
     expect(new Set(sectors).size).toBeGreaterThan(20);
   });
 
-  test('in the same sector come with those before them, as a sector is written whole', () => {
+  test('to the same sector survive only together with the earlier ones', () => {
     const seen = new Set(
       afterCrashes(
         '/f',
@@ -142,7 +142,7 @@ describe('unsynced writes after a crash', () => {
     expect([...seen].sort()).toEqual(['......', 'a.....', 'aa....', 'aaa...', 'aaa..b']);
   });
 
-  test('that empty or shorten a file may be lost or kept', () => {
+  test('that truncate a file may be lost or persisted', () => {
     const seen = new Set(
       afterCrashes('/f', () => {
         durableFile('/f', Buffer.from('abcdef'));
@@ -159,7 +159,7 @@ describe('unsynced writes after a crash', () => {
     expect([...emptied].sort()).toEqual(['', 'abcdef']);
   });
 
-  test('are kept when only the process is killed', () => {
+  test('survive if only the process is killed', () => {
     disk.open('/f', 'create').writeNow(Buffer.from('kept'), 0);
     machine.kill();
     expect(machine.restart().disk.readFile('/f').toString()).toBe('kept');
@@ -167,8 +167,8 @@ describe('unsynced writes after a crash', () => {
   });
 });
 
-describe('names after a crash', () => {
-  test('of new files may be lost, unless their folder was synced', () => {
+describe('directory entries after a crash', () => {
+  test('a new file may be lost unless its directory was fsynced', () => {
     const make = (): void => {
       const file = disk.open('/new', 'create');
       file.writeNow(Buffer.from('x'), 0);
@@ -182,7 +182,7 @@ describe('names after a crash', () => {
     expect(new Set(afterCrashes('/new', makeCertain))).toEqual(new Set(['x']));
   });
 
-  test('that were changed are the old ones or the new ones', () => {
+  test('a rename is atomic', () => {
     const prepare = (): void => {
       durableFile('/old', Buffer.from('new content'));
       durableFile('/target', Buffer.from('old content'));
@@ -201,7 +201,7 @@ describe('names after a crash', () => {
     expect(new Set(afterCrashes('/target', renameCertainly))).toEqual(new Set(['new content']));
   });
 
-  test('of removed files may come back', () => {
+  test('a removed file may reappear unless its directory was fsynced', () => {
     const remove = (): void => {
       durableFile('/f', Buffer.from('x'));
       disk.remove('/f');
@@ -214,7 +214,7 @@ describe('names after a crash', () => {
     expect(new Set(afterCrashes('/f', removeCertainly))).toEqual(new Set([null]));
   });
 
-  test('of files are lost with their folder, whose own name is in the folder above', () => {
+  test('a file is lost with its directory unless the parent directories were fsynced', () => {
     const make = (): void => {
       disk.makeDirectories('/a/b');
       durableFile('/a/b/f', Buffer.from('x'));
@@ -228,7 +228,7 @@ describe('names after a crash', () => {
     expect(new Set(afterCrashes('/a/b/f', makeCertain))).toEqual(new Set(['x']));
   });
 
-  test('build on each other: a file is never under a new name when it never had the old one', () => {
+  test("a rename survives only if the file's creation did", () => {
     const prepare = (): void => {
       const file = disk.open('/tmp', 'create');
       file.writeNow(Buffer.from('x'), 0);
@@ -245,7 +245,7 @@ describe('names after a crash', () => {
     expect([...new Set(seen)].sort()).toEqual(['', 'f', 'f,f2', 'f2', 'f2,tmp', 'tmp']);
   });
 
-  test('that are used again after a rename never cost the renamed file', () => {
+  test('reusing a name after a rename never loses the renamed file', () => {
     const contents = Array.from({ length: 200 }, (_, seed) => {
       begin(seed);
       durableFile('/log', Buffer.from('old'));
@@ -263,7 +263,7 @@ describe('names after a crash', () => {
     expect([...new Set(contents)].sort()).toEqual(['log new,log.1 old', 'log old', 'log.1 old']);
   });
 
-  test('a sync of a folder takes along what its names build on, and nothing else', () => {
+  test('a directory fsync also persists the changes that it depends on, and no others', () => {
     disk.makeDirectories('/a');
     disk.makeDirectories('/b');
     disk.syncDirectory('/');
@@ -275,7 +275,7 @@ describe('names after a crash', () => {
     expect([machine.disk.durableBytes('/a/x'), machine.disk.durableBytes('/a/y')]).toEqual([null, null]);
   });
 
-  test('and what programs see of it can be looked at too, while the machine is down', () => {
+  test('current and durable contents can be inspected while the machine is down', () => {
     durableFile('/a', Buffer.from('old'));
     disk.open('/a', 'write').writeNow(Buffer.from('new'), 0);
     machine.kill();
@@ -286,7 +286,7 @@ describe('names after a crash', () => {
 });
 
 describe('faults', () => {
-  test('a full disk refuses a write whole, and takes it when there is room again', () => {
+  test('a full disk rejects an entire write, and accepts it once there is space', () => {
     machine.disk.faults.limitBytes = 10;
     const file = disk.open('/f', 'create');
     file.writeNow(Buffer.from('12345678'), 0);
@@ -300,7 +300,7 @@ describe('faults', () => {
     expect(machine.disk.usedBytes).toBe(7);
   });
 
-  test('writes and reads fail as often as was asked', async () => {
+  test('the configured number of writes and reads fail', async () => {
     const file = disk.open('/f', 'create');
     machine.disk.faults.failWrites = 2;
     expect(() => file.writeNow(Buffer.from('x'), 0)).toThrow('cannot write /f: i/o error (EIO)');
@@ -314,7 +314,7 @@ describe('faults', () => {
     expect(disk.readFile('/f').toString()).toBe('x');
   });
 
-  test('are told to those who listen, but for syncs, which tell it themselves', async () => {
+  test('emit a fault event, except that a failed fsync emits a sync event with the error', async () => {
     const told: unknown[] = [];
     const file = disk.open('/f', 'create');
     simulation.onEvent((event) => told.push(event));
@@ -332,7 +332,7 @@ describe('faults', () => {
     ]);
   });
 
-  test('a failed sync loses what it should have saved, and no later sync tells', async () => {
+  test('a failed fsync may lose data, and later fsyncs do not report it', async () => {
     const left = new Set<string>();
     for (let seed = 0; seed < 50; seed++) {
       begin(seed);
@@ -354,7 +354,7 @@ describe('faults', () => {
     expect(left).toContain('\0'.repeat(1024));
   });
 
-  test('syncs can fail for ever, of files and of folders', () => {
+  test('file fsyncs can fail permanently, and directory fsyncs can fail too', () => {
     const file = disk.open('/f', 'create');
     machine.disk.faults.failSyncs = Number.POSITIVE_INFINITY;
     for (let i = 0; i < 3; i++) expect(() => file.syncNow()).toThrow('cannot sync /f: i/o error (EIO)');
@@ -365,7 +365,7 @@ describe('faults', () => {
     expect(machine.disk.durableBytes('/g')).toBeNull();
   });
 
-  test('names cannot be changed when that is asked for', () => {
+  test('failNameChanges makes rename, remove, create and mkdir fail', () => {
     durableFile('/f', Buffer.from('x'));
     machine.disk.faults.failNameChanges = 4;
     expect(() => disk.rename('/f', '/g')).toThrow(/EIO/);
@@ -375,7 +375,7 @@ describe('faults', () => {
     expect(disk.list('/')).toEqual(['f']);
   });
 
-  test('a slow disk takes its time', async () => {
+  test('a slow disk delays writes and fsyncs', async () => {
     machine.disk.faults.syncMs = [500, 500];
     machine.disk.faults.writeMs = [20, 20];
     const file = disk.open('/f', 'create');
@@ -385,7 +385,7 @@ describe('faults', () => {
     expect(simulation.nowMs).toBe(520);
   });
 
-  test('memory that changes while `write` runs is found out', async () => {
+  test('modifying the buffer during `write` corrupts the data', async () => {
     const file = disk.open('/f', 'create');
     const memory = Buffer.from('before');
     const written = file.write(memory, 0);
@@ -394,7 +394,7 @@ describe('faults', () => {
     expect(disk.readFile('/f').toString()).toBe('!!!!!!');
   });
 
-  test('memory may change once `writeNow` has returned', () => {
+  test('the buffer may be modified once `writeNow` has returned', () => {
     const memory = Buffer.from('before');
     const file = disk.open('/f', 'create');
     file.writeNow(memory, 0);
@@ -405,7 +405,7 @@ describe('faults', () => {
     expect(machine.disk.durableBytes('/f')?.toString()).toBe('before');
   });
 
-  test('are told as events', async () => {
+  test('every disk modification emits an event', async () => {
     const kinds: string[] = [];
     simulation.onEvent((event) => kinds.push('error' in event ? `${event.kind} ${event.error}` : event.kind));
     disk.makeDirectories('/d');

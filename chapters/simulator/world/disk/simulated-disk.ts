@@ -1,7 +1,7 @@
 /**
- * The disk of a simulated machine: what stays when the machine crashes, and the faults that a test may ask for.
+ * The disk of a simulated machine: the state that survives a crash, and the faults that a test can inject.
  *
- *     machine.disk.faults.failSyncs = 1;          // the next sync fails, and fsync never tells again
+ *     machine.disk.faults.failSyncs = 1;          // the next fsync fails; later ones do not report the error
  *     machine.disk.faults.limitBytes = 1 << 20;   // a small disk
  */
 import { Buffer } from 'node:buffer';
@@ -10,33 +10,33 @@ import { SimulatedNamespace } from '#simulator/world/disk/simulated-namespace.js
 import type { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
-/** All of them may be changed at any time. `Infinity` failures: always. */
+/** Any field may be changed at any time. Set a failure count to `Infinity` to fail every time. */
 export interface DiskFaults {
-  /** What all files may hold together. A write beyond it fails with ENOSPC and changes nothing. */
+  /** The disk's capacity. A write that would exceed it fails with ENOSPC and has no effect. */
   limitBytes: number;
 
-  /** How many of the coming reads, of files and of folders, fail with EIO. */
+  /** The number of upcoming file or directory reads that fail with EIO. */
   failReads: number;
 
-  /** How many of the coming writes fail with EIO and change nothing. */
+  /** The number of upcoming writes that fail with EIO and have no effect. */
   failWrites: number;
 
   /**
-   * How many of the coming syncs of files fail with EIO. What they should have made durable is durable or not, by
-   * chance, and later syncs succeed without making up for it: that is how operating systems do it.
+   * The number of upcoming file fsyncs that fail with EIO. As on real operating systems, the affected writes may or may
+   * not be durable, and a later fsync succeeds without retrying them.
    */
   failSyncs: number;
 
-  /** How many of the coming syncs of folders fail with EIO and leave the names uncertain. */
+  /** The number of upcoming directory fsyncs that fail with EIO. The directory's entries may then not be durable. */
   failDirectorySyncs: number;
 
-  /** How many of the coming changes of names (new, renamed, removed) fail with EIO. */
+  /** The number of upcoming creates, renames and removals that fail with EIO. */
   failNameChanges: number;
 
-  /** The time that `sync` takes; least and most. `syncNow` takes none. */
+  /** The minimum and maximum latency of `sync`. `syncNow` takes no time. */
   syncMs: readonly [number, number];
 
-  /** The time after which `write` reads the memory and writes it. `writeNow` takes none. */
+  /** The minimum and maximum delay before `write` reads the caller's buffer and writes it. `writeNow` takes no time. */
   writeMs: readonly [number, number];
 
   /**
@@ -46,7 +46,7 @@ export interface DiskFaults {
   stalledUntilMs: number;
 }
 
-/** A disk without a fault: the default. */
+/** The default: no faults. */
 export const HEALTHY_DISK: Readonly<DiskFaults> = {
   limitBytes: Number.POSITIVE_INFINITY,
   failReads: 0,
@@ -59,7 +59,7 @@ export const HEALTHY_DISK: Readonly<DiskFaults> = {
   stalledUntilMs: 0,
 };
 
-/** A fault that is counted down. */
+/** A fault whose count is decremented each time it is injected. */
 export type CountedFault = 'failReads' | 'failWrites' | 'failSyncs' | 'failDirectorySyncs' | 'failNameChanges';
 
 export class SimulatedDisk {
@@ -76,26 +76,26 @@ export class SimulatedDisk {
   }
 
   /**
-   * What is certain to be in a file if the power failed now; null when not even its name is certain.
-   * A power cut may leave more.
+   * Returns the contents of a file that are guaranteed to survive a power loss, or null if its directory entry is not
+   * durable. More than this may survive.
    */
   durableBytes(path: string): Buffer | null {
     const entry = this.namespace.getDurable(path);
     return entry === undefined || entry === 'directory' ? null : toBuffer(entry.durable);
   }
 
-  /** What programs read in a file, whether the machine runs or not; null when there is none. */
+  /** Returns the contents that a read would see, even while the machine is down; null if the file does not exist. */
   currentBytes(path: string): Buffer | null {
     const entry = this.namespace.get(path);
     return entry === undefined || entry === 'directory' ? null : toBuffer(entry.content);
   }
 
-  /** Loses what was not synced, in part or whole. */
+  /** Discards some or all of the changes that were not fsynced. */
   losePower(lossMode: PowerLossMode = 'any'): void {
     this.namespace.losePower(this.random, lossMode);
   }
 
-  /** Another disk takes its place, with nothing on it. The machine has to be off. */
+  /** Replaces the disk with an empty one. The machine must be down. */
   replace(): void {
     this.namespace = new SimulatedNamespace();
   }

@@ -1,20 +1,18 @@
-/**
- * The content of a file on a simulated disk, twice: as programs see it, and as it would be after a power cut.
- */
+/** A file on a simulated disk. It tracks both the contents that programs see and the contents that are durable. */
 import { applySurvivingChanges, type FileChange, type PowerLossMode } from '#simulator/world/disk/power-loss.js';
 import { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 export class SimulatedFile {
-  /** What is read. */
+  /** The contents that reads return. */
   content = new SparseBytes();
-  /** What is certain to be there after a power cut. */
+  /** The contents that are guaranteed to survive a power loss. */
   readonly durable = new SparseBytes();
-  /** What was done since, oldest first. */
+  /** The changes since the last fsync, oldest first. */
   private unsynced: FileChange[] = [];
   private syncedChanges = 0;
 
-  /** Counts all changes ever made. */
+  /** The total number of changes ever made. */
   get changeCount(): number {
     return this.syncedChanges + this.unsynced.length;
   }
@@ -31,7 +29,7 @@ export class SimulatedFile {
     this.unsynced.push({ kind: 'resize', sizeBytes });
   }
 
-  /** Makes the first changes durable, up to a count; those that came while the sync ran are not among them. */
+  /** Makes the first `upToChange` changes durable. Changes made while the fsync was in flight are not included. */
   sync(upToChange: number): void {
     for (const change of this.drainChanges(upToChange)) {
       if (change.kind === 'write') this.durable.write(change.bytes, change.position);
@@ -40,8 +38,8 @@ export class SimulatedFile {
   }
 
   /**
-   * A sync failed. The operating system takes the data for written all the same: some of it is, some is not, and no
-   * later sync will try again. Programs go on reading what they wrote.
+   * Models a failed fsync. The operating system marks the pages clean although only some of them were written, so no
+   * later fsync retries them. Reads still return the cached data.
    */
   failSync(upToChange: number, random: SeededRandom): void {
     applySurvivingChanges(this.durable, this.drainChanges(upToChange), random);

@@ -1,6 +1,6 @@
 /**
- * The names on a simulated disk, twice: as programs see them, and as they would be after a power cut. A change of a name
- * becomes certain when its folder is synced.
+ * The directory tree of a simulated disk. It tracks both the entries that programs see and those that are durable. A
+ * change to an entry becomes durable when its directory is fsynced.
  */
 import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
 import type { SimulatedFile } from '#simulator/world/disk/simulated-file.js';
@@ -26,7 +26,7 @@ export class SimulatedNamespace {
     return this.durable.get(path);
   }
 
-  /** Names in a folder, sorted. */
+  /** Returns the sorted names of a directory's entries. */
   list(directory: string): string[] {
     const names: string[] = [];
     for (const path of this.entries.keys()) {
@@ -43,7 +43,7 @@ export class SimulatedNamespace {
     this.change({ kind: 'remove', path });
   }
 
-  /** A file of the new name is gone, in the same step. */
+  /** Atomically replaces any existing file at `to`. */
   rename(path: string, to: string): void {
     this.change({ kind: 'rename', path, to });
   }
@@ -54,7 +54,7 @@ export class SimulatedNamespace {
     return sum;
   }
 
-  /** Makes the changes in a folder certain, with the earlier changes that they build on. */
+  /** Makes a directory's changes durable, along with the earlier changes that they depend on. */
   syncDirectory(directory: string): void {
     const paths = new Set<string>();
     const synced = new Set<NamespaceChange>();
@@ -68,7 +68,7 @@ export class SimulatedNamespace {
     this.unsynced = this.unsynced.filter((change) => !synced.has(change));
   }
 
-  /** Of the changes that are not certain any may be lost, but none is kept that builds on a lost one. */
+  /** Any unsynced change may be lost. A change that depends on a lost one is lost too. */
   losePower(random: SeededRandom, lossMode: PowerLossMode): void {
     const survives = this.createSurvivalFilter(random, lossMode);
     const lostPaths = new Set<string>();
@@ -99,7 +99,7 @@ export class SimulatedNamespace {
   }
 }
 
-/** `/a/b` of `/a/b/c`. */
+/** For `/a/b/c`, returns `/a/b`. */
 export function parentOf(path: string): string {
   return path.slice(0, Math.max(1, path.lastIndexOf('/')));
 }
@@ -120,7 +120,7 @@ function apply(entries: Map<string, DirectoryEntry>, change: NamespaceChange): v
   }
 }
 
-/** A file is lost with its folder. */
+/** Removes the entries whose parent directory was lost. */
 function dropOrphans(entries: Map<string, DirectoryEntry>): void {
   for (const path of [...entries.keys()].sort()) {
     const parent = parentOf(path);

@@ -9,7 +9,7 @@ function all(bytes: SparseBytes): Buffer {
   return into;
 }
 
-test('behaves like plain memory, whatever is written, cut off and read', () => {
+test('behaves like a plain buffer under random writes, resizes and reads', () => {
   const random = new SeededRandom(1);
   const bytes = new SparseBytes();
   let plain = Buffer.alloc(0);
@@ -32,7 +32,7 @@ test('behaves like plain memory, whatever is written, cut off and read', () => {
   }
 });
 
-test('a copy is one of its own', () => {
+test('a clone is independent of the original', () => {
   const bytes = new SparseBytes();
   bytes.write(Buffer.from('abc'), 0);
   const copy = bytes.clone();
@@ -40,7 +40,7 @@ test('a copy is one of its own', () => {
   expect([all(copy).toString(), all(bytes).toString()]).toEqual(['abc', 'aXc']);
 });
 
-test('reads what is there, from any place', () => {
+test('reads from any position, up to the end of the contents', () => {
   const bytes = new SparseBytes();
   bytes.write(Buffer.from('hello'), 4094);
   const into = Buffer.alloc(10);
@@ -48,7 +48,7 @@ test('reads what is there, from any place', () => {
   expect([bytes.read(into, 4099), bytes.read(into, 9999)]).toEqual([0, 0]);
 });
 
-test('a large piece of zeroes is held without memory for it', () => {
+test('stores gigabytes of zeros without allocating pages', () => {
   const bytes = new SparseBytes();
   const zeroes = Buffer.alloc(1 << 20);
   for (let i = 0; i < 4096; i += 32) bytes.write(zeroes, (i + 31) * zeroes.length);

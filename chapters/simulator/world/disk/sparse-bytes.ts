@@ -1,6 +1,6 @@
 /**
- * The content of a simulated file. Pages that hold only zeroes take no memory, since a log file is mostly zeroes that
- * were written ahead.
+ * Sparse storage for the contents of a simulated file. All-zero pages take no memory, because a preallocated
+ * transaction log consists mostly of zeros.
  */
 import { Buffer } from 'node:buffer';
 
@@ -22,7 +22,7 @@ export class SparseBytes {
     return copy;
   }
 
-  /** @returns how many bytes were there to read */
+  /** @returns the number of bytes read */
   read(into: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(into.length, this.size - position));
     forEachPage(position, length, (number, offset, done, count) => {
@@ -47,7 +47,7 @@ export class SparseBytes {
     if (bytes.length > 0) this.size = Math.max(this.size, position + bytes.length);
   }
 
-  /** Cuts the end off, or adds zeroes. */
+  /** Truncates the contents, or extends them with zeros. */
   resize(sizeBytes: number): void {
     const lastPage = Math.floor(sizeBytes / PAGE_BYTES);
     if (sizeBytes < this.size) {
@@ -58,7 +58,9 @@ export class SparseBytes {
   }
 }
 
-/** @param visit gets the page's number, the offset in the page, the offset in the piece, and how many bytes */
+/**
+ * @param visit receives the page number, the offset within the page, the offset within the range, and the byte count
+ */
 function forEachPage(
   position: number,
   length: number,

@@ -1,6 +1,7 @@
 /**
- * The network as the program on one simulated machine sees it. Machines go by their names; a machine also knows itself
- * as `localhost`, and listens on all its addresses whatever the host says.
+ * The `Network` implementation that programs on a simulated machine use. A machine's host name is its name, and it can
+ * also reach itself as `localhost`. A listener accepts connections on all of the machine's addresses, whichever of them
+ * it was given.
  */
 import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Connection, ConnectionHandler, Listener, Network } from '#00-introduction/world.js';
@@ -23,7 +24,7 @@ export class MachineNetwork implements Network {
 
   listen(address: Address, accept: (connection: Connection) => void): Promise<Listener> {
     const { incarnation, network } = this;
-    // A machine that has crashed waits for ever, like every call that was under way.
+    // On a crashed machine the promise never settles, like every other in-flight operation.
     if (incarnation.hasEnded) return new Promise(() => {});
     const isLocal = isWildcard(address.host) || this.resolveMachine(address.host) === incarnation.name;
     const port = address.port === 0 ? network.freePort(incarnation.name) : address.port;
@@ -60,17 +61,17 @@ export class MachineNetwork implements Network {
     this.emit('connect', connection);
     const latencyMs = network.sampleLatencyMs(from, peerMachine);
     if (to === null) {
-      incarnation.schedule(latencyMs, 'a host is not found', () => connection.fail('ENOTFOUND'));
+      incarnation.schedule(latencyMs, 'host lookup fails', () => connection.fail('ENOTFOUND'));
     } else {
       const atMs = network.timeline.nowMs + latencyMs;
-      network.deliver(from, to, atMs, `${from} asks ${to} for a connection`, null, () =>
+      network.deliver(from, to, atMs, `connection request from ${from} to ${to}`, null, () =>
         this.onConnectRequest(connection),
       );
     }
     return connection;
   }
 
-  /** The request has arrived. */
+  /** Handles a connection request when it reaches the target machine. */
   private onConnectRequest(client: SimulatedConnection): void {
     if (!client.isConnecting) return;
     const { network, incarnation } = this;
@@ -79,7 +80,7 @@ export class MachineNetwork implements Network {
     if (listener === undefined || network.random.withProbability(network.conditions.refuseProbability)) {
       this.emit('refused', client);
       const atMs = network.timeline.nowMs + network.sampleLatencyMs(peerMachine, incarnation.name);
-      network.deliver(peerMachine, incarnation.name, atMs, 'a connection is refused', incarnation, () =>
+      network.deliver(peerMachine, incarnation.name, atMs, 'connection refused', incarnation, () =>
         client.fail('ECONNREFUSED'),
       );
       return;
@@ -87,7 +88,7 @@ export class MachineNetwork implements Network {
     this.accept(client, listener);
   }
 
-  /** The connection is open before the program hears of it, as in TCP. */
+  /** As in TCP, the connection is established before the program's `accept` callback runs. */
   private accept(client: SimulatedConnection, listener: SimulatedListener): void {
     this.emit('open', client);
     client.incoming.send('accepted');
@@ -99,7 +100,7 @@ export class MachineNetwork implements Network {
       incoming: client.outgoing,
       outgoing: client.incoming,
     });
-    listener.incarnation.schedule(0, `a connection from ${this.incarnation.name} is accepted`, () => {
+    listener.incarnation.schedule(0, `accept a connection from ${this.incarnation.name}`, () => {
       if (server.isClosed) return;
       listener.accept(server);
       invariant('accepted-connection-has-a-handler', server.hasHandler || server.isClosed);

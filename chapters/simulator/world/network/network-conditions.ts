@@ -1,39 +1,39 @@
 /**
- * How well the simulated network behaves. Its defaults are those of an ordinary network seen with suspicion: nothing is
- * lost, but everything that TCP leaves open (how bytes are cut into chunks, how long they take) is made use of.
+ * The configurable behavior of the simulated network. The defaults lose nothing, but exercise everything that TCP
+ * leaves unspecified, such as chunk boundaries and timing.
  */
 
 export interface NetworkConditions {
-  /** The time that anything takes from one machine to another, drawn anew each time; least and most. */
+  /** The minimum and maximum one-way latency. It is sampled for each delivery. */
   latencyMs: readonly [number, number];
 
-  /** How often what is sent is cut in two at a random place, to arrive separately. */
+  /** The probability that a write is split at a random offset and delivered as two chunks. */
   splitProbability: number;
 
-  /** How often the first bytes of what is sent arrive one by one. */
+  /** The probability that the first bytes of a write are delivered one at a time. */
   singleByteProbability: number;
 
-  /** How often what arrives brings along what was sent after it. */
+  /** The probability that a chunk is merged with the data that was sent after it. */
   coalesceProbability: number;
 
-  /** How often `write` returns false though there is room, and reads the memory only some time later. */
+  /** The probability that `write` returns false even though the window has room, and reads the buffer only later. */
   deferWriteProbability: number;
 
-  /** How often something takes much longer, and how much longer then. */
+  /** The probability that a delivery is delayed by an additional `slowMs`. */
   slowProbability: number;
   slowMs: readonly [number, number];
 
-  /** How often a connection breaks when bytes arrive, of all times that bytes arrive. */
+  /** The probability that the connection is reset, each time a chunk arrives. */
   resetProbability: number;
 
-  /** How often a connection is refused although someone listens. */
+  /** The probability that a connection is refused even though the port has a listener. */
   refuseProbability: number;
 
-  /** Bytes that are on the way or wait to be read, per direction; a writer has to hold what goes beyond. */
+  /** The maximum number of bytes in flight or unread, per direction. The sender has to buffer any more. */
   windowBytes: number;
 }
 
-/** The default. */
+/** The default conditions. */
 export const DEFAULT_NETWORK: Readonly<NetworkConditions> = {
   latencyMs: [0.1, 2],
   splitProbability: 1 / 8,
@@ -47,7 +47,7 @@ export const DEFAULT_NETWORK: Readonly<NetworkConditions> = {
   windowBytes: 65_536,
 };
 
-/** Each write arrives as one chunk, after the same time: for transcripts that people read. */
+/** Fixed latency, and one chunk per write. Use it for readable transcripts. */
 export const IDEAL_NETWORK: Readonly<NetworkConditions> = {
   ...DEFAULT_NETWORK,
   latencyMs: [1, 1],
@@ -57,7 +57,7 @@ export const IDEAL_NETWORK: Readonly<NetworkConditions> = {
   deferWriteProbability: 0,
 };
 
-/** Long waits, broken and refused connections, too. */
+/** Adds latency spikes, connection resets and refused connections. */
 export const FAULTY_NETWORK: Readonly<NetworkConditions> = {
   ...DEFAULT_NETWORK,
   splitProbability: 1 / 3,

@@ -1,8 +1,8 @@
 /**
  * One end of a simulated connection.
  *
- * It is strict about memory, so that a mistake shows: what `write` did not take at once is read only when it is sent,
- * and a chunk is overwritten as soon as `data` returns.
+ * It is deliberately strict about buffer ownership, to expose bugs. A deferred write reads the caller's buffer only
+ * when it is sent, and a received chunk is overwritten as soon as `data` returns.
  */
 import { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
@@ -12,14 +12,14 @@ import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js
 import type { ConnectionEnd, SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 import type { PipeReader, PipeWriter, Segment, SimulatedPipe } from '#simulator/world/network/simulated-pipe.js';
 
-/** How long the memory of a held write may go unread, when there is room. */
+/** How long a deferred write may wait before its buffer is read, if the window has room. */
 const DEFERRED_WRITE_MS = [0, 1] as const;
 
-/** What a chunk is overwritten with. */
+/** The byte that overwrites a chunk after delivery. */
 const POISON = 0xdb;
 
 export interface ConnectionOptions {
-  /** The same at both ends. */
+  /** The connection number, which both ends share. */
   readonly number: number;
   readonly local: Address;
   readonly remote: Address;
@@ -42,7 +42,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
   private paused = false;
   private ended = false;
   private pendingWrites: Uint8Array[] = [];
-  /** How much of the first held write has been sent. */
+  /** The number of bytes of the first pending write that have been sent. */
   private pendingOffset = 0;
   private pendingBytes = 0;
   private isFlushScheduled = false;
@@ -67,7 +67,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
     if (!incarnation.hasEnded) network.register(this);
   }
 
-  // --------------------------------------------------------------------------- what the program calls
+  // --------------------------------------------------------------------------- called by the program
 
   get unsentBytes(): number {
     return this.pendingBytes;
@@ -115,13 +115,13 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
 
   destroy(): void {
     if (this.state === 'closed') return;
-    // As TCP has it: closing a connection with bytes unread tells the peer that they were never read.
+    // As in TCP, closing a connection with unread data sends a reset.
     if (this.incoming.hasUnread) this.sendReset();
     else this.outgoing.send('end');
     this.scheduleClose();
   }
 
-  // --------------------------------------------------------------------------- what the network calls
+  // --------------------------------------------------------------------------- called by the network
 
   get isConnecting(): boolean {
     return this.state === 'connecting';
@@ -135,7 +135,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
     return this.handler !== null;
   }
 
-  /** Someone who has closed or ended hears everything, to answer it or to throw it away. */
+  /** A closed or ended connection is never paused: it consumes all input, to discard it or to reply with a reset. */
   get isPaused(): boolean {
     return this.paused && !this.ended && this.state === 'open';
   }
@@ -159,7 +159,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
     this.flush();
   }
 
-  /** The connection can't be made, or is lost. */
+  /** Reports a failed connection attempt or a lost connection. */
   fail(code: string): void {
     if (this.state === 'closed') return;
     const context = this.state === 'connecting' ? 'cannot connect to' : 'lost the connection to';
@@ -224,13 +224,13 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
   private scheduleFlush(): void {
     if (this.isFlushScheduled || this.state !== 'open') return;
     this.isFlushScheduled = true;
-    this.incarnation.schedule(this.network.random.betweenMs(DEFERRED_WRITE_MS), 'a held write is sent', () => {
+    this.incarnation.schedule(this.network.random.betweenMs(DEFERRED_WRITE_MS), 'flush deferred writes', () => {
       this.isFlushScheduled = false;
       this.flush();
     });
   }
 
-  /** Sends as much as there is room for. Only here is the memory of a held write read. */
+  /** Sends as much pending data as the window allows. This is the only place that reads a deferred write's buffer. */
   private flush(): void {
     if (this.state !== 'open' || this.pendingBytes === 0) return;
     while (this.pendingBytes > 0) {
@@ -256,7 +256,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
 
   private scheduleClose(): void {
     this.close();
-    this.incarnation.schedule(0, 'a connection is closed', () => this.notifyClosed(null, null));
+    this.incarnation.schedule(0, 'connection closed', () => this.notifyClosed(null, null));
   }
 
   private close(): void {

@@ -17,7 +17,7 @@ function begin(seed: number, conditions: Partial<NetworkConditions> = {}): void 
   simulation.onEvent((event) => events.push(event));
 }
 
-/** Notes what it is told, and when. */
+/** A handler that records each callback with its simulated time. */
 class Recorder implements ConnectionHandler {
   readonly told: string[] = [];
   readonly chunks: Buffer[] = [];
@@ -54,7 +54,7 @@ interface Pair {
   readonly atServer: Recorder;
 }
 
-/** `client` is connected to `server`. */
+/** Returns both ends of a connection from the machine `client` to the machine `server`. */
 async function pair(): Promise<Pair> {
   const atClient = new Recorder();
   const atServer = new Recorder();
@@ -68,13 +68,13 @@ async function pair(): Promise<Pair> {
   return { client, atClient, server: accepted[0] as Connection, atServer };
 }
 
-/** The bytes 0, 1, 2 … again and again. */
+/** Returns the byte sequence 0, 1, 2, …, which repeats every 251 bytes. */
 function pattern(length: number): Buffer {
   return Buffer.from(Array.from({ length }, (_, i) => i % 251));
 }
 
 describe('a connection', () => {
-  test('takes one latency to be accepted, two to be open, and one for each message', async () => {
+  test('is accepted after one hop and open after a round trip, and each message takes one hop', async () => {
     const { client, atClient, server, atServer } = await pair();
     client.write(Buffer.from('ping'));
     await simulation.runFor(1);
@@ -97,7 +97,7 @@ describe('a connection', () => {
     });
   });
 
-  test('knows its addresses by the names of the machines', async () => {
+  test('uses machine names as its addresses', async () => {
     const { client, server } = await pair();
     expect(client.remote).toEqual({ host: 'server', port: 2181 });
     expect(server.local).toEqual(client.remote);
@@ -105,7 +105,7 @@ describe('a connection', () => {
     expect(server.remote.host).toBe('client');
   });
 
-  test('can be made to the machine itself, by any of its names', async () => {
+  test('can reach the local machine by any of its names', async () => {
     const { network } = simulation.machine('a').world;
     const atServer = new Recorder();
     const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
@@ -118,7 +118,7 @@ describe('a connection', () => {
     expect(atServer.text.split(' ').sort()).toEqual(['', '127.0.0.1', '::1', 'a', 'localhost']);
   });
 
-  test('that nobody accepts is refused, after `connect` returned', async () => {
+  test('to a closed port is refused asynchronously', async () => {
     const recorder = new Recorder();
     simulation.machine('server');
     simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, recorder);
@@ -137,7 +137,7 @@ describe('a connection', () => {
     expect(recorder.error).toMatchObject({ code: 'ENOTFOUND' });
   });
 
-  test('is refused by chance although someone listens, when that is asked for', async () => {
+  test('to a listening port is refused according to refuseProbability', async () => {
     await pair();
     simulation.network.conditions.refuseProbability = 1;
     const recorder = new Recorder();
@@ -146,7 +146,7 @@ describe('a connection', () => {
     expect(recorder.error).toMatchObject({ code: 'ECONNREFUSED' });
   });
 
-  test('sends what was written before it was open, and what was written before `end`', async () => {
+  test('delivers data written before it was established, but not data written after `end`', async () => {
     const atServer = new Recorder();
     const atClient = new Recorder();
     await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(atServer));
@@ -159,7 +159,7 @@ describe('a connection', () => {
     expect([atServer.text, atServer.kinds, atClient.kinds]).toEqual(['early', ['data', 'closed'], ['closed']]);
   });
 
-  test('ended before it is open, with nothing to send, opens and closes', async () => {
+  test('that is ended before it is established, with no data, closes cleanly', async () => {
     const atServer = new Recorder();
     const atClient = new Recorder();
     await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(atServer));
@@ -168,7 +168,7 @@ describe('a connection', () => {
     expect([atServer.kinds, atClient.kinds, atServer.error]).toEqual([['closed'], ['closed'], null]);
   });
 
-  test('given up before it is open is closed in good order', async () => {
+  test('that is destroyed before it is established closes without an error', async () => {
     const atClient = new Recorder();
     await simulation.machine('server').world.network.listen({ host: '', port: 1 }, () => {
       throw new Error('accepted');
@@ -180,7 +180,7 @@ describe('a connection', () => {
     expect(events.map(({ kind }) => kind)).toEqual(['listen', 'connect', 'close']);
   });
 
-  test('says nothing but `closed` after `destroy`, and the peer loses only what was not sent', async () => {
+  test('calls only `closed` after `destroy`, and the peer still receives what was already sent', async () => {
     const { client, atClient, server, atServer } = await pair();
     server.write(Buffer.from('on its way'));
     client.write(Buffer.from('sent'));
@@ -191,7 +191,7 @@ describe('a connection', () => {
     expect(atServer.kinds).toEqual(['data', 'closed']);
   });
 
-  test('destroyed with bytes unread is reset', async () => {
+  test('that is destroyed with unread data resets the peer', async () => {
     const { client, server, atServer } = await pair();
     client.pause();
     server.write(Buffer.from('unread'));
@@ -201,7 +201,7 @@ describe('a connection', () => {
     expect(atServer.error).toMatchObject({ code: 'ECONNRESET' });
   });
 
-  test('that was destroyed resets a peer that goes on writing to it', async () => {
+  test('that was destroyed resets a peer that keeps writing', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       begin(seed, { latencyMs: [1, 5] });
       const { client, server, atServer } = await pair();
@@ -214,7 +214,7 @@ describe('a connection', () => {
     }
   });
 
-  test('that was ended throws away what a peer goes on writing to it', async () => {
+  test('that was ended discards further data from the peer', async () => {
     const { client, server, atServer, atClient } = await pair();
     server.write(Buffer.alloc(100_000));
     client.end();
@@ -223,7 +223,7 @@ describe('a connection', () => {
     expect([atClient.kinds, atClient.error]).toEqual([['opened', 'closed'], null]);
   });
 
-  test('that was ended, and can’t send yet, does not hold up its peer', async () => {
+  test('that was ended with unsent data keeps reading, so it does not block the peer', async () => {
     const { client, server, atClient } = await pair();
     client.pause();
     server.pause();
@@ -235,7 +235,7 @@ describe('a connection', () => {
     expect(atClient.kinds).toEqual(['opened', 'drained']);
   });
 
-  test('must be given a handler, unless it is closed at once', async () => {
+  test('must be given a handler when accepted, unless it is closed immediately', async () => {
     const { network } = simulation.machine('server').world;
     await network.listen({ host: '', port: 1 }, (connection) => connection.destroy());
     await network.listen({ host: '', port: 2 }, () => {});
@@ -249,7 +249,7 @@ describe('a connection', () => {
 });
 
 describe('listening', () => {
-  test('is refused where someone listens, and at another machine’s address', async () => {
+  test("fails on a port that is in use, and on another machine's address", async () => {
     const { network } = simulation.machine('a').world;
     simulation.machine('b');
     const listener = await network.listen({ host: '::', port: 5 }, () => {});
@@ -260,14 +260,14 @@ describe('listening', () => {
     await (await network.listen({ host: 'a', port: 5 }, () => {})).close();
   });
 
-  test('on port 0 finds a free port each time', async () => {
+  test('on port 0 picks a free port each time', async () => {
     const { network } = simulation.machine('a').world;
     const ports = new Set<number>();
     for (let i = 0; i < 5; i++) ports.add((await network.listen({ host: '', port: 0 }, () => {})).address.port);
     expect(ports.size).toBe(5);
   });
 
-  test('stops without closing what was accepted', async () => {
+  test('stops without closing accepted connections', async () => {
     const { network } = simulation.machine('a').world;
     const atServer = new Recorder();
     const listener = await network.listen({ host: '', port: 5 }, (connection) => connection.setHandler(atServer));
@@ -284,7 +284,7 @@ describe('listening', () => {
 });
 
 describe('chunks', () => {
-  /** Sends a lot in small writes, and gives the sizes of the chunks that arrive. */
+  /** Sends 2,000 bytes in small writes, and returns the sizes of the chunks that arrive. */
   async function sizesOf(conditions: Partial<NetworkConditions>): Promise<number[]> {
     begin(5, conditions);
     const { client, atServer } = await pair();
@@ -295,27 +295,27 @@ describe('chunks', () => {
     return atServer.chunks.map((chunk) => chunk.length);
   }
 
-  test('are the writes when the network is calm', async () => {
+  test('match the writes on an ideal network', async () => {
     expect(await sizesOf({})).toEqual(Array.from({ length: 100 }, () => 20));
   });
 
-  test('are cut at random places', async () => {
+  test('can be split at random offsets', async () => {
     const sizes = await sizesOf({ splitProbability: 1 });
     expect(sizes).toHaveLength(200);
     expect(new Set(sizes).size).toBeGreaterThan(10);
   });
 
-  test('are single bytes', async () => {
+  test('can be single bytes', async () => {
     expect(await sizesOf({ singleByteProbability: 1 })).toEqual(Array.from({ length: 2000 }, () => 1));
   });
 
-  test('are joined', async () => {
+  test('can be coalesced', async () => {
     const sizes = await sizesOf({ coalesceProbability: 0.9 });
     expect(sizes.length).toBeLessThan(50);
     expect(Math.max(...sizes)).toBeGreaterThan(100);
   });
 
-  test('arrive in order whatever their delays', async () => {
+  test('arrive in order regardless of their latency', async () => {
     await sizesOf({
       latencyMs: [0, 50],
       slowProbability: 0.2,
@@ -325,7 +325,7 @@ describe('chunks', () => {
     });
   });
 
-  test('are late when the network is slow', async () => {
+  test('are delayed by a latency spike', async () => {
     begin(1, { slowProbability: 1, slowMs: [500, 600] });
     const { client, atServer } = await pair();
     const sentAtMs = simulation.nowMs;
@@ -334,7 +334,7 @@ describe('chunks', () => {
     expect(simulation.nowMs - sentAtMs).toBeGreaterThanOrEqual(501);
   });
 
-  test('are only valid during the call', async () => {
+  test('are overwritten after the `data` callback returns', async () => {
     const { client, server } = await pair();
     const kept: Buffer[] = [];
     const other = simulation.machine('server').world.network;
@@ -351,7 +351,7 @@ describe('chunks', () => {
     server.destroy();
   });
 
-  test('take as long as the way between two machines was told to take', async () => {
+  test('use the latency configured for their direction of the link', async () => {
     const { client, server, atServer, atClient } = await pair();
     simulation.network.setLatency('client', 'server', [30, 30]);
     const startMs = simulation.nowMs;
@@ -363,8 +363,8 @@ describe('chunks', () => {
   });
 });
 
-describe('memory and room', () => {
-  test('memory may be reused after `write` returned true, and a reuse after false is found out', async () => {
+describe('buffer ownership and flow control', () => {
+  test('a buffer may be reused after `write` returns true, and reuse after false corrupts the data', async () => {
     begin(1, { deferWriteProbability: 0.5 });
     const { client, atServer } = await pair();
     const memory = Buffer.alloc(1);
@@ -384,7 +384,7 @@ describe('memory and room', () => {
     expect(arrived.filter((byte, i) => byte !== i).length).toBeGreaterThan(0);
   });
 
-  test('a held write drains, and then the memory is free again', async () => {
+  test('deferred writes are flushed, and then `drained` is called', async () => {
     begin(1, { deferWriteProbability: 1 });
     const { client, atClient, atServer } = await pair();
     expect(client.write(Buffer.from('abc'))).toBe(false);
@@ -394,7 +394,7 @@ describe('memory and room', () => {
     expect([client.unsentBytes, atServer.text, atClient.kinds]).toEqual([0, 'abcdef', ['opened', 'drained']]);
   });
 
-  test('a reader that pauses makes the writer hold what goes beyond the window', async () => {
+  test('a paused reader makes the writer buffer everything beyond the window', async () => {
     const { client, atClient, server, atServer } = await pair();
     server.pause();
     const bytes = pattern(200_000);
@@ -431,7 +431,7 @@ describe('memory and room', () => {
     expect(simulation.nowMs).toBeGreaterThan(60);
   });
 
-  test('`end` with a window that is full still sends everything', async () => {
+  test('`end` flushes all data even if the window is full', async () => {
     const { client, atClient, server, atServer } = await pair();
     server.pause();
     client.write(pattern(150_000));
@@ -445,8 +445,8 @@ describe('memory and room', () => {
   });
 });
 
-describe('broken connections', () => {
-  test('are closed at both ends with an error, once, and what was on its way is lost in part', async () => {
+describe('connection resets', () => {
+  test('close both ends once with an error, and deliver only a prefix of the in-flight data', async () => {
     const lengths = new Set<number>();
     for (let seed = 1; seed <= 30; seed++) {
       begin(seed);
@@ -470,7 +470,7 @@ describe('broken connections', () => {
     expect(lengths.size).toBeGreaterThan(4);
   });
 
-  test('are noticed by a reader that has paused, who gets nothing more to read', async () => {
+  test('are reported to a paused reader, whose unread data is discarded', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       begin(seed);
       const { client, server, atServer } = await pair();
@@ -483,7 +483,7 @@ describe('broken connections', () => {
     }
   });
 
-  test('before they were open are not handed to the listener', async () => {
+  test('during the handshake do not reach the listener', async () => {
     const recorder = new Recorder();
     await simulation.machine('server').world.network.listen({ host: '', port: 1 }, () => {
       throw new Error('accepted');
@@ -496,7 +496,7 @@ describe('broken connections', () => {
     expect(simulation.isIdle).toBe(true);
   });
 
-  test('happen by chance when that is asked for', async () => {
+  test('occur at random according to resetProbability', async () => {
     begin(1, { resetProbability: 0.1 });
     const { client, atClient, atServer } = await pair();
     const writeOn = (): void => {
@@ -508,7 +508,7 @@ describe('broken connections', () => {
     expect(atServer.error).toMatchObject({ code: 'ECONNRESET' });
   });
 
-  test('by chance never leave a hole: after a chunk that was lost nothing arrives, and the end is no good one', async () => {
+  test('never leave a gap: nothing arrives after a lost chunk, and the close reports an error', async () => {
     let losses = 0;
     for (let seed = 1; seed <= 60; seed++) {
       begin(seed, { resetProbability: 0.1, latencyMs: [0.1, 2] });
@@ -517,7 +517,7 @@ describe('broken connections', () => {
         client.write(Buffer.from([i]));
         server.write(Buffer.from([i]));
       }
-      // The one who ends is not broken off by a byte that it no longer wants.
+      // A side that has ended the connection ignores further input, so only its peer is checked.
       if (seed % 2 === 0) client.end();
       await simulation.runFor(100);
       for (const recorder of seed % 2 === 0 ? [atServer] : [atClient, atServer]) {
@@ -533,7 +533,7 @@ describe('broken connections', () => {
 });
 
 describe('a partition', () => {
-  test('holds what is sent, both ways, until it is healed', async () => {
+  test('blocks data in both directions until it is healed', async () => {
     const { client, atClient, server, atServer } = await pair();
     client.write(Buffer.from('before '));
     simulation.network.partition('client', 'server');
@@ -548,7 +548,7 @@ describe('a partition', () => {
     expect(told.map(({ kind }) => kind)).toEqual(['partition', 'partition', 'heal', 'heal']);
   });
 
-  test('of one way lets the other way pass', async () => {
+  test('that is one-way does not block the other direction', async () => {
     const { client, atClient, server, atServer } = await pair();
     simulation.network.partitionOneWay('client', 'server');
     client.write(Buffer.from('held'));
@@ -557,7 +557,7 @@ describe('a partition', () => {
     expect([atServer.text, atClient.text]).toEqual(['', 'passes']);
   });
 
-  test('holds a new connection, which opens after it is healed', async () => {
+  test('blocks a new connection, which opens once the partition is healed', async () => {
     await pair();
     simulation.network.isolate('server');
     const recorder = new Recorder();
@@ -569,7 +569,7 @@ describe('a partition', () => {
     expect(recorder.kinds).toEqual(['opened']);
   });
 
-  test('that is healed between two machines stays between others', async () => {
+  test('that is healed for one pair of machines remains for the others', async () => {
     const { client, atServer } = await pair();
     simulation.machine('third');
     simulation.network.isolate('client');
@@ -582,7 +582,7 @@ describe('a partition', () => {
     expect(atServer.text).toBe('held');
   });
 
-  test('hides a broken connection until it is healed', async () => {
+  test('delays a connection reset until it is healed', async () => {
     const { atClient, atServer } = await pair();
     simulation.network.partition('client', 'server');
     simulation.network.breakConnections('client', 'server');
@@ -593,8 +593,8 @@ describe('a partition', () => {
     expect([atClient.kinds, atServer.kinds]).toEqual([['opened', 'closed'], ['closed']]);
   });
 
-  test('between machines that do not exist is a mistake of the test', () => {
+  test('that names an unknown machine throws', () => {
     simulation.machine('a');
-    expect(() => simulation.network.partition('a', 'x')).toThrow('no machine is called x; there are a');
+    expect(() => simulation.network.partition('a', 'x')).toThrow('unknown machine x; the machines are: a');
   });
 });

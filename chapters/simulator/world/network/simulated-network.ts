@@ -1,9 +1,9 @@
 /**
- * The network between simulated machines: who can reach whom, who listens where, and the faults that a test may ask for.
+ * The network between simulated machines: reachability, listening ports and fault injection.
  *
- * It behaves like TCP. Bytes of a connection arrive in order and once, or the connection breaks. A partition loses no
- * bytes: they are sent again until it is healed. So nothing but a broken connection, or a time-out above, ever tells a
- * program that a machine can't be reached.
+ * It models TCP. A connection delivers its bytes in order and exactly once, or it is reset. A partition loses no data,
+ * because delivery resumes when the partition heals. A program can therefore detect an unreachable machine only through
+ * a reset or its own timeout.
  */
 
 import type { Connection } from '#00-introduction/world.js';
@@ -12,27 +12,27 @@ import { DEFAULT_NETWORK, type NetworkConditions } from '#simulator/world/networ
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Timeline } from '#simulator/world/timeline.js';
 
-/** Someone who listens on a port of a machine. */
+/** A listening socket on a machine. */
 export interface SimulatedListener {
   readonly incarnation: MachineIncarnation;
   readonly accept: (connection: Connection) => void;
 }
 
-/** One end of a connection, as far as faults need it. */
+/** The operations that fault injection needs on one end of a connection. */
 export interface ConnectionEnd {
   readonly incarnation: MachineIncarnation;
   readonly peerMachine: string;
-  /** Both ends lose it. */
+  /** Resets the connection at both ends. */
   break(): void;
-  /** This end is gone without a word. */
+  /** Closes this end without notifying its handler, and resets the peer. Used when the machine goes down. */
   abort(): void;
 }
 
-/** Ports that nobody asked for by number are taken from here on, for listeners and for outgoing connections. */
+/** The start of the port range for outgoing connections and for listeners on port 0. */
 const FIRST_EPHEMERAL_PORT = 32_768;
 
 export class SimulatedNetwork {
-  /** May be changed at any time; what is on its way already is not affected. */
+  /** May be changed at any time. Data that is already in flight is not affected. */
   readonly conditions: NetworkConditions = { ...DEFAULT_NETWORK };
   readonly timeline: Timeline;
   readonly random: SeededRandom;
@@ -52,13 +52,13 @@ export class SimulatedNetwork {
 
   // ------------------------------------------------------------------------------------------- faults
 
-  /** Lets nothing pass between two machines, in both directions. */
+  /** Blocks all traffic between two machines, in both directions. */
   partition(first: string, second: string): void {
     this.partitionOneWay(first, second);
     this.partitionOneWay(second, first);
   }
 
-  /** Lets nothing pass from one machine to another; the way back stays open. */
+  /** Blocks traffic from `from` to `to`. The reverse direction is not affected. */
   partitionOneWay(from: string, to: string): void {
     this.checkMachine(from);
     this.checkMachine(to);
@@ -67,7 +67,7 @@ export class SimulatedNetwork {
     if (this.timeline.hasListeners) this.timeline.emit({ kind: 'partition', from, to });
   }
 
-  /** Cuts a machine off from all that exist now. */
+  /** Partitions a machine from all the machines that currently exist. */
   isolate(name: string): void {
     for (const second of this.machines) {
       if (second !== name) this.partition(name, second);
@@ -75,9 +75,9 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Lets everything pass again; what was held arrives a little later.
-   * @param first heals only what touches this machine
-   * @param second heals only what is between the two
+   * Heals partitions. Blocked data is delivered after the usual latency.
+   * @param first if given, heals only the links of this machine
+   * @param second if also given, heals only the links between the two machines
    */
   heal(first?: string, second?: string): void {
     for (const link of [...this.blocked]) {
@@ -95,7 +95,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Breaks every connection between two machines: both ends find out, and what was on its way is lost in part. */
+  /** Resets every connection between two machines. Both ends are notified, and in-flight data may be lost. */
   breakConnections(first: string, second: string): void {
     for (const connection of [...this.connections]) {
       const machine = connection.incarnation.name;
@@ -105,14 +105,14 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Gives the way from one machine to another a latency of its own. */
+  /** Overrides the latency of the link from `from` to `to`. */
   setLatency(from: string, to: string, latencyMs: readonly [number, number]): void {
     this.latencies.set(linkKey(from, to), latencyMs);
   }
 
-  // ------------------------------------------------------------------------------- for the connections
+  // ------------------------------------------------------------------------------- used by connections
 
-  /** Draws the time that something takes. */
+  /** Samples the latency of one delivery. */
   sampleLatencyMs(from: string, to: string): number {
     const { conditions, random, latencies } = this;
     const linkLatencyMs = latencies.size === 0 ? undefined : latencies.get(linkKey(from, to));
@@ -123,8 +123,8 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Runs `onArrival` at a time, or when the partition that is in the way by then is healed.
-   * @param owner whose event the arrival is; null for the network's own
+   * Runs `onArrival` at `atMs` or, if the link is partitioned at that time, after it heals.
+   * @param owner the incarnation that owns the arrival event; null if it belongs to the network
    */
   deliver(
     from: string,
@@ -150,7 +150,7 @@ export class SimulatedNetwork {
     return this.ports.get(portKey(machine, port));
   }
 
-  /** @returns false when the port is taken */
+  /** @returns false if the port is in use */
   bind(port: number, listener: SimulatedListener): boolean {
     const name = portKey(listener.incarnation.name, port);
     if (this.ports.has(name)) return false;
@@ -174,17 +174,16 @@ export class SimulatedNetwork {
     return ++this.connectionCount;
   }
 
-  /** Notes an end of a connection that is in use … */
+  /** Tracks an open connection end, so that faults can reach it. */
   register(connection: ConnectionEnd): void {
     this.connections.add(connection);
   }
 
-  /** … and that it is not any more. */
   unregister(connection: ConnectionEnd): void {
     this.connections.delete(connection);
   }
 
-  // ----------------------------------------------------------------------------------- for the machines
+  // ----------------------------------------------------------------------------------- used by machines
 
   addMachine(name: string): void {
     this.machines.add(name);
@@ -194,7 +193,7 @@ export class SimulatedNetwork {
     return this.machines.has(name);
   }
 
-  /** The ports of a crashed machine are free, and its peers find their connections reset. */
+  /** Releases the ports of a machine that has gone down, and resets its connections. */
   endIncarnation(incarnation: MachineIncarnation): void {
     for (const [name, listener] of [...this.ports]) {
       if (listener.incarnation === incarnation) this.ports.delete(name);
@@ -206,7 +205,7 @@ export class SimulatedNetwork {
 
   private checkMachine(name: string): void {
     if (!this.machines.has(name))
-      throw new Error(`no machine is called ${name}; there are ${[...this.machines].join(', ')}`);
+      throw new Error(`unknown machine ${name}; the machines are: ${[...this.machines].join(', ')}`);
   }
 }
 

@@ -1,16 +1,16 @@
 /**
- * One direction of a simulated connection: what was sent and has not been read, in order.
+ * One direction of a simulated connection: the queue of segments that have been sent but not yet read.
  *
- * Only the first parcel has an event; the next one gets its own when the first has arrived. What arrives while the
- * reader has paused stays here and takes up room, and so slows the writer down.
+ * Only the first segment has a scheduled delivery event, and the next is scheduled when it arrives. While the reader is
+ * paused, segments stay queued and use up the window, which applies back-pressure to the writer.
  */
 import { Buffer } from 'node:buffer';
 import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import type { SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 
 /**
- * Besides bytes: the connection was accepted, the writer has closed it in good order, or it is broken. `atMs` is when a
- * parcel arrives, unless one before it is later.
+ * Either data or a control signal: the connection was accepted, closed in an orderly way, or reset. A segment arrives
+ * at `atMs`, unless an earlier segment delays it.
  */
 export type Segment =
   | { readonly kind: 'data'; readonly atMs: number; readonly bytes: Buffer }
@@ -25,11 +25,11 @@ export interface PipeReader {
 export interface PipeWriter {
   readonly incarnation: MachineIncarnation;
   readonly unsentBytes: number;
-  /** The reader has taken something, and the news of it has come back. */
+  /** Called when a window update arrives, after the reader has consumed data. */
   onWindowUpdate(): void;
 }
 
-/** How many bytes may come one by one, when they do. */
+/** The maximum number of leading bytes of a write that are delivered one at a time. */
 const MAX_SINGLE_BYTE_SEGMENTS = 32;
 
 export class SimulatedPipe {
@@ -41,9 +41,9 @@ export class SimulatedPipe {
   private writer: PipeWriter | null = null;
   private segments: Segment[] = [];
   private bufferedBytes = 0;
-  /** The first parcel has an event. */
+  /** Whether the first segment has a scheduled delivery event. */
   private isDeliveryScheduled = false;
-  /** The first parcel has arrived and waits for the reader. */
+  /** Whether the first segment has arrived and is waiting for the paused reader. */
   private stalled = false;
   private isWindowUpdatePending = false;
   private broken = false;
@@ -52,10 +52,10 @@ export class SimulatedPipe {
     this.network = network;
     this.from = from;
     this.to = to;
-    this.description = `something arrives from ${from}`;
+    this.description = `segment from ${from}`;
   }
 
-  /** There is a reader only when the connection has been accepted. */
+  /** The server's side has no reader until the connection is accepted. */
   attachReader(reader: PipeReader): void {
     this.reader = reader;
     this.scheduleDelivery();
@@ -69,7 +69,7 @@ export class SimulatedPipe {
     return Math.max(0, this.network.conditions.windowBytes - this.bufferedBytes);
   }
 
-  /** Bytes have arrived that the reader did not want yet. */
+  /** Whether data has arrived that the paused reader has not consumed. */
   get hasUnread(): boolean {
     return this.stalled && this.bufferedBytes > 0;
   }
@@ -84,7 +84,7 @@ export class SimulatedPipe {
     this.scheduleDelivery();
   }
 
-  /** @param bytes are the pipe's own from now on */
+  /** @param bytes the pipe takes ownership of this buffer */
   sendBytes(bytes: Buffer): void {
     if (this.broken) return;
     this.bufferedBytes += bytes.length;
@@ -92,14 +92,14 @@ export class SimulatedPipe {
     this.scheduleDelivery();
   }
 
-  /** The reader reads again. */
+  /** Resumes delivery to a reader that was paused. */
   resume(): void {
     if (!this.stalled) return;
     this.stalled = false;
     this.scheduleDelivery();
   }
 
-  /** Breaks it: something of what was on the way still arrives, then the reader finds out. */
+  /** Resets the pipe. A random prefix of the in-flight segments is still delivered, followed by the reset. */
   reset(): void {
     if (this.broken) return;
     this.dropAfter(this.network.random.integer(this.segments.length + 1));
@@ -108,13 +108,13 @@ export class SimulatedPipe {
     this.resume();
   }
 
-  /** A piece of what arrived on a broken connection is lost: then so is all that comes after it, but for the bad news. */
+  /** Drops everything except the reset. Once a chunk has been lost, no later data may be delivered. */
   dropPendingData(): void {
     this.segments = this.segments.filter(({ kind }) => kind === 'reset');
     this.bufferedBytes = 0;
   }
 
-  /** There is no reader any more. */
+  /** Drops all segments and accepts no more, because the reader is gone. */
   discard(): void {
     this.broken = true;
     this.dropAfter(0);
@@ -159,7 +159,7 @@ export class SimulatedPipe {
         this.stalled = true;
         return;
       }
-      // A broken connection is noticed even by those who don't read; what they have not read is lost.
+      // A reset reaches even a paused reader, and its unread data is lost.
       this.segments.splice(0, resetIndex);
     }
     const segment = this.dequeue();
@@ -187,13 +187,13 @@ export class SimulatedPipe {
     return { kind: 'data', atMs: first.atMs, bytes };
   }
 
-  /** Only a writer that waits for room is told. */
+  /** Sends a window update only if the writer has unsent data. */
   private sendWindowUpdate(): void {
     const { writer, network } = this;
     if (writer === null || writer.unsentBytes === 0 || this.isWindowUpdatePending) return;
     this.isWindowUpdatePending = true;
     const atMs = network.timeline.nowMs + network.sampleLatencyMs(this.to, this.from);
-    network.deliver(this.to, this.from, atMs, `${this.to} has read something`, writer.incarnation, () => {
+    network.deliver(this.to, this.from, atMs, `window update from ${this.to}`, writer.incarnation, () => {
       this.isWindowUpdatePending = false;
       writer.onWindowUpdate();
     });
