@@ -9,7 +9,7 @@ import {
 } from '#security/sasl/digest-md5.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
-/** Both nonces are `0000002a` four times. */
+/** Makes both nonces `0000002a` repeated four times. */
 const random = { integer: () => 42 };
 const BOB = { username: 'bob', password: 'secret' };
 const EMPTY = Buffer.alloc(0);
@@ -21,20 +21,20 @@ const afterChallenge = () => {
   const server = newServer();
   return { server, challenge: server.next(EMPTY) };
 };
-/** What pure-sasl, the Python library, sends for these nonces. */
+/** The response that the Python library pure-sasl sends for these nonces. */
 const STEP =
   'qop=auth,realm="zk-sasl-md5",username="bob",nonce="0000002a0000002a0000002a0000002a",' +
   'cnonce="0000002a0000002a0000002a0000002a",nc=00000001,digest-uri="zookeeper/zk-sasl-md5",' +
   'response=fb22e8e968eb0c6e57b88c6e3d831b56';
 
-test('the server takes what another library sends, and answers what that expects', () => {
+test('the server accepts pure-sasl’s response and replies with the rspauth that it expects', () => {
   const { server } = afterChallenge();
   expect(server.user).toBeNull();
   expect(String(server.next(Buffer.from(STEP)))).toBe('rspauth=031929028a6035c72f5a76fad09f7089');
   expect(server.user).toBe('bob');
 });
 
-test('client and server show each other that they know the password', () => {
+test('client and server authenticate each other', () => {
   const { server, challenge } = afterChallenge();
   const client = newClient();
   const step = client.next(challenge) as Buffer;
@@ -46,45 +46,49 @@ test('client and server show each other that they know the password', () => {
   expect(() => client.next(proof)).toThrow(SaslError);
 });
 
-describe('the server refuses', () => {
+describe('the server rejects', () => {
   const change = (from: string, to: string): string => {
     expect(STEP).toContain(from);
     return STEP.replace(from, to);
   };
   test.each([
-    ['no step at all', '', 'its "nonce" is not that of this log-in'],
-    ['another nonce', change('nonce="0', 'nonce="1'), 'its "nonce" is not that of this log-in'],
-    ['another realm', change('zk-sasl-md5', 'zk-quorum-sasl-md5'), 'its "realm" is not that of this log-in'],
-    ['another service', change('zookeeper/', 'imap/'), 'its "digest-uri" is not that of this log-in'],
-    ['a second response', change('00000001', '00000002'), 'its "nc" is not that of this log-in'],
-    ['encryption', change('qop=auth', 'qop=auth-conf'), 'only qop=auth is offered'],
-    ['no nonce of the client', change('cnonce="0000002a0000002a0000002a0000002a"', 'cnonce=""'), 'it has no cnonce'],
-    ['a wrong response', change('=fb22', '=fb23'), 'there is no such user, or the password is another one'],
-    ['half a response', change('response=fb22', 'response='), 'there is no such user, or the password is another one'],
-    ['an unknown user', change('"bob"', '"eve"'), 'there is no such user, or the password is another one'],
-    ['two users', `${STEP},username="eve"`, 'a step has "username" twice'],
-    ['what is no directive', 'secret', 'a step is not what DIGEST-MD5 has'],
-    ['a quote that does not end', 'username="bob', 'a step is not what DIGEST-MD5 has'],
+    ['an empty token', '', 'the response has a missing or wrong "nonce"'],
+    ['a wrong nonce', change('nonce="0', 'nonce="1'), 'the response has a missing or wrong "nonce"'],
+    ['a wrong realm', change('zk-sasl-md5', 'zk-quorum-sasl-md5'), 'the response has a missing or wrong "realm"'],
+    ['a wrong service', change('zookeeper/', 'imap/'), 'the response has a missing or wrong "digest-uri"'],
+    ['a nonce count of 2', change('00000001', '00000002'), 'the response has a missing or wrong "nc"'],
+    ['a request for encryption', change('qop=auth', 'qop=auth-conf'), 'only qop=auth is supported'],
     [
-      'a long step',
+      'an empty client nonce',
+      change('cnonce="0000002a0000002a0000002a0000002a"', 'cnonce=""'),
+      'the response has no cnonce',
+    ],
+    ['a wrong digest', change('=fb22', '=fb23'), 'unknown user or wrong password'],
+    ['a truncated digest', change('response=fb22', 'response='), 'unknown user or wrong password'],
+    ['an unknown user', change('"bob"', '"eve"'), 'unknown user or wrong password'],
+    ['two user names', `${STEP},username="eve"`, 'the SASL token repeats the directive "username"'],
+    ['a token without directives', 'secret', 'malformed DIGEST-MD5 token'],
+    ['an unterminated quote', 'username="bob', 'malformed DIGEST-MD5 token'],
+    [
+      'an oversized token',
       `${STEP}${','.repeat(MAX_TOKEN_BYTES)}`,
-      `a step has ${STEP.length + MAX_TOKEN_BYTES} bytes; 4096 may be`,
+      `the SASL token has ${STEP.length + MAX_TOKEN_BYTES} bytes; the limit is 4096`,
     ],
   ])('%s', (_, step, message) => {
     const { server } = afterChallenge();
     expect(() => server.next(Buffer.from(step))).toThrow(new SaslError(message));
-    expect(() => server.next(Buffer.from(STEP)), 'after a failure there is no other try').toThrow(
-      'this log-in is over',
+    expect(() => server.next(Buffer.from(STEP)), 'a failed exchange cannot be retried').toThrow(
+      'the SASL exchange has already ended',
     );
     expect(server.user).toBeNull();
   });
 });
 
-test('who begins with Kerberos is told what there is instead', () => {
+test('the error for a Kerberos token names the supported alternatives', () => {
   expect(() => newServer().next(Buffer.from('6082024006', 'hex'))).toThrow(/GSSAPI.*DIGEST-MD5.*TLS/);
 });
 
-describe('the client refuses', () => {
+describe('the client rejects', () => {
   test('a server that does not know the password', () => {
     const client = newClient();
     client.next(afterChallenge().challenge);
@@ -93,12 +97,12 @@ describe('the client refuses', () => {
     expect(client.isComplete).toBe(false);
   });
 
-  test('a server that lets it in without a word of its own', () => {
-    expect(() => newClient().next(EMPTY)).toThrow('the server has not begun a log-in by DIGEST-MD5');
+  test('a server that sends no challenge', () => {
+    expect(() => newClient().next(EMPTY)).toThrow('the server did not send a DIGEST-MD5 challenge');
   });
 });
 
-test('names and passwords may have any characters', () => {
+test('user names and passwords may contain any character', () => {
   const random = new SeededRandom(1);
   const characters = [...'ab "\\,=éя\n€💶'];
   const anyText = (): string =>
@@ -113,7 +117,7 @@ test('names and passwords may have any characters', () => {
   }
 });
 
-test('whatever comes is a step, or a failure; and changed bytes let nobody in', () => {
+test('a mutated token either fails with a SaslError or authenticates the same user', () => {
   const random = new SeededRandom(2);
   for (let i = 0; i < 600; i++) {
     const step = Buffer.from(STEP);
@@ -127,7 +131,7 @@ test('whatever comes is a step, or a failure; and changed bytes let nobody in', 
       if (!(error instanceof SaslError)) throw error;
       isRefused = true;
     }
-    // Only what means the same is let in: a blank for another one, a letter in a name that is not read.
+    // Only harmless mutations pass, such as one in the name of an optional directive.
     if (!isRefused) expect(server.user).toBe('bob');
     const client = newClient();
     client.next(challenge);

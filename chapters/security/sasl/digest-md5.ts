@@ -1,16 +1,16 @@
 /**
- * DIGEST-MD5, a way to log in by SASL. Each side shows the other one that it knows the password, and neither says it:
+ * The SASL mechanism DIGEST-MD5. Client and server each prove that they know the password, without sending it:
  *
- *     client  (nothing)                            →
+ *     client  (empty token)                        →
  *                                                  ←  realm, nonce                 server
  *             username, nonce, cnonce, response    →
  *                                                  ←  rspauth
  *
- * `response` and `rspauth` are hashes of the password with both nonces, which are new each time: who has heard one log-in can't
- * repeat it. He can try passwords until one fits, though, and MD5 makes that quick: over a network that others can read, it takes
- * TLS as well.
+ * `response` and `rspauth` are hashes of the password and both nonces. The nonces are fresh each time, so an
+ * eavesdropper cannot replay the exchange. An offline dictionary attack is still possible, and MD5 makes it fast: use
+ * TLS as well on an untrusted network.
  *
- * Of RFC 2831 this is what ZooKeeper uses: what follows the log-in is neither signed nor encrypted (`qop=auth`).
+ * This is the subset of RFC 2831 that ZooKeeper uses, `qop=auth`: later traffic is neither signed nor encrypted.
  *
  * @apache util.SecurityUtils
  */
@@ -18,7 +18,7 @@ import { Buffer } from 'node:buffer';
 import { md5 } from '@noble/hashes/legacy.js';
 import type { Random } from '#00-introduction/world.js';
 
-/** A log-in has failed. The message has no password in it. */
+/** Authentication failed. The message never contains a password. */
 export class SaslError extends Error {
   override readonly name = 'SaslError';
 }
@@ -28,28 +28,28 @@ export interface Credentials {
   readonly password: string;
 }
 
-/** What is logged in to. Both sides know these names without being told. */
+/** The service that a client authenticates to. Both sides know these names in advance. */
 export interface SaslService {
   readonly protocol: string;
   readonly realm: string;
 }
 
-/** A server, for its clients. */
+/** For clients that connect to a server. */
 export const CLIENT_SERVICE: SaslService = { protocol: 'zookeeper', realm: 'zk-sasl-md5' };
-/** A server, for the other ones of its ensemble. */
+/** For connections between the servers of an ensemble. */
 export const QUORUM_SERVICE: SaslService = { protocol: 'zookeeper-quorum', realm: 'zk-quorum-sasl-md5' };
 
-/** No step of a log-in is longer. */
+/** The size limit of a challenge or a response. */
 export const MAX_TOKEN_BYTES = 4096;
 
-/** The one who logs in. */
+/** The client side of one authentication exchange. */
 export class DigestMd5Client {
-  /** The server has shown that it knows the password, too. */
+  /** Whether the server has proved that it knows the password too. */
   isComplete = false;
   private readonly service: SaslService;
   private readonly credentials: Credentials;
   private readonly random: Random;
-  /** What the server has to answer; null until it has been shown that this side knows the password. */
+  /** The `rspauth` that the server must send; null until the client has answered the challenge. */
   private expected: string | null = null;
 
   constructor(service: SaslService, credentials: Credentials, random: Random) {
@@ -59,15 +59,15 @@ export class DigestMd5Client {
   }
 
   /**
-   * @param token what the server has answered to the last step; to the first one, which has no bytes
-   * @returns the next step; null after the last
+   * @param token the server's latest token, starting with its reply to the client's initial empty token
+   * @returns the next token to send, or null when the exchange is complete
    * @throws {SaslError}
    */
   next(token: Buffer): Buffer | null {
     const directives = readDirectives(token);
     if (this.expected === null) return this.respondToChallenge(directives);
     if (this.isComplete || !constantTimeEqual(directives.get('rspauth') ?? '', this.expected)) {
-      throw new SaslError('the server has not shown that it knows the password');
+      throw new SaslError('the server did not prove that it knows the password');
     }
     this.isComplete = true;
     return null;
@@ -75,7 +75,7 @@ export class DigestMd5Client {
 
   private respondToChallenge(directives: Directives): Buffer {
     const nonce = directives.get('nonce');
-    if (nonce === undefined) throw new SaslError('the server has not begun a log-in by DIGEST-MD5');
+    if (nonce === undefined) throw new SaslError('the server did not send a DIGEST-MD5 challenge');
     const { protocol, realm } = this.service;
     const exchange: Exchange = {
       ...this.credentials,
@@ -100,15 +100,15 @@ export class DigestMd5Client {
   }
 }
 
-/** With it begins the first step of GSSAPI, and of nothing else. */
+/** The first byte of an initial GSSAPI token, which no other mechanism starts with. */
 const GSSAPI_BYTE = 0x60;
 
-/** The one who is logged in to. It knows the password of each user; null: there is no such user. */
+/** Returns a user's password, or null for an unknown user. */
 export type PasswordLookup = (username: string) => string | null;
 
-/** One log-in, of one connection. It goes well once, or fails for good. */
+/** The server side of one connection's authentication exchange. It allows a single attempt. */
 export class DigestMd5Server {
-  /** Who has shown that he knows his password; null as long as nobody has. */
+  /** The authenticated user; null until authentication succeeds. */
   user: string | null = null;
   private readonly service: SaslService;
   private readonly passwordOf: PasswordLookup;
@@ -122,17 +122,19 @@ export class DigestMd5Server {
   }
 
   /**
-   * @param token what the client sends next; with the first one it says nothing, whatever is in it
-   * @returns the answer
-   * @throws {SaslError} it has not proved who it is, and can't any more
+   * @param token the client's next token; the first one is ignored unless it asks for GSSAPI
+   * @returns the token to send back
+   * @throws {SaslError} if authentication fails, which ends the exchange
    */
   next(token: Buffer): Buffer {
     const { step } = this;
     this.step = step === 'first' ? 'response' : 'none';
-    if (step === 'none') throw new SaslError('this log-in is over');
+    if (step === 'none') throw new SaslError('the SASL exchange has already ended');
     if (step === 'response') return this.verifyResponse(readDirectives(token));
     if (token[0] === GSSAPI_BYTE) {
-      throw new SaslError('it wants Kerberos (GSSAPI); give it a password (DIGEST-MD5), or a certificate with TLS');
+      throw new SaslError(
+        'Kerberos (GSSAPI) is not supported; use a password (DIGEST-MD5) or a TLS client certificate',
+      );
     }
     return writeDirectives([
       `realm=${quote(this.service.realm)}`,
@@ -151,8 +153,8 @@ export class DigestMd5Server {
     requireEqual(directives, 'realm', realm);
     requireEqual(directives, 'digest-uri', digestUri);
     requireEqual(directives, 'nc', NONCE_COUNT);
-    if ((directives.get('qop') ?? 'auth') !== 'auth') throw new SaslError('only qop=auth is offered');
-    if (cnonce === '') throw new SaslError('it has no cnonce');
+    if ((directives.get('qop') ?? 'auth') !== 'auth') throw new SaslError('only qop=auth is supported');
+    if (cnonce === '') throw new SaslError('the response has no cnonce');
     const password = this.passwordOf(username);
     const exchange: Exchange = {
       username,
@@ -163,17 +165,17 @@ export class DigestMd5Server {
       digestUri,
       authzid: directives.get('authzid'),
     };
-    // Whether there is such a user can't be told by the time that it takes.
+    // Hash even for an unknown user, so that timing does not reveal which users exist.
     const isValid = constantTimeEqual(directives.get('response') ?? '', digestOf(exchange, CLIENT_METHOD));
-    if (!isValid || password === null) throw new SaslError('there is no such user, or the password is another one');
+    if (!isValid || password === null) throw new SaslError('unknown user or wrong password');
     this.user = username;
     return writeDirectives([`rspauth=${digestOf(exchange, SERVER_METHOD)}`]);
   }
 }
 
-// ------------------------------------------------------------------------------------------- the hashes
+// ---------------------------------------------------------------------------------------------- digests
 
-/** The number of the response to a nonce. There is only one. */
+/** Each nonce is used for exactly one response. */
 const NONCE_COUNT = '00000001';
 
 const CLIENT_METHOD = 'AUTHENTICATE';
@@ -184,7 +186,7 @@ interface Exchange extends Credentials {
   readonly nonce: string;
   readonly cnonce: string;
   readonly digestUri: string;
-  /** As whom the client wants to act. It is part of the hash, and nothing else: who has logged in is who he is. */
+  /** The identity that the client asks to act as. It only enters the digest; the session gets `username`. */
   readonly authzid: string | undefined;
 }
 
@@ -201,7 +203,7 @@ function digestOf(exchange: Exchange, method: typeof CLIENT_METHOD | typeof SERV
 
 const COLON = Buffer.from(':');
 
-/** In ISO 8859-1 if that has all of the characters, and otherwise in UTF-8. */
+/** RFC 2831 hashes a string as ISO 8859-1 if every character fits, and as UTF-8 otherwise. */
 const encodeForHash = (text: string): Buffer =>
   Buffer.from(text, [...text].every((character) => character <= '\u00ff') ? 'latin1' : 'utf8');
 
@@ -215,32 +217,32 @@ const newNonce = (random: Random): string =>
       .padStart(8, '0'),
   ).join('');
 
-/** Takes the same time wherever the difference is. */
+/** The running time does not depend on where the strings differ. */
 function constantTimeEqual(one: string, other: string): boolean {
   let difference = one.length ^ other.length;
   for (let i = 0; i < other.length; i++) difference |= one.charCodeAt(i) ^ other.charCodeAt(i);
   return difference === 0;
 }
 
-// --------------------------------------------------------------------------------------- what is said
+// ------------------------------------------------------------------------------------------ wire format
 
 type Directives = ReadonlyMap<string, string>;
 
-/** `name=value` or `name="value"`, then a comma or the end. */
+/** `name=value` or `name="value"`, followed by a comma or the end of the token. */
 const DIRECTIVE = /[ \t\r\n,]*([\w-]+)[ \t\r\n]*=[ \t\r\n]*(?:"((?:[^"\\]|\\.)*)"|([^ \t\r\n,"]*))[ \t\r\n]*(?=,|$)/sy;
 
-/** @throws {SaslError} it is too long, or is no list of directives; one that must stand there once is there again */
+/** @throws {SaslError} if the token is too long, is malformed, or repeats a directive other than `realm` */
 function readDirectives(token: Buffer): Directives {
   if (token.length > MAX_TOKEN_BYTES)
-    throw new SaslError(`a step has ${token.length} bytes; ${MAX_TOKEN_BYTES} may be`);
+    throw new SaslError(`the SASL token has ${token.length} bytes; the limit is ${MAX_TOKEN_BYTES}`);
   const text = token.toString('latin1');
   const directives = new Map<string, string>();
   const pattern = new RegExp(DIRECTIVE);
   while (pattern.lastIndex < text.length) {
     const [, name = '', quotedValue, plain = ''] = pattern.exec(text) ?? [];
-    if (name === '') throw new SaslError('a step is not what DIGEST-MD5 has');
+    if (name === '') throw new SaslError('malformed DIGEST-MD5 token');
     // A server may offer several realms; ZooKeeper has one.
-    if (directives.has(name) && name !== 'realm') throw new SaslError(`a step has "${name}" twice`);
+    if (directives.has(name) && name !== 'realm') throw new SaslError(`the SASL token repeats the directive "${name}"`);
     if (!directives.has(name)) directives.set(name, quotedValue?.replace(/\\(.)/gs, '$1') ?? plain);
   }
   if (directives.get('charset') !== 'utf-8') return directives;
@@ -252,5 +254,5 @@ const writeDirectives = (directives: readonly string[]): Buffer => Buffer.from(d
 const quote = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
 function requireEqual(directives: Directives, name: string, value: string): void {
-  if (directives.get(name) !== value) throw new SaslError(`its "${name}" is not that of this log-in`);
+  if (directives.get(name) !== value) throw new SaslError(`the response has a missing or wrong "${name}"`);
 }

@@ -15,7 +15,7 @@ const failureOf = (run: () => unknown): string => {
   }
 };
 
-test('a file has sections, these have login modules, and these have options', () => {
+test('parses sections, their login modules and the modules’ options', () => {
   const file = parse(`
     // for the server
     Server {
@@ -37,7 +37,7 @@ test('a file has sections, these have login modules, and these have options', ()
   expect(parse('').size).toBe(0);
 });
 
-test('a value can stand for a property', () => {
+test('expands system properties in values', () => {
   const text = `Server { ${MODULE} required user_bob="<\${bob}>\${/}" user_al="\${{bob}}" user_x="$x\${"; };`;
   const users = usersOf(
     parseJaasFile(text, 'jaas.conf', (name) => (name === 'bob' ? 'hidden' : undefined)).get('Server') ?? [],
@@ -45,44 +45,32 @@ test('a value can stand for a property', () => {
   expect([...users.values()]).toEqual(['<hidden>/', `\${{bob}}`, `$x\${`]);
 });
 
-describe('an error says where, and how to mend it, and never what stands there', () => {
+describe('an error gives the line and the fix, and never quotes the file', () => {
   const SECRET = 'TOPSECRET';
   test.each([
-    [`Server {\n ${MODULE} required\n user_bob "${SECRET}";\n};`, 3, 'there must be = behind the name of an option'],
-    [`Server {\n ${MODULE} required user_bob="a"${SECRET}"b";\n};`, 2, 'there must be = behind the name of an option'],
-    [
-      `Server {\n ${MODULE} required user_bob="${SECRET}\n;\n};`,
-      2,
-      'a text in quotes ends in another line, or not at all',
-    ],
-    [
-      `Server {\n ${MODULE} required user_bob='${SECRET}';\n};`,
-      2,
-      'a text has double quotes around it, not single ones',
-    ],
-    [`Server {\n ${MODULE} required user_bob=1${SECRET};\n};`, 2, 'or begins with a digit, has to be in quotes'],
-    [`# ${SECRET}\nServer { };`, 1, 'a comment begins with //, not with #'],
-    [`/* ${SECRET}`, 1, 'a comment begins with // or ends with */'],
-    [
-      `Server {\n ${MODULE} required user_bob="${SECRET}"\n};`,
-      3,
-      'there must be NAME="value", or ; at the end of the options',
-    ],
+    [`Server {\n ${MODULE} required\n user_bob "${SECRET}";\n};`, 3, 'expected = after the option name'],
+    [`Server {\n ${MODULE} required user_bob="a"${SECRET}"b";\n};`, 2, 'expected = after the option name'],
+    [`Server {\n ${MODULE} required user_bob="${SECRET}\n;\n};`, 2, 'unterminated string; close it on the same line'],
+    [`Server {\n ${MODULE} required user_bob='${SECRET}';\n};`, 2, 'strings need double quotes, not single quotes'],
+    [`Server {\n ${MODULE} required user_bob=1${SECRET};\n};`, 2, 'must be quoted if it starts with a digit'],
+    [`# ${SECRET}\nServer { };`, 1, 'comments start with //, not #'],
+    [`/* ${SECRET}`, 1, 'a comment must start with // or end with */'],
+    [`Server {\n ${MODULE} required user_bob="${SECRET}"\n};`, 3, 'expected NAME="value", or ; after the last option'],
     [
       `Server {\n ${MODULE} required user_bob="${SECRET}";\n}`,
       3,
-      'the file ends where there must be ; behind the } of a section',
+      "expected ; after the section's closing }, but the file ends",
     ],
     [
       `Server {\n ${MODULE} user_bob="${SECRET}";\n};`,
       2,
-      'behind a login module stands required, requisite, sufficient, optional',
+      'the flag after the login module must be one of required, requisite, sufficient, optional',
     ],
-    [`Server { };\nServer { };`, 2, 'there is another section of this name before'],
+    [`Server { };\nServer { };`, 2, 'duplicate section name'],
     [
       `Server {\n ${MODULE} required user_bob="\${${SECRET}}";\n};`,
       2,
-      `a value has \${NAME} in it, which stands for -DNAME=…`,
+      `a value refers to \${NAME}, but that property is not set; pass -DNAME=…`,
     ],
   ])('%j', (text, line, message) => {
     const failure = failureOf(() => parse(text));
@@ -91,23 +79,23 @@ describe('an error says where, and how to mend it, and never what stands there',
     expect(failure).not.toContain(SECRET);
   });
 
-  test('for Kerberos, what there is instead', () => {
+  test('for Kerberos, it names the supported alternatives', () => {
     const kerberos = parse(
       'Server {\n com.sun.security.auth.module.Krb5LoginModule required keyTab="/k" useKeyTab=true;\n};',
     );
     expect(failureOf(() => usersOf(kerberos.get('Server') ?? []))).toBe(
-      `jaas.conf, line 2: Kerberos (GSSAPI) is not spoken here. Use ${MODULE} with passwords, or TLS with certificates`,
+      `jaas.conf, line 2: Kerberos (GSSAPI) is not supported. Use ${MODULE} with passwords, or TLS with certificates`,
     );
   });
 
-  test('for a client that does not say who it is', () => {
+  test('for incomplete client credentials, it names the required options', () => {
     expect(failureOf(() => credentialsOf(optionsOf(`username="${SECRET}"`)))).toBe(
-      'jaas.conf, line 1: who logs in needs username="…" and password="…"',
+      'jaas.conf, line 1: the login module needs username="…" and password="…"',
     );
   });
 });
 
-test('whatever the text, it is read or refused', () => {
+test('random input either parses or fails with a JaasError', () => {
   const random = new SeededRandom(3);
   const pieces = [
     'Server',

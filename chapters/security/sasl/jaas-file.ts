@@ -1,39 +1,39 @@
 /**
- * The file in which Java programs have who logs in, and how: users and passwords of a server, or those of a client.
+ * A parser for JAAS login configuration files, which hold a server's users and passwords, or a client's credentials.
  *
  *     Server {
  *       org.apache.zookeeper.server.auth.DigestLoginModule required
  *       user_bob="secret"
- *       user_alice="${alice.password}";   // stands for what -Dalice.password=… says
+ *       user_alice="${alice.password}";   // expands to the value of -Dalice.password=…
  *     };
  *
- * Java reads it so: a word that has other characters than letters, digits and `.-_$*`, or that does not begin with a letter,
- * `_`, `$` or `*`, has to be in quotes; a backslash in quotes begins an escape, as in Java itself.
+ * As in Java, an unquoted word starts with a letter, `_`, `$` or `*` and contains only letters, digits and `.-_$*`.
+ * Anything else needs double quotes, inside which a backslash starts an escape sequence.
  *
- * An error says in which line something is wrong, and never what stands there: it may be a password.
+ * Errors give a line number but never quote the file, because the text may be a password.
  *
  * @apache server.auth.DigestLoginModule
  */
 import type { Credentials } from '#security/sasl/digest-md5.js';
 
-/** What is wrong with a file, where, and how to mend it. */
+/** An invalid JAAS file. The message gives the location and the fix. */
 export class JaasError extends Error {
   override readonly name = 'JaasError';
 }
 
 export interface LoginModule {
-  /** What errors call it: `jaas.conf, line 3`. */
+  /** For error messages: `jaas.conf, line 3`. */
   readonly location: string;
   readonly className: string;
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** The sections of a file, by their names. */
+/** The file's sections by name. */
 export type LoginContexts = ReadonlyMap<string, readonly LoginModule[]>;
 
 /**
- * @param name what errors call the file
- * @param propertyOf what stands for `${name}` in a value; undefined: there is no such property
+ * @param name the file's name in error messages
+ * @param propertyOf looks up the system property for a `${name}` in a value; returns undefined if it is not set
  * @throws {JaasError}
  */
 export function parseJaasFile(
@@ -46,7 +46,10 @@ export function parseJaasFile(
 
 const USER_PREFIX = 'user_';
 
-/** Who may log in, and with which passwords. @throws {JaasError} */
+/**
+ * Maps the user names of a server section to their passwords.
+ * @throws {JaasError}
+ */
 export function usersOf(modules: readonly LoginModule[]): ReadonlyMap<string, string> {
   const users = new Map<string, string>();
   for (const { options } of modules.map(requireDigest)) {
@@ -57,14 +60,17 @@ export function usersOf(modules: readonly LoginModule[]): ReadonlyMap<string, st
   return users;
 }
 
-/** As whom to log in. @throws {JaasError} */
+/**
+ * The credentials in a client section.
+ * @throws {JaasError}
+ */
 export function credentialsOf(modules: readonly LoginModule[]): Credentials {
   for (const { options, location } of modules.map(requireDigest)) {
     const [username, password] = [options.get('username'), options.get('password')];
     if (username !== undefined && password !== undefined) return { username, password };
-    throw new JaasError(`${location}: who logs in needs username="…" and password="…"`);
+    throw new JaasError(`${location}: the login module needs username="…" and password="…"`);
   }
-  throw new JaasError('a section without a login module says nothing');
+  throw new JaasError('the section has no login module');
 }
 
 const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
@@ -74,15 +80,15 @@ function requireDigest(module: LoginModule): LoginModule {
   const isKerberos = module.className.endsWith('.Krb5LoginModule');
   throw new JaasError(
     isKerberos
-      ? `${module.location}: Kerberos (GSSAPI) is not spoken here. Use ${DIGEST_MODULE} with passwords, or TLS with certificates`
-      : `${module.location}: the only login module that there is here is ${DIGEST_MODULE}`,
+      ? `${module.location}: Kerberos (GSSAPI) is not supported. Use ${DIGEST_MODULE} with passwords, or TLS with certificates`
+      : `${module.location}: the only supported login module is ${DIGEST_MODULE}`,
   );
 }
 
 // ---------------------------------------------------------------------------------------------- grammar
 
 interface Token {
-  /** `word` is also what was in quotes. */
+  /** A quoted string is a `word` too. */
   readonly kind: 'word' | '{' | '}' | ';' | '=' | 'end';
   readonly text: string;
   readonly line: number;
@@ -107,8 +113,8 @@ class JaasParser {
     const contexts = new Map<string, readonly LoginModule[]>();
     while (this.token.kind !== 'end') {
       const { line } = this.token;
-      const context = this.expect('word', 'the name of a section, such as Server');
-      if (contexts.has(context)) throw this.error('there is another section of this name before', line);
+      const context = this.expect('word', 'a section name, such as Server');
+      if (contexts.has(context)) throw this.error('duplicate section name', line);
       contexts.set(context, this.modules());
     }
     return contexts;
@@ -116,38 +122,39 @@ class JaasParser {
 
   private modules(): LoginModule[] {
     const modules: LoginModule[] = [];
-    this.expect('{', '{ behind the name of a section');
+    this.expect('{', '{ after the section name');
     while (this.token.kind !== '}') modules.push(this.module());
     this.expect('}', '}');
-    this.expect(';', '; behind the } of a section');
+    this.expect(';', "; after the section's closing }");
     return modules;
   }
 
   private module(): LoginModule {
     const location = `${this.name}, line ${this.token.line}`;
-    const className = this.expect('word', `a login module, such as ${DIGEST_MODULE}, or } at the end of the section`);
+    const className = this.expect('word', `a login module, such as ${DIGEST_MODULE}, or } to close the section`);
     const { line } = this.token;
-    const flag = this.expect('word', 'required behind the login module');
-    if (!FLAGS.includes(flag.toLowerCase())) throw this.error(`behind a login module stands ${FLAGS.join(', ')}`, line);
+    const flag = this.expect('word', 'a flag, such as required, after the login module');
+    if (!FLAGS.includes(flag.toLowerCase()))
+      throw this.error(`the flag after the login module must be one of ${FLAGS.join(', ')}`, line);
     const options = new Map<string, string>();
     while (this.token.kind !== ';') {
-      const option = this.expect('word', 'NAME="value", or ; at the end of the options');
-      this.expect('=', '= behind the name of an option');
+      const option = this.expect('word', 'NAME="value", or ; after the last option');
+      this.expect('=', '= after the option name');
       options.set(option, this.readExpandedValue());
     }
     this.expect(';', ';');
     return { location, className, options };
   }
 
-  /** The value of an option, with what its `${…}` stand for. Double braces mean nothing. */
+  /** Reads an option's value and expands each `${…}`. Double braces are left as they are. */
   private readExpandedValue(): string {
     const { line } = this.token;
-    const value = this.expect('word', 'a value behind =, best in quotes');
+    const value = this.expect('word', 'a value after =, preferably in double quotes');
     return value.replace(/\$\{\{.*?\}\}|\$\{([^}]*)\}/gs, (matchedText, property?: string) => {
       if (property === undefined) return matchedText;
       const propertyValue = property === '/' ? '/' : this.propertyOf(property);
       if (propertyValue === undefined) {
-        throw this.error(`a value has \${NAME} in it, which stands for -DNAME=…, and there is none`, line);
+        throw this.error(`a value refers to \${NAME}, but that property is not set; pass -DNAME=…`, line);
       }
       return propertyValue;
     });
@@ -156,9 +163,7 @@ class JaasParser {
   private expect(kind: Token['kind'], expected: string): string {
     const { token } = this;
     if (token.kind !== kind) {
-      throw this.error(
-        `${token.kind === 'end' ? 'the file ends' : 'something else stands'} where there must be ${expected}`,
-      );
+      throw this.error(`expected ${expected}${token.kind === 'end' ? ', but the file ends' : ''}`);
     }
     this.token = this.tokens.next().value;
     return token.text;
@@ -169,17 +174,17 @@ class JaasParser {
   }
 }
 
-// ------------------------------------------------------------------------------------------------ words
+// -------------------------------------------------------------------------------------------- tokenizer
 
 const TOKEN =
   /(\s+|\/\/.*|\/\*[\s\S]*?\*\/)|([{};=])|([A-Za-z_$*\u00a0-\uffff][\w$*.\u00a0-\uffff-]*)|"((?:[^"\\\r\n]|\\.)*)"/y;
 
-/** How to mend what begins no word. */
+/** Error messages for characters at which no token matches. */
 const HINTS: Readonly<Record<string, string>> = {
-  '#': 'a comment begins with //, not with #',
-  "'": 'a text has double quotes around it, not single ones',
-  '"': 'a text in quotes ends in another line, or not at all; " in it is written \\"',
-  '/': 'a comment begins with // or ends with */, and a path has to be in quotes',
+  '#': 'comments start with //, not #',
+  "'": 'strings need double quotes, not single quotes',
+  '"': 'unterminated string; close it on the same line, and write a " inside it as \\"',
+  '/': 'a comment must start with // or end with */, and a path must be quoted',
 };
 
 function* tokenize(text: string, name: string): Generator<Token, never> {
@@ -191,7 +196,7 @@ function* tokenize(text: string, name: string): Generator<Token, never> {
     if (match === null) {
       const hint =
         HINTS[character] ??
-        'what has characters other than letters, digits and .-_$*, or begins with a digit, has to be in quotes';
+        'a value must be quoted if it starts with a digit or has characters other than letters, digits and .-_$*';
       throw new JaasError(`${name}, line ${line}: ${hint}`);
     }
     const [matchedText, skipped, punctuation, word, quotedText] = match;

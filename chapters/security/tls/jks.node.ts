@@ -1,10 +1,10 @@
 /**
- * JKS, Java's own format of key stores, in which most of them are that were made before 2017:
+ * A reader for JKS, the key store format that Java used by default until Java 9 (2017):
  *
- *     feedfeed  version  count  entries  SHA-1 of the password and all before it
+ *     feedfeed  version  count  entries  SHA-1 of the password and all preceding bytes
  *
- * An entry is a certificate that is trusted, or a key with its certificates. Keys are encrypted in a way of their own: with
- * SHA-1 of the password and a salt, then of the password and that, and so on.
+ * An entry is either a trusted certificate or a private key with its certificate chain. A key is XORed with a
+ * proprietary keystream: the SHA-1 of the password and a salt, then the SHA-1 of the password and that hash, and so on.
  */
 import { Buffer } from 'node:buffer';
 import { createHash, createPrivateKey } from 'node:crypto';
@@ -14,18 +14,18 @@ import { type KeyEntry, type KeyStoreContents, KeyStoreError } from '#security/t
 const MAGIC = 0xfeedfeed;
 const KEY_ENTRY = 1;
 const HASH_BYTES = 20;
-/** Goes into the last hash, after the password. */
+/** A constant that the integrity hash includes after the password. */
 const WHITENER = 'Mighty Aphrodite';
 
 export const isJks = (bytes: Buffer): boolean => bytes.length > 4 && bytes.readUInt32BE(0) === MAGIC;
 
-/** @throws {KeyStoreError | RangeError} the password is wrong, or the file is damaged */
+/** @throws {KeyStoreError | RangeError} if the password is wrong or the file is corrupt */
 export function readJks(bytes: Buffer, password: string): KeyStoreContents {
   const secret = Buffer.from(password, 'utf16le').swap16();
   const end = bytes.length - HASH_BYTES;
   const integrityHash = sha1(secret, Buffer.from(WHITENER), bytes.subarray(0, end));
-  // Certificates are no secret: who gives no password can read them.
-  if (password !== '' && !integrityHash.equals(bytes.subarray(end))) throw new KeyStoreError('the password is wrong');
+  // Certificates are public, so an empty password skips the integrity check and can still read them.
+  if (password !== '' && !integrityHash.equals(bytes.subarray(end))) throw new KeyStoreError('wrong password');
   const reader = new JksReader(bytes.subarray(0, end));
   reader.readInt();
   const version = reader.readInt();
@@ -37,8 +37,8 @@ export function readJks(bytes: Buffer, password: string): KeyStoreContents {
   const trusted: Buffer[] = [];
   for (let remaining = reader.readInt(); remaining > 0; remaining--) {
     const kind = reader.readInt();
-    reader.readUtf(); // its name
-    reader.block(8); // when it was made
+    reader.readUtf(); // alias
+    reader.block(8); // creation time
     if (kind !== KEY_ENTRY) {
       trusted.push(certificate());
       continue;
@@ -51,7 +51,7 @@ export function readJks(bytes: Buffer, password: string): KeyStoreContents {
   return { keys, trusted };
 }
 
-/** salt, key, SHA-1 of the password and the key */
+/** The encrypted data is a salt, the XORed key, and the SHA-1 of the password and the plain key. */
 function decryptKey(encrypted: Buffer, secret: Buffer): string {
   const { content } = childAt(readDer(encrypted), 1);
   const key = Buffer.from(content.subarray(HASH_BYTES, -HASH_BYTES));
@@ -61,7 +61,7 @@ function decryptKey(encrypted: Buffer, secret: Buffer): string {
     key[i] = (key[i] as number) ^ (keystream[i % HASH_BYTES] as number);
   }
   if (!sha1(secret, key).equals(content.subarray(-HASH_BYTES))) {
-    throw new KeyStoreError('its key has another password than the store');
+    throw new KeyStoreError("the private key's password differs from the store's password");
   }
   return createPrivateKey({ key, format: 'der', type: 'pkcs8' }).export({ format: 'pem', type: 'pkcs8' }) as string;
 }
@@ -90,7 +90,7 @@ class JksReader {
 
   block(length: number): Buffer {
     const end = this.position + length;
-    if (end > this.bytes.length) throw new KeyStoreError('it is cut off');
+    if (end > this.bytes.length) throw new KeyStoreError('the file is truncated');
     const block = this.bytes.subarray(this.position, end);
     this.position = end;
     return block;

@@ -1,21 +1,24 @@
-/** What a key store has in it, whatever its format. */
+/** The contents of a key store, independent of its file format. */
 import type { Buffer } from 'node:buffer';
 
 export interface KeyStoreContents {
-  /** Whose owner can prove who he is: the first of them counts. */
+  /** Private keys with their certificates. Only the first is used. */
   readonly keys: readonly KeyEntry[];
-  /** Certificates of those who are trusted, in DER. */
+  /** Trusted certificates, in DER. */
   readonly trusted: readonly Buffer[];
 }
 
 export interface KeyEntry {
-  /** In PEM, not encrypted. @throws {Error} the password is wrong */
+  /**
+   * Returns the decrypted private key in PEM.
+   * @throws {Error} if the password is wrong
+   */
   open(): string;
-  /** Certificates in DER: its own, then that of who signed it, and so on. */
+  /** The certificate chain in DER, leaf first. */
   readonly chain: readonly Buffer[];
 }
 
-/** A file with keys or certificates that can't be used. The message says why, and has nothing of its content. */
+/** A key store or trust store cannot be used. The message gives the reason and never quotes the file. */
 export class KeyStoreError extends Error {
   override readonly name = 'KeyStoreError';
 }

@@ -28,8 +28,8 @@ function expectKeyOf({ key, cert }: { readonly key: string; readonly cert: strin
   expect(subjectOf(own.raw)).toBe(subject);
 }
 
-describe('a file in PEM', () => {
-  test('has a key, which may be encrypted, and certificates in any order', () => {
+describe('a PEM file', () => {
+  test('holds an encrypted key and certificates in any order', () => {
     const encrypted = createPrivateKey(zoo1.key).export({
       type: 'pkcs8',
       format: 'pem',
@@ -41,13 +41,13 @@ describe('a file in PEM', () => {
     expectKeyOf(read, 'CN=zoo1,O=Example');
     expect(read.cert).toBe(zoo1.cert + authority.cert);
     expect(() => loadKeyStore(at('zoo1.pem'), 'wrong')).toThrow(
-      `${at('zoo1.pem')}: its private key can’t be read; is the password right?`,
+      `${at('zoo1.pem')}: cannot read the private key; check the password`,
     );
     expect(loadTrustStore(at('zoo1.pem'), '')).toEqual([zoo1.cert, authority.cert]);
   });
 });
 
-describeWithPeers([peers.apacheServer], 'a key store of Java', () => {
+describeWithPeers([peers.apacheServer], 'a Java key store', () => {
   const TYPES = ['PKCS12', 'JKS'] as const;
   beforeAll(async () => {
     writeFileSync(at('ca.pem'), authority.cert);
@@ -68,19 +68,19 @@ describeWithPeers([peers.apacheServer], 'a key store of Java', () => {
     }
   });
 
-  test.each(TYPES)('of the type %s has a key', (type) => {
+  test.each(TYPES)('in %s format yields its private key', (type) => {
     expectKeyOf(loadKeyStore(at(`${type}.keys`), PASSWORD), 'CN=zoo2,O=Example\\, Inc.,C=DE');
-    expect(() => loadKeyStore(at(`${type}.keys`), 'wrong')).toThrow(`${at(`${type}.keys`)}: the password is wrong`);
-    expect(() => loadTrustStore(at(`${type}.keys`), PASSWORD)).toThrow('no certificate in it is marked as trusted');
+    expect(() => loadKeyStore(at(`${type}.keys`), 'wrong')).toThrow(`${at(`${type}.keys`)}: wrong password`);
+    expect(() => loadTrustStore(at(`${type}.keys`), PASSWORD)).toThrow('the trust store has no trusted certificate');
   });
 
-  test.each(TYPES)('of the type %s has those who are trusted', (type) => {
+  test.each(TYPES)('in %s format yields its trusted certificates', (type) => {
     expect(loadTrustStore(at(`${type}.trust`), PASSWORD)).toEqual([authority.cert]);
-    expect(() => loadTrustStore(at(`${type}.trust`), 'wrong')).toThrow(`${at(`${type}.trust`)}: the password is wrong`);
-    expect(() => loadKeyStore(at(`${type}.trust`), PASSWORD)).toThrow('there is no private key in it');
+    expect(() => loadTrustStore(at(`${type}.trust`), 'wrong')).toThrow(`${at(`${type}.trust`)}: wrong password`);
+    expect(() => loadKeyStore(at(`${type}.trust`), PASSWORD)).toThrow('the key store has no private key');
   });
 
-  test('that openssl has made has the whole chain', async () => {
+  test('written by OpenSSL yields the whole certificate chain', async () => {
     writeFileSync(at('all.pem'), zoo1.key + authority.cert + zoo1.cert);
     const args = ['pkcs12', '-export', '-in', at('all.pem'), '-out', at('zoo1.p12'), '-passout', `pass:${PASSWORD}`];
     expect(await runProgram('/usr/bin/openssl', args)).toMatchObject({ exitCode: 0 });
@@ -90,7 +90,7 @@ describeWithPeers([peers.apacheServer], 'a key store of Java', () => {
     expect(createPublicKey(read.key).equals(createPublicKey(zoo1.key))).toBe(true);
   });
 
-  test.each(TYPES)('of the type %s that is damaged is an error that names it, or does no harm', (type) => {
+  test.each(TYPES)('in %s format, when corrupted, either loads or fails with an error that names the file', (type) => {
     const whole = readFileSync(at(`${type}.keys`));
     const random = new SeededRandom(11);
     for (let i = 0; i < 200; i++) {

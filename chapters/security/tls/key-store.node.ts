@@ -1,6 +1,6 @@
 /**
- * Files with a key, or with the certificates of those who are trusted, as people have them: PEM, PKCS #12 or JKS. Which of them
- * a file is shows in its first bytes; Java's tools give the same name to all of them.
+ * Loads key stores and trust stores in PEM, PKCS #12 or JKS format. The format is detected from the content, because
+ * Java's tools use the same file names for all of them.
  *
  * @apache common.FileKeyStoreLoader
  */
@@ -11,23 +11,26 @@ import { isJks, readJks } from '#security/tls/jks.node.js';
 import { type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
 import { isPkcs12, readPkcs12 } from '#security/tls/pkcs12.node.js';
 
-/** @throws {KeyStoreError} it has none that can be used; the message says why, and names the file */
+/** @throws {KeyStoreError} if the file has no usable key; the message names the file and the reason */
 export function loadKeyStore(path: string, password: string): { readonly key: string; readonly cert: string } {
   return withKeyStoreError(path, () => {
     const [first] = readStore(path, password).keys;
-    if (first === undefined) throw new KeyStoreError('there is no private key in it');
+    if (first === undefined) throw new KeyStoreError('the key store has no private key');
     const { chain } = first;
-    if (chain.length === 0) throw new KeyStoreError('there is no certificate for its private key in it');
+    if (chain.length === 0) throw new KeyStoreError('the key store has no certificate for its private key');
     return { key: first.open(), cert: chain.map(toPem).join('') };
   });
 }
 
-/** @returns certificates in PEM. @throws {KeyStoreError} */
+/**
+ * @returns the trusted certificates in PEM
+ * @throws {KeyStoreError}
+ */
 export function loadTrustStore(path: string, password: string): string[] {
   return withKeyStoreError(path, () => {
     const { trusted } = readStore(path, password);
     if (trusted.length === 0) {
-      throw new KeyStoreError('no certificate in it is marked as trusted; add one with keytool -importcert');
+      throw new KeyStoreError('the trust store has no trusted certificate; add one with keytool -importcert');
     }
     return trusted.map(toPem);
   });
@@ -40,7 +43,7 @@ function readStore(path: string, password: string): KeyStoreContents {
   if (text.includes('-----BEGIN ')) return readPem(text, password);
   if (isPkcs12(bytes)) return readPkcs12(bytes, password);
   throw new KeyStoreError(
-    'it is neither PEM nor PKCS12 nor JKS; keytool -importkeystore … -deststoretype PKCS12 makes one of other key stores',
+    'not a PEM, PKCS12 or JKS file; convert it with keytool -importkeystore … -deststoretype PKCS12',
   );
 }
 
@@ -55,7 +58,7 @@ function readPem(text: string, password: string): KeyStoreContents {
       const privateKey = createPrivateKey({ key: key ?? '', passphrase: password });
       return privateKey.export({ format: 'pem', type: 'pkcs8' }) as string;
     } catch {
-      throw new KeyStoreError('its private key can’t be read; is the password right?');
+      throw new KeyStoreError('cannot read the private key; check the password');
     }
   };
   return { keys: key === undefined ? [] : [{ open, chain: certificates }], trusted: certificates };
@@ -63,15 +66,15 @@ function readPem(text: string, password: string): KeyStoreContents {
 
 const toPem = (certificate: Buffer): string => new X509Certificate(certificate).toString();
 
-/** What goes wrong inside says nothing of the file, and nothing that may be a secret. */
+/** Adds the path to errors, and replaces other errors' messages, which might quote secret content. */
 function withKeyStoreError<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
     if (error instanceof KeyStoreError) throw new KeyStoreError(`${path}: ${error.message}`);
     const { code, syscall } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') throw new KeyStoreError(`${path}: there is no such file`);
-    if (code === 'EACCES') throw new KeyStoreError(`${path}: this process may not read it`);
-    throw new KeyStoreError(syscall ? `${path}: it can't be read (${code})` : `${path}: it is damaged`);
+    if (code === 'ENOENT') throw new KeyStoreError(`${path}: no such file`);
+    if (code === 'EACCES') throw new KeyStoreError(`${path}: permission denied`);
+    throw new KeyStoreError(syscall ? `${path}: cannot read the file (${code})` : `${path}: the file is corrupt`);
   }
 }

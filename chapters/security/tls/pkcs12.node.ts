@@ -1,8 +1,10 @@
 /**
- * PKCS #12, the format of key stores that `keytool` makes today, and `openssl pkcs12 -export`: bags with keys and certificates,
- * most of them encrypted with the password. (Node reads such a file only when it has a key, and trusts all that is beside it.)
+ * A reader for PKCS #12, the key store format of current `keytool` and of `openssl pkcs12 -export`. A file holds bags
+ * of keys and certificates, most of them encrypted with the password. Node's `pfx` option is no substitute: it requires
+ * a private key, so it cannot read a trust store, and it trusts every other certificate in the file.
  *
- * The seal of the whole file is not looked at: who can write the file can do worse, and a wrong password shows anyway.
+ * The file's MAC is not verified: an attacker who can write the file can do worse, and decryption detects a wrong
+ * password.
  */
 import { Buffer } from 'node:buffer';
 import { createDecipheriv, createPrivateKey, pbkdf2Sync, X509Certificate } from 'node:crypto';
@@ -13,7 +15,7 @@ const ENCRYPTED_DATA = '1.2.840.113549.1.7.6';
 const KEY_BAG = '1.2.840.113549.1.12.10.1.1';
 const ENCRYPTED_KEY_BAG = '1.2.840.113549.1.12.10.1.2';
 const CERTIFICATE_BAG = '1.2.840.113549.1.12.10.1.3';
-/** Java marks certificates with it that are trusted, and no others count as such. */
+/** Java trusts only the certificates that have this attribute. */
 const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 
 const PBES2 = '1.2.840.113549.1.5.13';
@@ -35,7 +37,9 @@ const SEQUENCE_TAG = 0x30;
 
 export const isPkcs12 = (bytes: Buffer): boolean => bytes[0] === SEQUENCE_TAG;
 
-/** @throws {KeyStoreError | DerError} the password is wrong, the file is damaged, or encrypted in a way that is given up */
+/**
+ * @throws {KeyStoreError | DerError} if the password is wrong, the file is corrupt, or its encryption is unsupported
+ */
 export function readPkcs12(bytes: Buffer, password: string): KeyStoreContents {
   const safes = childrenOf(readDer(childAt(readDer(bytes), 1, 1, 0).content));
   const bags = safes.flatMap((safe) => childrenOf(readSafeContents(safe, password)));
@@ -51,7 +55,7 @@ function storedKey(key: Buffer, password: string, certificates: readonly X509Cer
     try {
       return createPrivateKey({ key, format: 'der', type: 'pkcs8', passphrase: password });
     } catch {
-      throw new KeyStoreError('the password is wrong');
+      throw new KeyStoreError('wrong password');
     }
   };
   return {
@@ -66,7 +70,7 @@ function storedKey(key: Buffer, password: string, certificates: readonly X509Cer
   };
 }
 
-/** The certificates lie in the file in any order. */
+/** Orders the certificates from leaf to root; the file may hold them in any order. */
 function buildChain(leaf: X509Certificate | undefined, certificates: readonly X509Certificate[]): Buffer[] {
   const chain: X509Certificate[] = [];
   for (let link = leaf; link !== undefined && !chain.includes(link); ) {
@@ -99,7 +103,7 @@ function readSafeContents(safe: DerValue, password: string): DerValue {
 function decrypt([kind, parameters]: readonly DerValue[], encrypted: Buffer, password: string): Buffer {
   if (kind === undefined || parameters === undefined || objectIdOf(kind) !== PBES2) {
     throw new KeyStoreError(
-      'it is encrypted in an old way, which is not safe any more; write it anew with a keytool of Java 17 or later: ' +
+      'the file uses legacy encryption, which is not supported; convert it with keytool from Java 17 or later: ' +
         'keytool -importkeystore -srckeystore OLD.p12 -destkeystore NEW.p12 -deststoretype PKCS12',
     );
   }
@@ -107,13 +111,14 @@ function decrypt([kind, parameters]: readonly DerValue[], encrypted: Buffer, pas
   const hash = rest.find(({ tag }) => tag === SEQUENCE_TAG);
   const digest = hash === undefined ? 'sha1' : HASHES[objectIdOf(childAt(hash, 0))];
   const cipher = CIPHERS[objectIdOf(childAt(parameters, 1, 0))];
-  if (!salt || !rounds || !digest || !cipher) throw new KeyStoreError('it is encrypted in an unknown way');
+  if (!salt || !rounds || !digest || !cipher)
+    throw new KeyStoreError('the file uses an unsupported encryption algorithm');
   const iterations = rounds.content.readUIntBE(0, rounds.content.length);
   const key = pbkdf2Sync(password, salt.content, iterations, cipher.keyBytes, digest);
   const decipher = createDecipheriv(cipher.name, key, childAt(parameters, 1, 1).content);
   try {
     return Buffer.concat([decipher.update(encrypted), decipher.final()]);
   } catch {
-    throw new KeyStoreError('the password is wrong');
+    throw new KeyStoreError('wrong password');
   }
 }

@@ -1,8 +1,9 @@
 /**
- * What becomes of those who connect to a port that takes TLS. Whoever gets in has shown his certificate, if he was asked for it.
+ * Accepts connections on a TLS port: runs the handshake and checks the client's certificate.
  *
- * One port can take both those with TLS and those without: what comes first from the one is a handshake, and its first byte would
- * make the first frame of the other 352 MiB long. No request of HTTP begins with it either.
+ * With port unification, one port serves both TLS and plaintext, told apart by the first byte. A TLS handshake starts
+ * with 0x16, which as the first byte of a ZooKeeper frame would mean a length of 352 MiB. No HTTP request starts with
+ * it either.
  */
 import type { Buffer } from 'node:buffer';
 import { constants } from 'node:crypto';
@@ -17,27 +18,27 @@ import type { TlsConfig } from '#security/tls/tls-config.js';
 
 const HANDSHAKE_BYTE = 0x16;
 const DEFAULT_MAX_HANDSHAKES = 256;
-/** In a second handshake somebody who has got in could show any certificate, and nobody would look at it. */
+/** In a renegotiation, an accepted client could present another certificate, which would not be checked. */
 const NO_RENEGOTIATION = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
 
 export interface TlsPolicy extends Pick<TlsConfig, 'clientAuth' | 'verifiesClientHost' | 'handshakeTimeoutMs'> {
-  /** Whether those who connect without TLS are let in, too. */
+  /** Whether plaintext connections are accepted too (port unification). */
   readonly allowsPlaintext: boolean;
-  /** Most of those who are not through with TLS yet. Default, and 0 or less: as many as is sensible. */
+  /** The limit on pending handshakes. If it is omitted, zero or negative, `DEFAULT_MAX_HANDSHAKES` applies. */
   readonly maxHandshakes?: number;
-  /** Asked before anything else is done for who connects. Default: everybody may come in. */
+  /** Checked first for each connection; false closes it before the handshake. By default the port is always open. */
   readonly isOpen?: () => boolean;
 }
 
 export interface TlsAcceptorOptions {
-  /** What is asked for whenever somebody connects: it may change. */
+  /** Read for each connection, because certificates can be reloaded. */
   readonly keys: { readonly current: tls.SecureContextOptions };
   readonly rules: TlsPolicy;
 }
 
 /**
- * @param onAccepted is handed each socket that gets in: one of TLS, or the one that has connected if he came without
- * @returns what is to be done with a socket that somebody has connected to
+ * @param onAccepted receives each accepted socket: a TLS socket, or the TCP socket of a plaintext connection
+ * @returns the handler for a TCP server's new connections
  */
 export function createTlsAcceptor(
   log: Log,
@@ -51,7 +52,7 @@ export function createTlsAcceptor(
     ...activeOptions,
     ...NO_RENEGOTIATION,
     requestCert: rules.clientAuth !== 'none',
-    // Node would do it in silence; `rejectionReason` says who it was, and why.
+    // Node would reject silently; `rejectionReason` lets us log the client and the reason.
     rejectUnauthorized: false,
   });
   server.on('secureConnection', (socket) => {
@@ -61,7 +62,7 @@ export function createTlsAcceptor(
     else reject(log, socket, rejection);
   });
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
-    // Who connects and goes, to see whether somebody is there, is no news.
+    // Health checks connect and disconnect at once, which is not worth a log line.
     if (error.code === 'ECONNRESET') socket.destroy();
     else reject(log, socket, error.code ?? error.message);
   });
@@ -72,10 +73,11 @@ export function createTlsAcceptor(
     server.emit('connection', socket);
   };
   return (socket) => {
-    // Nobody else listens yet.
+    // The socket has no other error listener yet, and an unhandled error would end the process.
     socket.on('error', () => {});
     if (!isOpen()) socket.destroy();
-    else if (!pending.tryAdd(socket)) reject(log, socket, `${maxHandshakes} others have only begun`);
+    else if (!pending.tryAdd(socket))
+      reject(log, socket, `too many pending handshakes (the limit is ${maxHandshakes})`);
     else if (!rules.allowsPlaintext) startHandshake(socket);
     else {
       peekFirstByte(socket, (first) => {
@@ -124,29 +126,27 @@ function trackHandshakes(timeoutMs: number, limit: number): HandshakeTracker {
   };
 }
 
-/** The one by which somebody who was let in has proved who he is, in DER; null when he has not. */
+/** The peer's certificate in DER, or null if it presented none. */
 export const certificateOf = (socket: net.Socket): Buffer | null =>
   socket instanceof tls.TLSSocket ? (socket.getPeerX509Certificate()?.raw ?? null) : null;
 
-/** Who need not show a certificate, and does, has to show one that counts. */
+/** Even when a client certificate is optional, one that is presented must be valid. */
 function rejectionReason(socket: tls.TLSSocket, { clientAuth, verifiesClientHost }: TlsPolicy): string | null {
   if (clientAuth === 'none') return null;
   const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) return clientAuth === 'need' ? 'it shows no certificate' : null;
-  if (!socket.authorized) return `its certificate does not count (${socket.authorizationError})`;
+  if (certificate === undefined) return clientAuth === 'need' ? 'no client certificate' : null;
+  if (!socket.authorized) return `invalid client certificate (${socket.authorizationError})`;
   const isHostMismatch = verifiesClientHost && !certificate.checkIP(normalizeHost(socket.remoteAddress ?? ''));
-  return isHostMismatch ? 'its certificate does not name the address that it comes from' : null;
+  return isHostMismatch ? 'the client certificate does not match the source address' : null;
 }
 
 function reject(log: Log, socket: net.Socket, reason: string): void {
-  const { remoteAddress: host = 'nobody', remotePort: port = 0 } = socket;
-  log.warn(
-    `refusing ${formatAddress({ host: normalizeHost(host), port })}, which does not get through with TLS: ${reason}`,
-  );
+  const { remoteAddress: host = 'unknown', remotePort: port = 0 } = socket;
+  log.warn(`rejected the TLS connection from ${formatAddress({ host: normalizeHost(host), port })}: ${reason}`);
   socket.destroy();
 }
 
-/** Looks at the first byte, and leaves it there. */
+/** Reads the first byte without consuming it. */
 function peekFirstByte(socket: net.Socket, callback: (first: number) => void): void {
   socket.once('readable', () => {
     const bytes = socket.read() as Buffer | null;

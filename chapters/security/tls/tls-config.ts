@@ -1,38 +1,38 @@
-/** How one end of a connection uses TLS: what can be said of it in a zoo.cfg, and in the configuration of a Java client. */
+/** The TLS settings of one endpoint, as given in zoo.cfg or in a Java client's configuration. */
 
-/** Older ones are broken, and not used whatever a configuration says. */
+/** Older versions are insecure and are never used, even if configured. */
 export const TLS_PROTOCOLS = ['TLSv1.2', 'TLSv1.3'] as const;
 export type TlsProtocol = (typeof TLS_PROTOCOLS)[number];
 
-/** Whether who connects has to show a certificate, may do so, or is not asked. */
+/** Whether a client certificate is required, optional or not requested. */
 export const CLIENT_AUTH = ['need', 'want', 'none'] as const;
 export type ClientAuth = (typeof CLIENT_AUTH)[number];
 
-/** A file with keys or certificates. */
+/** A key store or trust store, and its password. */
 export interface StoreFile {
-  /** An absolute path; empty: there is none. */
+  /** An absolute path, or empty if there is no store. */
   readonly path: string;
   readonly password: string;
-  /** A file with the password, which goes before it; empty: there is none. */
+  /** A file that holds the password and takes precedence over `password`; empty if there is none. */
   readonly passwordPath: string;
 }
 
 /** @apache common.X509Util */
 export interface TlsConfig {
-  /** The own key, with its certificates. */
+  /** This endpoint's private key and certificate chain. */
   readonly keyStore: StoreFile;
-  /** The certificates of those who are trusted. */
+  /** The trusted certificates. */
   readonly trustStore: StoreFile;
   readonly protocols: readonly TlsProtocol[];
-  /** By their names in the standards; empty: those that Node takes for safe. */
+  /** IANA names; empty for Node's defaults. */
   readonly cipherSuites: readonly string[];
   readonly clientAuth: ClientAuth;
-  /** Whether the certificate of a server has to name the host that was connected to. */
+  /** Whether a server's certificate must match the host that was dialed. */
   readonly verifiesServerHost: boolean;
   /** Whether a connecting peer's certificate must name its source address (client port) or a member (quorum ports). */
   readonly verifiesClientHost: boolean;
-  /** Whether new files count as soon as they are there. */
+  /** Whether the stores are reloaded when their files change. */
   readonly isReloaded: boolean;
-  /** How long somebody who has connected may take until it is clear who he is. */
+  /** How long an incoming connection may take to finish its handshake. */
   readonly handshakeTimeoutMs: number;
 }

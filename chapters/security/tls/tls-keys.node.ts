@@ -1,6 +1,6 @@
 /**
- * The keys and rules of one end, as Node's `tls` takes them, from the files of a configuration. Where those are to be read
- * again when they change, it looks at them whenever somebody connects: nothing has to watch them, and nobody gets an old key.
+ * Loads an endpoint's key store and trust store into options for Node's `tls`. With reloading enabled, it checks the
+ * files on every connection, so it needs no file watcher and never serves an outdated key.
  */
 import { Buffer } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
@@ -20,7 +20,7 @@ export class TlsKeys {
   private secureOptions: tls.SecureContextOptions;
   private fingerprint: string;
 
-  /** @throws {KeyStoreError} a file can't be used, or a cipher suite is unknown */
+  /** @throws {KeyStoreError} if a store cannot be used or a cipher suite is unknown */
   constructor(config: KeysConfig, log: Log) {
     this.config = config;
     this.log = log;
@@ -28,7 +28,7 @@ export class TlsKeys {
     this.secureOptions = readOptions(config);
   }
 
-  /** Another object when they have changed. */
+  /** Returns a new object after a reload, so callers can detect one by identity. */
   get current(): tls.SecureContextOptions {
     if (!this.config.isReloaded) return this.secureOptions;
     const fingerprint = this.computeFingerprint();
@@ -36,16 +36,16 @@ export class TlsKeys {
     this.fingerprint = fingerprint;
     try {
       this.secureOptions = readOptions(this.config);
-      this.log.info('new keys and certificates for TLS are in use');
+      this.log.info('reloaded the TLS keys and certificates');
     } catch (error) {
-      // One of them may be half written, or older than the other.
+      // A store may be half written, or only one of the two may have been replaced so far.
       if (!(error instanceof KeyStoreError)) throw error;
-      this.log.warn(`the keys and certificates for TLS stay as they were: ${error.message}`);
+      this.log.warn(`cannot reload the TLS keys and certificates; keeping the previous ones: ${error.message}`);
     }
     return this.secureOptions;
   }
 
-  /** What changes with the files. */
+  /** A string that changes whenever one of the files does. */
   private computeFingerprint(): string {
     const { keyStore, trustStore } = this.config;
     return [keyStore, trustStore]
@@ -58,11 +58,11 @@ export class TlsKeys {
 
 function fileFingerprint(path: string): string {
   try {
-    // Not the time of the content: a file that was made readable has to be read again, too.
+    // ctime rather than mtime, so that fixing a file's permissions also triggers a reload.
     const { ino, size, ctimeNs } = statSync(path, { bigint: true });
     return `${ino} ${size} ${ctimeNs}`;
   } catch {
-    // Whoever reads it says what is wrong.
+    // Reading the file will report the error.
     return '';
   }
 }
@@ -71,7 +71,7 @@ function fileFingerprint(path: string): string {
 function readOptions(config: KeysConfig): tls.SecureContextOptions {
   const { keyStore, trustStore, cipherSuites } = config;
   const ciphers = cipherSuites.map(toOpenSslCipherName);
-  // A list without suites of TLS 1.3 means that this is not wanted; to Node it would mean that all of them are.
+  // A list without TLS 1.3 suites disables TLS 1.3 in Java, whereas Node would enable all of its suites.
   const protocols =
     ciphers.length > 0 && !ciphers.some((name) => name.startsWith('TLS_'))
       ? config.protocols.filter((protocol) => protocol !== 'TLSv1.3')
@@ -80,7 +80,7 @@ function readOptions(config: KeysConfig): tls.SecureContextOptions {
   const highest = protocols.at(-1);
   if (lowest === undefined || highest === undefined) {
     throw new KeyStoreError(
-      'no version of TLS is left: those that are allowed are not safe, or have none of the cipher suites',
+      'no usable TLS version: the enabled protocols are insecure or support none of the configured cipher suites',
     );
   }
   const options: tls.SecureContextOptions = {
@@ -94,16 +94,19 @@ function readOptions(config: KeysConfig): tls.SecureContextOptions {
     tls.createSecureContext(options);
   } catch (error) {
     throw new KeyStoreError(
-      `${keyStore.path}: its key can't be used for TLS (${(error as NodeJS.ErrnoException).code})`,
+      `${keyStore.path}: cannot use the private key for TLS (${(error as NodeJS.ErrnoException).code})`,
     );
   }
   return options;
 }
 
-/** What `openssl x509 -addtrust anyExtendedKeyUsage` puts behind a certificate. */
+/** The trust settings that `openssl x509 -addtrust anyExtendedKeyUsage` appends to a certificate. */
 const ANY_USAGE_TRUST = Buffer.from('300830060604551d2500', 'hex');
 
-/** For Java each authority in a trust store is enough. OpenSSL wants all above it, too, unless it is marked. */
+/**
+ * Java treats every certificate in a trust store as a trust anchor. OpenSSL requires a chain up to a self-signed root,
+ * unless the certificate is explicitly marked as trusted.
+ */
 function toTrustAnchor(pem: string): string {
   const marked = Buffer.concat([new X509Certificate(pem).raw, ANY_USAGE_TRUST]).toString('base64');
   return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replace(/.{1,64}/g, '$&\n')}-----END TRUSTED CERTIFICATE-----\n`;
@@ -114,13 +117,14 @@ function readPassword({ password, passwordPath }: StoreFile): string {
   try {
     return readFileSync(passwordPath, 'utf8').replace(/\r?\n$/, '');
   } catch {
-    throw new KeyStoreError(`${passwordPath}: the password can't be read from there`);
+    throw new KeyStoreError(`${passwordPath}: cannot read the password file`);
   }
 }
 
 /**
- * Node has other names for those before TLS 1.3: `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` is `ECDHE-RSA-AES128-GCM-SHA256`.
- * @throws {KeyStoreError} there is none of that name
+ * Node uses OpenSSL's names for suites before TLS 1.3: `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` is
+ * `ECDHE-RSA-AES128-GCM-SHA256`.
+ * @throws {KeyStoreError} if the suite is unknown
  */
 function toOpenSslCipherName(name: string): string {
   const nodeName = name.includes('_WITH_')
@@ -132,7 +136,7 @@ function toOpenSslCipherName(name: string): string {
         .replaceAll('_', '-')
     : name;
   if (!tls.getCiphers().includes(nodeName.toLowerCase())) {
-    throw new KeyStoreError(`the cipher suite "${printable(name)}" is not known`);
+    throw new KeyStoreError(`unknown cipher suite "${printable(name)}"`);
   }
   return nodeName;
 }

@@ -24,7 +24,7 @@ afterEach(async () => {
   for (const listener of listeners.splice(0)) await listener.close();
 });
 
-/** Answers all that comes with the name of who sent it, and with the same bytes. */
+/** Starts an echo server that prefixes each reply with the subject of the client's certificate. */
 async function listen(rules: Partial<TlsPolicy> = {}, keys = { current: { ...ofServer, ca: authority.cert } }) {
   const all: TlsPolicy = {
     clientAuth: 'need',
@@ -47,7 +47,7 @@ async function listen(rules: Partial<TlsPolicy> = {}, keys = { current: { ...ofS
   return { ...listener.address, accepted };
 }
 
-/** What comes back until there is enough, or why the connection was closed. */
+/** Sends `question` over TLS. Resolves with the complete echo, or with the reason why the connection closed. */
 function ask(
   port: number,
   options: tls.ConnectionOptions | null,
@@ -75,7 +75,7 @@ function ask(
 
 const known = { ...ofClient, ca: authority.cert };
 
-/** What a socket without TLS gets to hear. */
+/** Sends `question` in plaintext. Resolves with the first reply, or with `closed`. */
 function askPlainly(port: number, question: string | Buffer): Promise<string> {
   return new Promise((resolve) => {
     const socket = net.connect(port, '127.0.0.1');
@@ -89,44 +89,47 @@ function askPlainly(port: number, question: string | Buffer): Promise<string> {
   });
 }
 
-describe('who connects with TLS', () => {
-  test('is known by the name in the certificate', async () => {
+describe('a TLS client', () => {
+  test('is identified by the subject of its certificate', async () => {
     const { port } = await listen();
     expect(await ask(port, known)).toBe('CN=w1,OU=payout,O=Example: hello');
   });
 
-  test('gets no second handshake, in which nobody would look at its certificate', async () => {
+  test('cannot renegotiate, which would bypass the certificate check', async () => {
     const { port } = await listen();
     const outcome = await new Promise((resolve) => {
       const socket = tls.connect({ port, host: '127.0.0.1', ...known, maxVersion: 'TLSv1.2' }, () => {
-        socket.renegotiate({}, (error) => socket.destroy(error ?? new Error('it was granted')));
+        socket.renegotiate({}, (error) => socket.destroy(error ?? new Error('the server allowed renegotiation')));
       });
       socket.once('error', resolve).resume();
     });
     expect(String(outcome)).toContain('no renegotiation');
   });
 
-  test('can send and get more than fits at once', async () => {
+  test('can send and receive a message that spans many TLS records', async () => {
     const { port } = await listen({ clientAuth: 'none' });
     const much = `${'x'.repeat(300_000)}, and no more`;
     expect((await ask(port, known, much)).replaceAll('nobody: ', '')).toBe(much);
   });
 
   test.each([
-    ['need', 'nobody', {}, false],
-    ['need', 'a stranger', ofStranger, false],
-    ['want', 'nobody', {}, true],
-    ['want', 'a stranger', ofStranger, false],
-    ['none', 'nobody', {}, true],
-    ['none', 'a stranger', ofStranger, true],
-  ] as const)('where clientAuth is %s, as %s', async (clientAuth, _who, own, isLetIn) => {
-    const { port, accepted } = await listen({ clientAuth });
-    const answer = await ask(port, { ...own, ca: authority.cert });
-    expect([answer === 'nobody: hello', accepted.length]).toEqual([isLetIn, isLetIn ? 1 : 0]);
-    if (!isLetIn) expect(logged.join()).toContain('which does not get through with TLS');
-  });
+    ['need', 'no certificate', {}, false],
+    ['need', 'an untrusted certificate', ofStranger, false],
+    ['want', 'no certificate', {}, true],
+    ['want', 'an untrusted certificate', ofStranger, false],
+    ['none', 'no certificate', {}, true],
+    ['none', 'an untrusted certificate', ofStranger, true],
+  ] as const)(
+    'is accepted or rejected according to clientAuth=%s when it has %s',
+    async (clientAuth, _who, own, isLetIn) => {
+      const { port, accepted } = await listen({ clientAuth });
+      const answer = await ask(port, { ...own, ca: authority.cert });
+      expect([answer === 'nobody: hello', accepted.length]).toEqual([isLetIn, isLetIn ? 1 : 0]);
+      if (!isLetIn) expect(logged.join()).toContain('rejected the TLS connection from');
+    },
+  );
 
-  test('is refused with a certificate that is over, or that does not name where it comes from', async () => {
+  test('is rejected if its certificate has expired or does not match its source address', async () => {
     const { port } = await listen({ verifiesClientHost: true });
     expect(await ask(port, known)).toContain('hello');
     for (const own of [
@@ -137,7 +140,7 @@ describe('who connects with TLS', () => {
     }
   });
 
-  test('trusts no server that others have signed for, or that has the name of another one', async () => {
+  test('rejects a server certificate from an unknown authority or for another host', async () => {
     const { port } = await listen({ clientAuth: 'none' });
     expect(await ask(port, {})).toMatch(
       /^cannot connect to 127\.0\.0\.1:\d+: the peer's certificate is not signed by a trusted CA/,
@@ -147,7 +150,7 @@ describe('who connects with TLS', () => {
     expect(await ask(otherPort, known, 'hello', 'localhost')).toContain('certificate does not match the host name');
   });
 
-  test('is told when nobody has TLS there', async () => {
+  test('gets a helpful error from a port without TLS', async () => {
     const plain = net.createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(0, '127.0.0.1');
     await new Promise((resolve) => plain.once('listening', resolve));
     expect(await ask((plain.address() as net.AddressInfo).port, known)).toContain(
@@ -156,7 +159,7 @@ describe('who connects with TLS', () => {
     plain.close();
   });
 
-  test('gets a new certificate as soon as there is one', async () => {
+  test('sees a reloaded server certificate on its next connection', async () => {
     const keys = { current: { ...ofServer, ca: authority.cert } };
     const { port } = await listen({ clientAuth: 'none' }, keys);
     const nameThere = (): Promise<string> =>
@@ -172,28 +175,28 @@ describe('who connects with TLS', () => {
   });
 });
 
-describe('one port for those with TLS and those without', () => {
-  test('takes both', async () => {
+describe('port unification', () => {
+  test('accepts both TLS and plaintext', async () => {
     const { port } = await listen({ allowsPlaintext: true });
     expect(await askPlainly(port, 'hello')).toBe('nobody: hello');
     expect(await ask(port, known)).toBe('CN=w1,OU=payout,O=Example: hello');
   });
 
-  test('takes none without TLS where it is not asked to', async () => {
+  test('rejects plaintext when it is disabled', async () => {
     const { port, accepted } = await listen();
     expect(await askPlainly(port, 'hello')).toBe('closed');
     expect(accepted).toEqual([]);
   });
 });
 
-describe('a stranger', () => {
-  test.each([false, true])('who says nothing is not kept for ever (takesPlain: %s)', async (allowsPlaintext) => {
+describe('an unauthenticated connection', () => {
+  test.each([false, true])('is closed after the handshake timeout (allowsPlaintext: %s)', async (allowsPlaintext) => {
     const { port } = await listen({ handshakeTimeoutMs: 1, allowsPlaintext });
     const socket = net.connect(port, '127.0.0.1').resume();
     await new Promise((resolve) => socket.once('close', resolve));
   });
 
-  test('who opens too many connections loses the one that has waited longest, and keeps nobody else out', async () => {
+  test('evicts the oldest pending handshake at the default limit, so that clients can still connect', async () => {
     const { port } = await listen();
     const first = net.connect(port, '127.0.0.1').resume();
     await new Promise((resolve) => first.once('connect', resolve));
@@ -204,12 +207,12 @@ describe('a stranger', () => {
     for (const socket of others) socket.destroy();
   });
 
-  test('who comes when there are as many as the configuration allows has to come again', async () => {
+  test('is rejected at a configured handshake limit, and accepted once there is room', async () => {
     const { port } = await listen({ maxHandshakes: 2 });
     const first = [net.connect(port, '127.0.0.1'), net.connect(port, '127.0.0.1')];
     await Promise.all(first.map((socket) => new Promise((resolve) => socket.once('connect', resolve))));
     await expect(ask(port, known)).resolves.not.toContain('hello');
-    expect(logged).toEqual([expect.stringContaining('2 others have only begun')]);
+    expect(logged).toEqual([expect.stringContaining('too many pending handshakes (the limit is 2)')]);
     expect(first.map(({ closed }) => closed)).toEqual([false, false]);
     const gone = new Promise((resolve) => first[0]?.once('close', resolve));
     first[0]?.end();
@@ -218,7 +221,7 @@ describe('a stranger', () => {
     first[1]?.destroy();
   });
 
-  test('gets no certificate to see as long as nobody is there', async () => {
+  test('is closed before the handshake while the port is not open', async () => {
     let isOpen = false;
     const { port } = await listen({ isOpen: () => isOpen });
     expect(await ask(port, known)).not.toContain('hello');
@@ -227,12 +230,12 @@ describe('a stranger', () => {
     expect(await ask(port, known)).toContain('hello');
   });
 
-  test('who sends anything does no harm', async () => {
+  test('cannot disrupt the server with a malformed handshake', async () => {
     const { port } = await listen({ allowsPlaintext: true });
     const random = new SeededRandom(7);
     for (let i = 0; i < 50; i++) {
       const bytes = Buffer.from(Array.from({ length: 1 + random.integer(300) }, () => random.integer(256)));
-      // A handshake as it begins, and then anything.
+      // A valid handshake header followed by random bytes.
       Buffer.from([0x16, 3, 1, 0, bytes.length & 0x7f, 1]).copy(bytes);
       expect(await askPlainly(port, bytes)).not.toContain('nobody');
     }

@@ -1,4 +1,4 @@
-/** TCP with TLS, by Node's own: a `Network` like the other. */
+/** A `Network` whose connections use TLS, built on Node's `tls` module. */
 import type { Buffer } from 'node:buffer';
 import type net from 'node:net';
 import { isIP } from 'node:net';
@@ -8,9 +8,9 @@ import { acceptSocket, RealNetwork } from '#runtime/node/real-network.node.js';
 import { certificateOf, createTlsAcceptor, type TlsAcceptorOptions } from '#security/tls/tls-acceptor.node.js';
 
 export interface TlsNetworkOptions extends Pick<TlsAcceptorOptions, 'keys'> {
-  /** For those who are accepted. Default: `STRICT_POLICY`. */
+  /** The policy for incoming connections. Default: `STRICT_POLICY`. */
   readonly rules?: TlsAcceptorOptions['rules'];
-  /** For connecting, as `tls.connect` takes it. */
+  /** Passed to `tls.connect` for outgoing connections. */
   readonly options?: tls.ConnectionOptions;
 }
 

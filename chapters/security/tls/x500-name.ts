@@ -1,11 +1,11 @@
 /**
- * The X.500 name of whom a certificate belongs to, as a text: `CN=w1,OU=payout,O=Example`. Access lists hold such texts and
- * compare them letter by letter, so it has to be the one that Java makes (RFC 2253, the last part of the name first).
+ * Formats a certificate's subject as an X.500 distinguished name: `CN=w1,OU=payout,O=Example`. ACLs compare these
+ * strings exactly, so the result must match Java's: RFC 2253, most specific component first.
  */
 import { Buffer } from 'node:buffer';
 import { childAt, childrenOf, type DerValue, objectIdOf, readDer } from '#security/tls/der.js';
 
-/** Those that have a short name in RFC 2253. Others go by their number. */
+/** The attribute types that have a keyword in RFC 2253. Others are written as an OID. */
 const KEYWORDS: ReadonlyMap<string, string> = new Map([
   ['2.5.4.3', 'CN'],
   ['2.5.4.6', 'C'],
@@ -18,12 +18,12 @@ const KEYWORDS: ReadonlyMap<string, string> = new Map([
   ['0.9.2342.19200300.100.1.25', 'DC'],
 ]);
 
-/** [0], in which a certificate says its version. */
+/** The tag [0] of a certificate's optional version field. */
 const VERSION_TAG = 0xa0;
 
 /**
  * @param certificate in DER
- * @throws {DerError} it is none
+ * @throws {DerError} if it is malformed
  */
 export function subjectOf(certificate: Buffer): string {
   const tbsCertificate = childAt(readDer(certificate), 0);
@@ -44,12 +44,12 @@ function formatAttribute(attribute: DerValue): string {
     : `${keyword}=${escapeValue(text)}`;
 }
 
-/** Null: it is no text. */
+/** Returns null if the value is not a string. */
 function decodeString({ tag, content }: DerValue): string | null {
   if (tag === 0x0c) return content.toString('utf8');
   // PrintableString, TeletexString, IA5String, GeneralString
   if ([0x13, 0x14, 0x16, 0x1b].includes(tag)) return content.toString('latin1');
-  // BMPString: UTF-16, the high byte first
+  // BMPString is big-endian UTF-16.
   if (tag !== 0x1e || content.length % 2 !== 0) return null;
   return Buffer.from(content).swap16().toString('utf16le');
 }
@@ -66,5 +66,5 @@ const TYPE =
 const VALUE = '(?:\\\\[^]|"(?:\\\\[^]|[^"\\\\])*"|[^"\\\\,;+<>])*';
 const NAME = new RegExp(`^(?:${TYPE}${VALUE}(?:[,;+]${TYPE}${VALUE})*)?$`, 'i');
 
-/** Whether a text is such a name, in any of the ways in which Java reads them. */
+/** Whether `text` is a distinguished name in any syntax that Java accepts. */
 export const isX500Name = (text: string): boolean => NAME.test(text);
