@@ -45,7 +45,7 @@ test('with the recipe of the TLS page, servers form an ensemble and a client cer
   await Promise.all([zoo.startZoowalk(1), zoo.startZoowalk(2)]);
   await zoo.waitUntilServing();
   await zoo.startZoowalk(99);
-  await untilLogged(zoo, /refusing 127.*its certificate does not count/);
+  await untilLogged(zoo, /rejected the TLS connection from 127.*invalid client certificate/);
   expect(await zoo.modeOf(99)).toBeNull();
 });
 

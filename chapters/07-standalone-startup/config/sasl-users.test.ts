@@ -90,10 +90,10 @@ describe('the server fails to start', () => {
 
   test('if the JAAS file is malformed or uses Kerberos', () => {
     expect(errorOf(PROVIDER, {}, `Server { ${MODULE} required user_w1="TOPSECRET" };`)).toMatch(
-      /^\/etc\/jaas\.conf, line 1: something else stands where there must be/,
+      /^\/etc\/jaas\.conf, line 1: expected /,
     );
     const kerberos = 'Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true; };';
-    expect(errorOf(PROVIDER, {}, kerberos)).toMatch(/Kerberos \(GSSAPI\) is not spoken here\. Use .* or TLS/);
+    expect(errorOf(PROVIDER, {}, kerberos)).toMatch(/Kerberos \(GSSAPI\) is not supported\. Use .* or TLS/);
   });
 });
 

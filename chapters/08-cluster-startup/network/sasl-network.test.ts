@@ -94,7 +94,7 @@ describe('a server that authenticates', () => {
   ])('%s delivers no data and gets an error', async (_, credentials) => {
     const { accepted, opened } = await meeting(STRICT, { ...STRICT, credentials }, [WHO, FOLLOWER_INFO]);
     expect([accepted.heard.length, accepted.isClosed]).toEqual([0, true]);
-    expect(accepted.error?.message).toMatch(/there is no such user, or the password is another one$/);
+    expect(accepted.error?.message).toMatch(/unknown user or wrong password$/);
     expect(opened.error?.message).toMatch(/unknown user or wrong password$/);
     expect(`${accepted.error}${opened.error}`).not.toMatch(/secret/i);
   });

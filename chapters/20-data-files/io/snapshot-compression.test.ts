@@ -189,3 +189,13 @@ describe('a block of Snappy', () => {
     );
   });
 });
+
+test('a corrupt Snappy block is rejected and does not affect the next one', () => {
+  const original = sampleBytes(1, MAX_INPUT_BLOCK_BYTES);
+  const valid = compressBlock(original);
+  // A length of 4 GiB, an unterminated length, output that is too short, and output that is too long.
+  for (const hex of ['ffffffff0f0061', 'ffffffffffff', '050061', '020061fe0100']) {
+    expect(decompressBlock(Buffer.from(hex, 'hex'), MAX_INPUT_BLOCK_BYTES), hex).toBeNull();
+    expect(decompressBlock(valid, MAX_INPUT_BLOCK_BYTES)?.equals(original), hex).toBe(true);
+  }
+});

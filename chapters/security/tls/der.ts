@@ -1,71 +1,73 @@
 /**
- * DER, the form of certificates, keys and stores of them: each value is a tag, a length and a content, and the content may be
- * values again. This finds its way through them; what they mean is for others to say.
+ * Navigates ASN.1 values, of which certificates, keys and key stores are made. asn1js does the decoding. It accepts DER and
+ * its superset BER (indefinite lengths, strings split into segments), which some tools write in PKCS #12 files.
  */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
+import { type BaseBlock, type FromBerResult, fromBER, ObjectIdentifier } from 'asn1js';
 
-export interface DerValue {
-  readonly tag: number;
-  readonly content: Buffer;
-  /** With tag and length. */
-  readonly encoded: Buffer;
-}
+export type DerValue = BaseBlock;
 
 export class DerError extends Error {
   override readonly name = 'DerError';
 }
 
-/** The first value of the bytes. @throws {DerError} there is no whole one */
+/**
+ * Decodes the first value in `bytes`.
+ * @throws {DerError} if it is malformed or truncated
+ */
 export function readDer(bytes: Buffer): DerValue {
-  const [tag, first] = bytes;
-  if (tag === undefined || first === undefined) throw new DerError('a value is cut off');
-  let start = 2;
-  let length = first;
-  if (first >= 0x80) {
-    const lengthBytes = first & 0x7f;
-    if (lengthBytes === 0 || lengthBytes > 4 || bytes.length < 2 + lengthBytes)
-      throw new DerError('a length makes no sense');
-    start += lengthBytes;
-    length = bytes.readUIntBE(2, lengthBytes);
+  // The default limits would reject a large trust store; the input's size bounds the work anyway.
+  const limits = { maxNodes: bytes.length, maxContentLength: bytes.length };
+  let decoded: FromBerResult;
+  try {
+    decoded = fromBER(bytes, { ...limits, parseEmbedded: false });
+  } catch (cause) {
+    // asn1js reports most errors in its result, but throws on a malformed time.
+    throw new DerError('malformed ASN.1 value', { cause });
   }
-  const end = start + length;
-  if (end > bytes.length) throw new DerError('a value is cut off');
-  return { tag, content: bytes.subarray(start, end), encoded: bytes.subarray(0, end) };
+  if (decoded.offset === -1) throw new DerError(decoded.result.error);
+  return decoded.result;
 }
 
-/** The values that a content consists of. @throws {DerError} it does not */
-export function childrenOf({ content }: DerValue): DerValue[] {
-  const children: DerValue[] = [];
-  for (let position = 0; position < content.length; ) {
-    const child = readDer(content.subarray(position));
-    children.push(child);
-    position += child.encoded.length;
+/** @throws {DerError} if the value is primitive */
+export function childrenOf({ idBlock, valueBlock }: DerValue): readonly DerValue[] {
+  if (!idBlock.isConstructed || !('value' in valueBlock) || !Array.isArray(valueBlock.value)) {
+    throw new DerError('expected a constructed ASN.1 value');
   }
-  return children;
+  return valueBlock.value;
 }
 
-/** The part of a part, by their places. @throws {DerError} there is none */
+/**
+ * Follows a path of child indexes.
+ * @throws {DerError} if there is no such descendant
+ */
 export function childAt(value: DerValue, ...indexes: readonly number[]): DerValue {
   let current = value;
   for (const index of indexes) {
     const child = childrenOf(current)[index];
-    if (child === undefined) throw new DerError('a part is missing');
+    if (child === undefined) throw new DerError('an ASN.1 element is missing');
     current = child;
   }
   return current;
 }
 
-/** An object identifier as people write it: `2.5.4.3`. */
-export function objectIdOf({ content }: DerValue): string {
-  const numbers: bigint[] = [];
-  let number = 0n;
-  for (const byte of content) {
-    number = (number << 7n) | BigInt(byte & 0x7f);
-    if (byte >= 0x80) continue;
-    numbers.push(number);
-    number = 0n;
-  }
-  const [firstTwoArcs = 0n, ...rest] = numbers;
-  const first = firstTwoArcs < 80n ? firstTwoArcs / 40n : 2n;
-  return [first, firstTwoArcs - first * 40n, ...rest].join('.');
+/** The original bytes of a value, including its tag and length. */
+export const encodingOf = (value: DerValue): Buffer => Buffer.from(value.valueBeforeDecodeView);
+
+/** The first byte of the encoding, which holds the tag. */
+export const tagOf = (value: DerValue): number => value.valueBeforeDecodeView[0] as number;
+
+/** The content bytes of a primitive value, or of a string that BER has split into segments. */
+export function contentOf(value: DerValue): Buffer {
+  if (value.idBlock.isConstructed) return Buffer.concat(childrenOf(value).map(contentOf));
+  return encodingOf(value).subarray(value.idBlock.blockLength + value.lenBlock.blockLength);
+}
+
+/**
+ * An object identifier in dotted notation: `2.5.4.3`.
+ * @throws {DerError} if the value has another type
+ */
+export function objectIdOf(value: DerValue): string {
+  if (!(value instanceof ObjectIdentifier)) throw new DerError('expected an object identifier');
+  return value.getValue();
 }

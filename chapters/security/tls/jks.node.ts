@@ -8,7 +8,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { createHash, createPrivateKey } from 'node:crypto';
-import { childAt, readDer } from '#security/tls/der.js';
+import { childAt, contentOf, readDer } from '#security/tls/der.js';
 import { type KeyEntry, type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
 
 const MAGIC = 0xfeedfeed;
@@ -53,7 +53,7 @@ export function readJks(bytes: Buffer, password: string): KeyStoreContents {
 
 /** The encrypted data is a salt, the XORed key, and the SHA-1 of the password and the plain key. */
 function decryptKey(encrypted: Buffer, secret: Buffer): string {
-  const { content } = childAt(readDer(encrypted), 1);
+  const content = contentOf(childAt(readDer(encrypted), 1));
   const key = Buffer.from(content.subarray(HASH_BYTES, -HASH_BYTES));
   let keystream = content.subarray(0, HASH_BYTES);
   for (let i = 0; i < key.length; i++) {
@@ -61,7 +61,7 @@ function decryptKey(encrypted: Buffer, secret: Buffer): string {
     key[i] = (key[i] as number) ^ (keystream[i % HASH_BYTES] as number);
   }
   if (!sha1(secret, key).equals(content.subarray(-HASH_BYTES))) {
-    throw new KeyStoreError("the private key's password differs from the store's password");
+    throw new KeyStoreError('the private key has a different password than the store');
   }
   return createPrivateKey({ key, format: 'der', type: 'pkcs8' }).export({ format: 'pem', type: 'pkcs8' }) as string;
 }

@@ -8,7 +8,16 @@
  */
 import { Buffer } from 'node:buffer';
 import { createDecipheriv, createPrivateKey, pbkdf2Sync, X509Certificate } from 'node:crypto';
-import { childAt, childrenOf, type DerValue, objectIdOf, readDer } from '#security/tls/der.js';
+import {
+  childAt,
+  childrenOf,
+  contentOf,
+  type DerValue,
+  encodingOf,
+  objectIdOf,
+  readDer,
+  tagOf,
+} from '#security/tls/der.js';
 import { type KeyEntry, type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
 
 const ENCRYPTED_DATA = '1.2.840.113549.1.7.6';
@@ -41,13 +50,13 @@ export const isPkcs12 = (bytes: Buffer): boolean => bytes[0] === SEQUENCE_TAG;
  * @throws {KeyStoreError | DerError} if the password is wrong, the file is corrupt, or its encryption is unsupported
  */
 export function readPkcs12(bytes: Buffer, password: string): KeyStoreContents {
-  const safes = childrenOf(readDer(childAt(readDer(bytes), 1, 1, 0).content));
+  const safes = childrenOf(readDer(contentOf(childAt(readDer(bytes), 1, 1, 0))));
   const bags = safes.flatMap((safe) => childrenOf(readSafeContents(safe, password)));
   const certificates = bags.filter((bag) => bagTypeOf(bag) === CERTIFICATE_BAG);
   const trusted = certificates.filter(isTrusted).map(certificateOf);
   const allCertificates = certificates.map((bag) => new X509Certificate(certificateOf(bag)));
   const keys = bags.filter((bag) => [KEY_BAG, ENCRYPTED_KEY_BAG].includes(bagTypeOf(bag)));
-  return { keys: keys.map((bag) => storedKey(childAt(bag, 1, 0).encoded, password, allCertificates)), trusted };
+  return { keys: keys.map((bag) => storedKey(encodingOf(childAt(bag, 1, 0)), password, allCertificates)), trusted };
 }
 
 function storedKey(key: Buffer, password: string, certificates: readonly X509Certificate[]): KeyEntry {
@@ -83,7 +92,7 @@ function buildChain(leaf: X509Certificate | undefined, certificates: readonly X5
 
 const bagTypeOf = (bag: DerValue): string => objectIdOf(childAt(bag, 0));
 
-const certificateOf = (bag: DerValue): Buffer => childAt(bag, 1, 0, 1, 0).content;
+const certificateOf = (bag: DerValue): Buffer => contentOf(childAt(bag, 1, 0, 1, 0));
 
 function isTrusted(bag: DerValue): boolean {
   const attributes = childrenOf(bag)[2];
@@ -95,9 +104,9 @@ function isTrusted(bag: DerValue): boolean {
 
 function readSafeContents(safe: DerValue, password: string): DerValue {
   const content = childAt(safe, 1, 0);
-  if (objectIdOf(childAt(safe, 0)) !== ENCRYPTED_DATA) return readDer(content.content);
-  const [, algorithm, encrypted] = childrenOf(childAt(content, 1)) as [DerValue, DerValue, DerValue];
-  return readDer(decrypt(childrenOf(algorithm), encrypted.content, password));
+  if (objectIdOf(childAt(safe, 0)) !== ENCRYPTED_DATA) return readDer(contentOf(content));
+  const [algorithm, encrypted] = [childAt(content, 1, 1), childAt(content, 1, 2)];
+  return readDer(decrypt(childrenOf(algorithm), contentOf(encrypted), password));
 }
 
 function decrypt([kind, parameters]: readonly DerValue[], encrypted: Buffer, password: string): Buffer {
@@ -108,14 +117,14 @@ function decrypt([kind, parameters]: readonly DerValue[], encrypted: Buffer, pas
     );
   }
   const [salt, rounds, ...rest] = childrenOf(childAt(parameters, 0, 1));
-  const hash = rest.find(({ tag }) => tag === SEQUENCE_TAG);
+  const hash = rest.find((value) => tagOf(value) === SEQUENCE_TAG);
   const digest = hash === undefined ? 'sha1' : HASHES[objectIdOf(childAt(hash, 0))];
   const cipher = CIPHERS[objectIdOf(childAt(parameters, 1, 0))];
   if (!salt || !rounds || !digest || !cipher)
     throw new KeyStoreError('the file uses an unsupported encryption algorithm');
-  const iterations = rounds.content.readUIntBE(0, rounds.content.length);
-  const key = pbkdf2Sync(password, salt.content, iterations, cipher.keyBytes, digest);
-  const decipher = createDecipheriv(cipher.name, key, childAt(parameters, 1, 1).content);
+  const iterations = Number.parseInt(contentOf(rounds).toString('hex'), 16);
+  const key = pbkdf2Sync(password, contentOf(salt), iterations, cipher.keyBytes, digest);
+  const decipher = createDecipheriv(cipher.name, key, contentOf(childAt(parameters, 1, 1)));
   try {
     return Buffer.concat([decipher.update(encrypted), decipher.final()]);
   } catch {

@@ -2,8 +2,17 @@
  * Formats a certificate's subject as an X.500 distinguished name: `CN=w1,OU=payout,O=Example`. ACLs compare these
  * strings exactly, so the result must match Java's: RFC 2253, most specific component first.
  */
-import { Buffer } from 'node:buffer';
-import { childAt, childrenOf, type DerValue, objectIdOf, readDer } from '#security/tls/der.js';
+import type { Buffer } from 'node:buffer';
+import {
+  childAt,
+  childrenOf,
+  contentOf,
+  type DerValue,
+  encodingOf,
+  objectIdOf,
+  readDer,
+  tagOf,
+} from '#security/tls/der.js';
 
 /** The attribute types that have a keyword in RFC 2253. Others are written as an OID. */
 const KEYWORDS: ReadonlyMap<string, string> = new Map([
@@ -27,9 +36,9 @@ const VERSION_TAG = 0xa0;
  */
 export function subjectOf(certificate: Buffer): string {
   const tbsCertificate = childAt(readDer(certificate), 0);
-  const subject = childAt(tbsCertificate, childAt(tbsCertificate, 0).tag === VERSION_TAG ? 5 : 4);
+  const subject = childAt(tbsCertificate, tagOf(childAt(tbsCertificate, 0)) === VERSION_TAG ? 5 : 4);
   return childrenOf(subject)
-    .reverse()
+    .toReversed()
     .map((rdn) => childrenOf(rdn).map(formatAttribute).join('+'))
     .join(',');
 }
@@ -40,18 +49,19 @@ function formatAttribute(attribute: DerValue): string {
   const keyword = KEYWORDS.get(type);
   const text = decodeString(value);
   return keyword === undefined || text === null
-    ? `${keyword ?? type}=#${value.encoded.toString('hex')}`
+    ? `${keyword ?? type}=#${encodingOf(value).toString('hex')}`
     : `${keyword}=${escapeValue(text)}`;
 }
 
 /** Returns null if the value is not a string. */
-function decodeString({ tag, content }: DerValue): string | null {
+function decodeString(value: DerValue): string | null {
+  const [tag, content] = [tagOf(value), contentOf(value)];
   if (tag === 0x0c) return content.toString('utf8');
   // PrintableString, TeletexString, IA5String, GeneralString
   if ([0x13, 0x14, 0x16, 0x1b].includes(tag)) return content.toString('latin1');
   // BMPString is big-endian UTF-16.
   if (tag !== 0x1e || content.length % 2 !== 0) return null;
-  return Buffer.from(content).swap16().toString('utf16le');
+  return content.swap16().toString('utf16le');
 }
 
 function escapeValue(text: string): string {

@@ -13,16 +13,20 @@ see [chapter 11](../../index.mdx): the most frequent thing that a server does.
   may be one that was taken a moment ago.
 - Short.
 
-    npm run lab 11
+\`\`\`
+npm run lab 11
+\`\`\`
 
+| key | value |
+|---|---|
 | a | ${'long '.repeat(20)}|
 `;
 
 test('text is as wide as the terminal, and lists, code and tables stay what they are', () => {
   expect(renderMarkdown(TEXT, paint(false)).join('\n')).toBe(`Lab 11, solved
 
-One bucket for an interval. A timer for each session
-would be set anew at each request, see chapter 11: the most
+One bucket for an interval. A timer for each session would
+be set anew at each request, see chapter 11: the most
 frequent thing that a server does.
 
 - \`Math.ceil(time / interval)\` is right everywhere but on
@@ -32,6 +36,8 @@ frequent thing that a server does.
 
     npm run lab 11
 
+| key | value |
+|---|---|
 | a | ${'long '.repeat(20)}|`);
 });
 
@@ -41,4 +47,13 @@ test('what is bold is bold, on whatever lines it stands', () => {
   expect(lines).toHaveLength(2);
   for (const line of lines) expect(line).toContain('\x1b[1m');
   expect(lines.join(' ')).not.toContain('**');
+});
+
+test('asterisks in a code span are not markup', () => {
+  expect(renderMarkdown('At most `2 ** 32` IDs.', paint(true))).toEqual(['At most `2 ** 32` IDs.']);
+});
+
+test('nested and numbered lists keep their numbers and indentation', () => {
+  const lines = ['3. Elect', '   - vote', '   - count', '4. Sync'];
+  expect(renderMarkdown(lines.join('\n'), paint(false))).toEqual(lines);
 });

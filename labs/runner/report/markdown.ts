@@ -1,58 +1,59 @@
-/** Our texts, written in Markdown, as a terminal shows them: as wide as it is, and without most of the signs. */
+/** Renders Markdown for a terminal: wraps text to its width and removes most of the markup. marked does the parsing. */
+import { lexer, type MarkedToken, type Token, type Tokens } from 'marked';
 import { type Theme, wrap } from './theme.js';
 
+/** Marks both ends of bold text until the lines are wrapped, since escape sequences would count toward their width. */
+const BOLD = '\0';
+
 export function renderMarkdown(text: string, theme: Theme): string[] {
-  const lines: string[] = [];
-  for (const block of parseBlocks(text)) {
-    if (block.kind === 'as it is') lines.push(...block.lines);
-    else if (block.kind === 'heading') lines.push(theme.bold(block.text));
-    else lines.push(...applyBold(wrapHanging(block.marker, block.text, theme.terminal.width), theme));
-  }
-  return lines;
+  return renderBlocks(lexer(text.trimEnd()), theme.terminal.width, theme);
 }
 
-type Block =
-  /** Code, tables, and empty lines. */
-  | { readonly kind: 'as it is'; readonly lines: string[] }
-  | { readonly kind: 'heading'; readonly text: string }
-  /** `mark` is what stands before the first line: nothing, or `- `. */
-  | { readonly kind: 'text'; readonly marker: string; text: string };
-
-function parseBlocks(text: string): Block[] {
-  const blocks: Block[] = [];
-  let isFenced = false;
-  for (const line of text.trimEnd().split('\n')) {
-    const last = blocks.at(-1);
-    const isFence = line.startsWith('```');
-    if (isFence) isFenced = !isFenced;
-    const heading = /^#+ (.*)$/.exec(line);
-    const item = /^( *(?:[-*]|\d+\.) )(.*)$/.exec(line);
-    if (isFence) continue;
-    if (isFenced) blocks.push({ kind: 'as it is', lines: [`    ${line}`] });
-    else if (heading) blocks.push({ kind: 'heading', text: heading[1] as string });
-    else if (item) blocks.push({ kind: 'text', marker: item[1] as string, text: item[2] as string });
-    else if (line.trim() === '' || line.startsWith('|')) blocks.push({ kind: 'as it is', lines: [line] });
-    else if (last?.kind === 'text') last.text += ` ${line.trim()}`;
-    else if (line.startsWith('    ')) blocks.push({ kind: 'as it is', lines: [line] });
-    else blocks.push({ kind: 'text', marker: '', text: line.trim() });
-  }
-  return blocks;
+function renderBlocks(tokens: readonly Token[], width: number, theme: Theme): string[] {
+  return (tokens as readonly MarkedToken[]).flatMap((token) => {
+    switch (token.type) {
+      case 'space':
+        return [''];
+      case 'heading':
+        return [theme.bold(renderInline(token.tokens).replaceAll(BOLD, ''))];
+      case 'paragraph':
+      case 'text':
+        return applyBold(wrap(renderInline(token.tokens ?? [token]), width), theme);
+      case 'code':
+        return token.text.split('\n').map((line) => `    ${line}`.trimEnd());
+      case 'list':
+        return token.items.flatMap((item, index) => [
+          ...(token.loose && index > 0 ? [''] : []),
+          ...renderItem(item, token.ordered ? `${Number(token.start) + index}. ` : '- ', width, theme),
+        ]);
+      default:
+        return token.raw.trimEnd().split('\n');
+    }
+  });
 }
 
-/** What follows the first line of a list's item stands under its text. */
-function wrapHanging(marker: string, text: string, width: number): string[] {
-  const plain = text.replace(/\[([^\]]+)\]\([^)]+\)/g, '$1');
-  return wrap(plain, width - marker.length).map(
-    (line, index) => (index === 0 ? marker : ' '.repeat(marker.length)) + line,
-  );
+/** Renders a list item with a hanging indent. */
+function renderItem({ tokens }: Tokens.ListItem, marker: string, width: number, theme: Theme): string[] {
+  const indent = ' '.repeat(marker.length);
+  const lines = renderBlocks(tokens, width - marker.length, theme);
+  return lines.map((line, index) => `${index === 0 ? marker : indent}${line}`.trimEnd());
 }
 
-/** What stands between two `**`, also when that is on several lines. */
+function renderInline(tokens: readonly Token[]): string {
+  const parts = (tokens as readonly MarkedToken[]).map((token) => {
+    if (token.type === 'strong') return `${BOLD}${renderInline(token.tokens)}${BOLD}`;
+    if (token.type === 'link') return renderInline(token.tokens);
+    return token.type === 'escape' ? token.text : token.raw.replace(/\s*\n\s*/g, ' ');
+  });
+  return parts.join('');
+}
+
+/** Styles each line separately, because bold text may span several. */
 function applyBold(lines: readonly string[], theme: Theme): string[] {
   let isBold = false;
   return lines.map((line) =>
     line
-      .split('**')
+      .split(BOLD)
       .map((part, index) => {
         if (index > 0) isBold = !isBold;
         return isBold && part !== '' ? theme.bold(part) : part;
