@@ -263,7 +263,9 @@ test('two of five servers stay in LOOKING until a third one restarts', async () 
   for (const id of [3, 4, 5]) zoo.member(id).crash();
   await zoo.simulation.runFor(3_600_000);
   expect(zoo.members.map(stateOf)).toEqual(['looks', 'looks', 'is down', 'is down', 'is down']);
-  const asked = messagesOf(zoo.member(1)).flatMap((line) => /next notification timeout is (\d+) ms/.exec(line)?.[1] ?? []);
+  const asked = messagesOf(zoo.member(1)).flatMap(
+    (line) => /next notification timeout is (\d+) ms/.exec(line)?.[1] ?? [],
+  );
   expect(TEXT.prose).toContain(`less and less often, down to once in ${Number(asked.at(-1)) / 1000} seconds`);
   const backMs = zoo.simulation.nowMs;
   await zoo.settle(zoo.member(3).start());

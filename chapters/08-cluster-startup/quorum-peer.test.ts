@@ -166,9 +166,7 @@ describe('a peer that is not serving', () => {
     const { peer, election } = await ensemble.start(1n);
     if (when !== 'while looking') election.elect(when === 'while leading' ? 1n : 3n);
     await ensemble.simulation.runFor(0);
-    expect(peer.state).toBe(
-      when === 'while looking' ? 'looking' : when === 'while leading' ? 'leading' : 'following',
-    );
+    expect(peer.state).toBe(when === 'while looking' ? 'looking' : when === 'while leading' ? 'leading' : 'following');
     expect(await ensemble.ask(1n, 'srvr')).toBe(NOT_SERVING);
     expect(await ensemble.ask(1n, 'stat')).toBe(NOT_SERVING);
     expect(await ensemble.ask(1n, 'ruok')).toBe('imok');

@@ -97,7 +97,7 @@ describe('quorums', () => {
         }
       },
     );
-    expect(TEXT.fenceAfter('symbol=findGroupMistake')).toEqual(errors);
+    expect(TEXT.fenceAfter('symbol=findGroupConfigError')).toEqual(errors);
   });
 });
 

@@ -515,7 +515,9 @@ describe('an outgoing connection', () => {
     }
     expect(asked).toHaveLength(2);
     expect((asked[1] as number) - (asked[0] as number)).toBeGreaterThanOrEqual(5000);
-    expect(zoo.warnings(2)).toEqual([expect.stringMatching(/cannot open an election connection to server 1: .*ETIMEDOUT/)]);
+    expect(zoo.warnings(2)).toEqual([
+      expect.stringMatching(/cannot open an election connection to server 1: .*ETIMEDOUT/),
+    ]);
     zoo.simulation.network.heal();
     await zoo.run(100);
     expect(zoo.received).toEqual(['2->1: at 5900']);

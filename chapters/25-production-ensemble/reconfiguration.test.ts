@@ -246,7 +246,7 @@ describe('a running ensemble', () => {
     const alice = await zoo.settle(zoo.connect('alice', { to: 1 }));
     await zoo.settle(alice.create('/payout'));
     const messages = ensemble.member(1).machine.logEntries.map(({ message }) => message);
-    expect(messages).toContain("cannot bind client address *:2182; keeping *:2181");
+    expect(messages).toContain('cannot bind client address *:2182; keeping *:2181');
   });
 
   test('switches to groups and weights', async () => {

@@ -88,11 +88,13 @@ describe('a standalone server', () => {
     expect(errorOf(`${BASE}server.1=h:2888:3888;2182`)).toBe(
       'zoo.cfg, line 2: clientPort is "2181", but must be 2182 to match the server line; or remove one of the two',
     );
-    expect(errorOf(`${BASE}clientPortAddress=127.0.0.1\nserver.1=h:2888:3888;2181`)).toContain('must be 0.0.0.0,');
+    expect(errorOf(`${BASE}clientPortAddress=127.0.0.1\nserver.1=h:2888:3888;2181`)).toContain(
+      'must be 0.0.0.0 to match',
+    );
     const inBoth = (address: string, line: string) =>
       `${BASE}clientPortAddress=${address}\nserver.1=h:2888:3888;${line}:2181`;
-    expect(errorOf(inBoth('127.0.0.1', '127.0.0.2'))).toContain('must be 127.0.0.2,');
-    expect(errorOf(inBoth('localhost', '0.0.0.0'))).toContain('must be 0.0.0.0,');
+    expect(errorOf(inBoth('127.0.0.1', '127.0.0.2'))).toContain('must be 127.0.0.2 to match');
+    expect(errorOf(inBoth('localhost', '0.0.0.0'))).toContain('must be 0.0.0.0 to match');
     // The same address in another notation is accepted, and so is a host name, which may resolve to it.
     expect(aloneOf(inBoth('::1', '[::1]')).clientPortAddress).toBe('0:0:0:0:0:0:0:1');
     expect(aloneOf(inBoth('127.0.0.1', 'localhost')).clientPortAddress).toBe('localhost');

@@ -69,7 +69,8 @@ export class FirstReachableConnector implements ElectionConnectionOwner {
   closed(connection: ElectionConnection, error: Error | null): void {
     this.attempts.delete(connection);
     if (this.hasMore) this.tryNext();
-    else if (this.attempts.size === 0) this.fail(error ?? new NetworkError('ECONNRESET', 'the connection closed before it was established'));
+    else if (this.attempts.size === 0)
+      this.fail(error ?? new NetworkError('ECONNRESET', 'the connection closed before it was established'));
   }
 
   private tryNext(): void {

@@ -97,7 +97,7 @@ export class ElectionConnection implements ConnectionHandler {
     this.connection?.destroy();
   }
 
-// ----------------------------------------------------------------------------------- ConnectionHandler
+  // ----------------------------------------------------------------------------------- ConnectionHandler
 
   opened(): void {
     if (!this.isClosed) this.owner.opened?.(this);

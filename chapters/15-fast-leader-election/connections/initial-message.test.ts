@@ -65,12 +65,15 @@ describe('an initial message', () => {
     expect(() => decodeInitialMessage(messageWith('a:1', version))).toThrow(InitialMessageError);
   });
 
-  test.each([-1, 0, 2049, 0x7fff_ffff])('with an address length of %d is rejected before the addresses arrive', (lengthBytes) => {
-    proves('QC-02');
-    const bytes = messageWith('a:1');
-    bytes.writeInt32BE(lengthBytes, 16);
-    expect(() => decodeInitialMessage(bytes)).toThrow('1 to 2048');
-  });
+  test.each([-1, 0, 2049, 0x7fff_ffff])(
+    'with an address length of %d is rejected before the addresses arrive',
+    (lengthBytes) => {
+      proves('QC-02');
+      const bytes = messageWith('a:1');
+      bytes.writeInt32BE(lengthBytes, 16);
+      expect(() => decodeInitialMessage(bytes)).toThrow('1 to 2048');
+    },
+  );
 
   test('may have 2048 bytes of addresses', () => {
     const bytes = messageWith(`${'a'.repeat(2043)}:3888`);

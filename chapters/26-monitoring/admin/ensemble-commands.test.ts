@@ -39,7 +39,7 @@ async function ask({ peer }: SimulatedMember, command: string, method = 'GET'): 
 test('a member that does not lead says where a snapshot has to be sent', async () => {
   const zoo = await ensemble();
   for (const id of [1, 4]) {
-    expect((await ask(zoo.member(id), 'restore', 'POST')).error).toContain('Server 3 leads');
+    expect((await ask(zoo.member(id), 'restore', 'POST')).error).toContain('Server 3 is the leader');
   }
 });
 

@@ -113,7 +113,7 @@ test('a new ensemble takes the snapshot of an older one, and its zxids go on beh
 test('a follower names the leader, and what is damaged or of the last epoch disturbs nobody', async () => {
   const { zoo, snapshot } = await ensemble();
   const { database, server } = peerOf(zoo.member(2));
-  await expect(zoo.settle(restore(zoo.member(1), snapshot))).rejects.toThrow('Server 2 leads');
+  await expect(zoo.settle(restore(zoo.member(1), snapshot))).rejects.toThrow('Server 2 is the leader');
   await expect(zoo.settle(restore(zoo.member(2), snapshot.subarray(0, 100)))).rejects.toThrow('not whole');
   database.tree.setData('/after', null, 1, zxid(0x7fff_ffff_0000_0001n), 0);
   await expect(zoo.settle(restore(zoo.member(2), await takeSnapshot(zoo)))).rejects.toThrow('few are left');

@@ -141,7 +141,7 @@ function toRunningMember(member: LocalMember): RunningMember {
     },
     kill: () => member.kill(),
     restart: () => member.start(),
-    cutOff: () => member.sendCommand('cut off'),
+    cutOff: () => member.sendCommand('partition'),
     heal: () => member.sendCommand('heal'),
     dropClients: () => member.sendCommand('drop clients'),
   };

@@ -26,18 +26,20 @@ test('a worker that pays is killed, and another one goes on with the next order'
 });
 
 test('a client of ours loses its connection, says what it knows, and misses no change', async () => {
-  const told = [...(await pictureOf('10-client-cnxn')).matchAll(/\* (?:tells its program|has ).*?(?= {2}|\n)/g)];
+  const told = [
+    ...(await pictureOf('10-client-cnxn')).matchAll(/\* (?:reports the outcome|checks:|gets ).*?(?= {2}|\n)/g),
+  ];
   expect(told.map(([text]) => text)).toEqual([
-    '* tells its program: unknown',
-    '* has looked: it is not there',
-    '* tells its program: unknown',
-    '* has looked: it is there',
-    '* has been told, and reads 4',
+    '* reports the outcome: unknown',
+    '* checks: the node does not exist',
+    '* reports the outcome: unknown',
+    '* checks: the node exists',
+    '* gets the watch event and reads 4',
   ]);
 });
 
 test('a cache of ours finds out what happened while it had no connection', async () => {
-  const told = [...(await pictureOf('13-curator')).matchAll(/\* tells: (.*?)(?= {2}|\n)/g)].map(([, text]) => text);
+  const told = [...(await pictureOf('13-curator')).matchAll(/\* emits: (.*?)(?= {2}|\n)/g)].map(([, text]) => text);
   expect(told).toEqual([
     ...['added /payout', 'added /payout/w1', 'added /payout/w2', 'initialized', 'changed /payout/w1'],
     ...['removed /payout/w2', 'added /payout/w2', 'added /payout/w1/order-18'],
@@ -50,7 +52,13 @@ test('a server of ours leads, is killed, comes back and follows, in an ensemble 
   const [heading] = lines.filter((line) => line.includes('your server 2'));
   expect(heading).toContain(peers.apacheServer.isInstalled() ? "Apache's server 1" : 'our server 1');
   expect(lines.every((line) => line.length <= 80 || line.includes(' says: '))).toBe(true);
-  for (const text of ['* leads', 'comes to follow you', 'round 1, leads: 2', 'Your server is killed', 'leads *']) {
+  for (const text of [
+    '* leads',
+    'connects to you as a follower',
+    'round 1, leads: 2',
+    'Your server is killed',
+    'leads *',
+  ]) {
     expect(stdout).toContain(text);
   }
   expect(stdout).toMatch(/\* follows server [13]/);

@@ -10,7 +10,7 @@ import type { LocalMember } from '#commands/server/ensemble/local-member.node.js
 const ACTIONS: Readonly<Record<string, (member: LocalMember) => Promise<void>>> = {
   kill: (member) => member.kill(),
   start: (member) => member.start(),
-  cut: (member) => member.sendCommand('cut off'),
+  cut: (member) => member.sendCommand('partition'),
   heal: (member) => member.sendCommand('heal'),
 };
 const KEYS: Readonly<Record<string, string>> = { k: 'kill', s: 'start', c: 'cut', h: 'heal' };

@@ -71,7 +71,7 @@ async function runMember(path: string): Promise<void> {
   const report = startStatusReports(() => ({ ...peer.report, isPartitioned: network.isPartitioned, commandCount }));
   process.on('message', (command: MemberCommand) => {
     if (command === 'heal') network.heal();
-    else if (command === 'cut off') network.partition();
+    else if (command === 'partition') network.partition();
     else peer.dropClients();
     commandCount++;
     report();

@@ -77,8 +77,8 @@ export class ElectionCoverage {
   }
 
   onConnectionEvent(event: QuorumCnxEvent): void {
-    if (event === 'knocked') this.count('dropped by the sid rule');
-    if (event === 'repeats the last message') this.count('last message repeated');
+    if (event === 'connect-back requested') this.count('dropped by the sid rule');
+    if (event === 'last message resent') this.count('last message repeated');
   }
 
   onNotification(receiver: ServerId, sender: ServerId, vote: Vote): void {
@@ -92,16 +92,15 @@ export class ElectionCoverage {
   /** As `FastLeaderElection` tells it. */
   onElectionEvent(server: ServerId, event: ElectionEvent, vote: Vote, other: ServerId): void {
     const previous = this.ownVotes.get(server);
-    if (event === 'begins') this.onElectionStart(server, vote);
-    else if (event === 'changes its vote') this.onVoteChange(server, previous, vote);
-    else if (event === 'leaves a round behind') this.count('round left behind');
-    else if (event === 'says it again') this.count('said again');
-    else if (event === 'answers') this.onReply(vote, other);
-    else if (event === 'joins') this.onJoin(server, previous, vote);
-    else if (event === 'elects' && vote.leader === server) this.onWin(server, vote);
-    if (event === 'begins' || event === 'changes its vote' || event === 'leaves a round behind')
-      this.recordVote(server, vote);
-    if (event === 'joins' || event === 'elects') this.onElectionEnd(server, vote);
+    if (event === 'started') this.onElectionStart(server, vote);
+    else if (event === 'vote changed') this.onVoteChange(server, previous, vote);
+    else if (event === 'round advanced') this.count('round left behind');
+    else if (event === 'vote resent') this.count('said again');
+    else if (event === 'replied') this.onReply(vote, other);
+    else if (event === 'joined') this.onJoin(server, previous, vote);
+    else if (event === 'elected' && vote.leader === server) this.onWin(server, vote);
+    if (event === 'started' || event === 'vote changed' || event === 'round advanced') this.recordVote(server, vote);
+    if (event === 'joined' || event === 'elected') this.onElectionEnd(server, vote);
   }
 
   crashed(server: ServerId): void {

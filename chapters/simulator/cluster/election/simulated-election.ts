@@ -265,8 +265,8 @@ export class ElectionServer {
 
   private onElectionEvent(event: ElectionEvent, vote: Vote, other: ServerId): void {
     const { checker, coverage } = this.zoo;
-    if (event === 'begins') checker.onElectionStart(this.id);
-    if (event === 'begins' || event === 'changes its vote' || event === 'leaves a round behind') this.ownVote = vote;
+    if (event === 'started') checker.onElectionStart(this.id);
+    if (event === 'started' || event === 'vote changed' || event === 'round advanced') this.ownVote = vote;
     coverage.onElectionEvent(this.id, event, vote, other);
   }
 

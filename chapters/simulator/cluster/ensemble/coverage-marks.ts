@@ -66,9 +66,7 @@ function countServerMarks({ plan, events, checker, zoo, faults }: EnsembleFaultR
   count('what a lost leader had proposed was committed by the next', checker.inheritedCount);
   count('what a lost leader had proposed was forgotten', checker.discardedCount);
   for (const { machine } of zoo.members) {
-    const stops = machine.logEntries.filter(({ message }) =>
-      message.startsWith('stopping: this server can take no part'),
-    );
+    const stops = machine.logEntries.filter(({ message }) => message.startsWith('shutting down after a fatal error'));
     count('a server stopped because of its disk', stops.length);
   }
   count('a server began anew with an empty disk', faults.wipedDisks);

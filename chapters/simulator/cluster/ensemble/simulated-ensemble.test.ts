@@ -70,7 +70,10 @@ describe('an ensemble', () => {
     await zoo.settle(client.create('/lost').catch(() => {}));
     await zoo.simulation.runUntil(() => broken.failure !== null);
     expect(broken.failure?.message).toMatch(/EIO/);
-    expect(broken.machine.logEntries.at(-1)).toMatchObject({ level: 'error', message: /can take no part any more/ });
+    expect(broken.machine.logEntries.at(-1)).toMatchObject({
+      level: 'error',
+      message: /shutting down after a fatal error/,
+    });
     await zoo.untilAgreed();
     await zoo.simulation.runUntil(() => client.status === 'connected');
     await zoo.settle(client.create('/after'));
