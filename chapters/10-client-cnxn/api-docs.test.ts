@@ -1,10 +1,10 @@
-/** The page "The client" names what the client has, all of it, and nothing else. */
+/** Checks that the API table in site/the-client.md lists exactly the public members of the client. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ClientFixture } from '#testing/fixtures/client-fixture.js';
 
-test('the table of names has every method and property of a client', async () => {
+test('the API table lists every public method and property of the client', async () => {
   const page = readFileSync(new URL('../../site/the-client.md', import.meta.url), 'utf8');
   const table = page.split('## The names')[1] ?? '';
   const named = [...table.matchAll(/`client\.(\w+)`/g)].map(([, name]) => name);

@@ -1,4 +1,4 @@
-/** The client against a server that does what the test says, in a simulated world. */
+/** Tests of the client against a scripted server in the simulator. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import type { Connection, Network } from '#00-introduction/world.js';
@@ -23,7 +23,7 @@ import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scri
 import { proves } from '#testing/harness/proves.js';
 
 describe('the handshake', () => {
-  test('is what Apache sends, and takes an answer of 37 or 36 bytes', async () => {
+  test('sends the same ConnectRequest as Apache, and accepts a 36- or 37-byte response', async () => {
     for (const withByte of [true, false]) {
       const stage = new ClientFixture();
       const { zk, server } = await stage.connectedPair({
@@ -44,7 +44,7 @@ describe('the handshake', () => {
     proves('HS-1', 'HS-2');
   });
 
-  test('nothing else is sent before the answer', async () => {
+  test('sends nothing else before the ConnectResponse', async () => {
     const stage = new ClientFixture();
     const server = await stage.server({ onConnect: () => {} });
     const connecting = connect(stage.world, 'server', { auth: [{ scheme: 'digest', auth: 'u:p' }] });
@@ -57,7 +57,7 @@ describe('the handshake', () => {
     expect(server.last.requests.map(({ xid, type }) => [xid, type])).toEqual([[-4, OpCode.auth]]);
   });
 
-  test('a server that closes without an answer: the next one is asked', async () => {
+  test('moves on to the next server if one closes the connection without responding', async () => {
     const stage = new ClientFixture();
     const rude = await stage.server({ onConnect: (connection) => connection.connection.destroy() }, 'rude');
     const kind = await stage.server({}, 'kind');
@@ -68,7 +68,7 @@ describe('the handshake', () => {
     proves('HS-4');
   });
 
-  test('a server that does not answer is given up when its part of the time-out is over', async () => {
+  test('times out on a silent server after its share of the session timeout', async () => {
     const stage = new ClientFixture();
     const mute = { onConnect: () => {} };
     const servers = [await stage.server(mute, 'a'), await stage.server(mute, 'b'), await stage.server(mute, 'c')];
@@ -79,7 +79,7 @@ describe('the handshake', () => {
       await stage.runFor(1000);
       triedAfter.push(servers.filter(({ connections }) => connections.length === 1).length);
     }
-    // Each has ten seconds, and before the second and the third there is a pause of up to one.
+    // Each server gets ten seconds. The second and third attempts follow a backoff of up to one second.
     expect(triedAfter[9]).toBe(1);
     expect(triedAfter[11]).toBe(2);
     expect(triedAfter[19]).toBe(2);
@@ -89,11 +89,11 @@ describe('the handshake', () => {
 });
 
 describe('connect', () => {
-  test('says why it failed', async () => {
+  test('reports the last error when it times out', async () => {
     const stage = new ClientFixture();
     stage.simulation.machine('server');
     await expect(stage.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
-      /^no server of "server" gave a session within 5000 ms; the last failure: cannot connect to server:2181: connection refused/,
+      /^cannot establish a session with "server" within 5000 ms; last error: cannot connect to server:2181: connection refused/,
     );
     expect(Math.round(stage.simulation.nowMs)).toBe(5000);
     const eventCount = stage.simulation.eventCount;
@@ -104,24 +104,24 @@ describe('connect', () => {
   test.each([
     ['HTTP', 'HTTP/1.1 400 Bad Request\r\n'],
     ['TLS', '\x15\x03\x03\0\x02\x02\x46'],
-  ])('says so when what answers speaks %s', async (_, answer) => {
+  ])('reports a peer that speaks %s', async (_, answer) => {
     const stage = new ClientFixture();
     await stage.server({ onConnect: (connection) => connection.send(Buffer.from(answer, 'latin1')) });
     await expect(stage.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
-      'server:2181: what answers there is no ZooKeeper without TLS; is the port right?',
+      'server:2181: the peer is not a plaintext ZooKeeper server; check the port and the TLS settings',
     );
   });
 
   test.each([
-    ['server:0', 'is no port'],
-    ['', 'the name of a server is missing'],
-  ])('a wrong connect string, %j, is a rejection', async (text, message) => {
+    ['server:0', 'is not a port'],
+    ['', 'a host name is missing'],
+  ])('rejects the invalid connect string %j', async (text, message) => {
     await expect(new ClientFixture().connect(text)).rejects.toThrow(message);
   });
 });
 
 describe('requests', () => {
-  test('of one turn leave in one write, numbered from 1', async () => {
+  test('requests from one event loop turn go out in one write, with xids from 1', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const before = server.last.chunkCount;
@@ -136,12 +136,12 @@ describe('requests', () => {
     proves('FR-03', 'XID-5');
   });
 
-  test('their numbers begin again before they get too large', () => {
+  test('the xid wraps around before it overflows', () => {
     expect([0, 1, 2 ** 31 - 3, 2 ** 31 - 2, 2 ** 31 - 1].map(nextXid)).toEqual([1, 2, 2 ** 31 - 2, 1, 1]);
     proves('XID-5');
   });
 
-  test('a reply out of order closes the connection; all that were sent fail', async () => {
+  test('an out-of-order reply closes the connection and fails all in-flight requests', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     for (const path of ['/a', '/b', '/c']) stage.recordOutcome(path, zk.getData(path));
@@ -159,16 +159,16 @@ describe('requests', () => {
       '/c ConnectionLoss for /c, unknown',
       'Disconnected',
     ]);
-    expect(stage.log.at(-1)).toContain('a reply with the number 3 came, but number 2 is due');
+    expect(stage.log.at(-1)).toContain('received a reply with xid 3, but expected xid 2');
     expect(server.connections[0]?.isOpen).toBe(false);
     proves('FR-06');
   });
 
   test.each<[string, (connection: ScriptedConnection) => void, string]>([
-    ['a reply to another request', (c) => c.reply(9, 5), 'the number 9 came, but number 1 is due'],
-    ['a body that ends early', (c) => c.reply(1, 5), 'bytes expected'],
-    ['a length that is too large', (c) => c.send(Buffer.from('7fffffff', 'hex')), 'Unreasonable length of a frame'],
-    ['a negative length', (c) => c.send(Buffer.from('ffffffff', 'hex')), 'Unreasonable length of a frame'],
+    ['a reply with the wrong xid', (c) => c.reply(9, 5), 'xid 9, but expected xid 1'],
+    ['a truncated body', (c) => c.reply(1, 5), 'bytes expected'],
+    ['an oversized frame length', (c) => c.send(Buffer.from('7fffffff', 'hex')), 'Unreasonable length of a frame'],
+    ['a negative frame length', (c) => c.send(Buffer.from('ffffffff', 'hex')), 'Unreasonable length of a frame'],
     ['a frame without a header', (c) => c.sendFrame((archive) => archive.writeInt(1)), 'bytes expected'],
   ])('%s closes the connection', async (_, send, message) => {
     const stage = new ClientFixture();
@@ -185,24 +185,24 @@ describe('requests', () => {
     proves('FR-02');
   });
 
-  test('a reply that nobody waits for closes the connection', async () => {
+  test('an unsolicited reply closes the connection', async () => {
     const stage = new ClientFixture();
     const { server } = await stage.connectedPair();
     server.last.reply(1, 5);
     await stage.runFor(10);
-    expect(stage.log.at(-1)).toContain('a reply with the number 1 came, but no request waits for one');
+    expect(stage.log.at(-1)).toContain('received a reply with xid 1, but no request is outstanding');
     expect(server.connections[0]?.isOpen).toBe(false);
   });
 
-  test('an event that no server sends closes the connection', async () => {
+  test('an invalid watch event closes the connection', async () => {
     const stage = new ClientFixture();
     const { server } = await stage.connectedPair();
     server.last.sendEvent('None', '/a');
     await stage.runFor(10);
-    expect(stage.log.at(-1)).toContain('an event of type -1');
+    expect(stage.log.at(-1)).toContain('invalid watch event of type -1');
   });
 
-  test('one that can not be written any more fails alone', async () => {
+  test('a request that cannot be serialized fails without affecting the others', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -213,7 +213,7 @@ describe('requests', () => {
     stage.recordOutcome('a', zk.getData('/a'));
     stage.recordOutcome('acl', zk.setACL('/b', acl));
     stage.recordOutcome('c', zk.getData('/c'));
-    // The server is asked later, and with what is there then.
+    // Requests are serialized when they are sent, so this mutation is visible to the queued setACL.
     acl[0] = Object.assign(acl[0] as object, { id: undefined }) as never;
     await stage.until(() => zk.state === 'SyncConnected');
     await stage.runFor(10);
@@ -222,7 +222,7 @@ describe('requests', () => {
     expect(stage.observed.find((text) => text.startsWith('acl'))).toContain('TypeError');
   });
 
-  test('a server that does not read is not sent more and more', async () => {
+  test('back-pressure bounds the bytes buffered for a server that does not read', async () => {
     const stage = new ClientFixture();
     const server = await stage.server({
       onRequest: (connection, { xid }) => connection.reply(xid, 5, 0, SetDataResponse, { stat }),
@@ -254,7 +254,7 @@ describe('requests', () => {
     expect(server.last.requests).toHaveLength(100);
   });
 
-  test('that were sent fail before those that still wait for it', async () => {
+  test('in-flight requests fail before unsent ones', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     server.last.connection.pause();
@@ -272,12 +272,12 @@ describe('requests', () => {
 });
 
 describe('results and events', () => {
-  test('of one chunk reach the program in the order of the chunk', async () => {
+  test('results and events from one chunk are delivered in wire order', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const read = async (path: string) => {
       const { data } = await zk.getData(path, { watch: stage.watcher });
-      // As deep in promises as a program may be.
+      // The order must hold however long the application's promise chain is.
       for (let i = 0; i < 20; i++) await Promise.resolve();
       stage.observed.push(`${path} ${data}`);
     };
@@ -297,7 +297,7 @@ describe('results and events', () => {
     proves('CL-18', 'FR-05');
   });
 
-  test('a watch that throws is noted, the others are called', async () => {
+  test('an exception from a watcher is logged, and the other watchers still run', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const broken = () => {
@@ -311,10 +311,10 @@ describe('results and events', () => {
     server.last.sendEvent('NodeDataChanged', '/a');
     await stage.runFor(10);
     expect(stage.observed).toEqual(['SyncConnected', '1 ok', '2 ok', 'NodeDataChanged /a']);
-    expect(stage.log.at(-1)).toContain('a watch threw an error when it was told NodeDataChanged /a');
+    expect(stage.log.at(-1)).toContain('a watcher threw an error while handling NodeDataChanged /a');
   });
 
-  test('a watch may be an async function: when it fails, that is noted, but not at the end', async () => {
+  test('the rejection of an async watcher is logged, except after close', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const readAgain = async (): Promise<void> => {
@@ -329,18 +329,18 @@ describe('results and events', () => {
     server.last.connection.destroy();
     await stage.until(() => server.connections.length === 2);
     await stage.runFor(100);
-    expect(stage.log.filter((line) => line.includes('a watch threw'))).toEqual([
-      'a watch threw an error when it was told NodeDataChanged /a',
+    expect(stage.log.filter((line) => line.includes('a watcher threw'))).toEqual([
+      'a watcher threw an error while handling NodeDataChanged /a',
     ]);
     await stage.runFor(10);
     server.last.connection.destroy();
     stage.simulation.machine('server').kill();
     await stage.simulation.settle(zk.close());
     await stage.runFor(10);
-    expect(stage.log.filter((line) => line.includes('a watch threw'))).toHaveLength(1);
+    expect(stage.log.filter((line) => line.includes('a watcher threw'))).toHaveLength(1);
   });
 
-  test('session events go to the default watcher and to all watches', async () => {
+  test('session events go to the default watcher and to all registered watchers', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const other: string[] = [];
@@ -360,8 +360,8 @@ describe('results and events', () => {
   });
 });
 
-describe('a connection that is idle', () => {
-  test('is pinged after a third of the time-out, at the latest after ten seconds', async () => {
+describe('heartbeats', () => {
+  test('an idle client pings after a third of the session timeout, and at least every ten seconds', async () => {
     for (const [timeoutMs, intervalMs] of [
       [6000, 2000],
       [90_000, 10_000],
@@ -379,7 +379,7 @@ describe('a connection that is idle', () => {
     proves('CL-06', 'XID-2');
   });
 
-  test('is not pinged while requests are sent', async () => {
+  test('a busy client sends no pings', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -392,7 +392,7 @@ describe('a connection that is idle', () => {
     proves('CL-06');
   });
 
-  test('is given up when nothing came for two thirds of the time-out', async () => {
+  test('the client disconnects after two thirds of the session timeout without data', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair();
     const other = await stage.server({}, 'other');
@@ -401,12 +401,12 @@ describe('a connection that is idle', () => {
     expect(zk.state).toBe('SyncConnected');
     await stage.runFor(1500);
     expect(zk.state).toBe('Disconnected');
-    expect(stage.log.at(-1)).toContain('not a word from the server for 20000 ms');
+    expect(stage.log.at(-1)).toContain('read timeout: no data from the server for 20000 ms');
     expect(other.connections).toEqual([]);
     proves('CL-05');
   });
 
-  test('is not given up because the program itself stood still', async () => {
+  test('a process pause shorter than the session timeout does not cause a disconnect', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     await stage.runFor(1000);
@@ -419,7 +419,7 @@ describe('a connection that is idle', () => {
     expect(zk.state).toBe('Disconnected');
   });
 
-  test('is given up before the session may be over, also by a program that stood still until just then', async () => {
+  test('the client disconnects by the session timeout, even if it was paused until just before', async () => {
     const stage = new ClientFixture();
     await stage.connectedPair();
     stage.simulation.network.partition('client', 'server');
@@ -429,8 +429,8 @@ describe('a connection that is idle', () => {
   });
 });
 
-describe('a lost connection', () => {
-  test('fails what was sent, then tells Disconnected, then goes on with the session on the next server', async () => {
+describe('connection loss', () => {
+  test('fails in-flight requests, reports Disconnected, and resumes the session on the next server', async () => {
     const stage = new ClientFixture();
     const first = await stage.server({}, 'one');
     const second = await stage.server({}, 'two');
@@ -462,7 +462,7 @@ describe('a lost connection', () => {
     proves('CL-07', 'CL-08', 'CL-27');
   });
 
-  test('before each attempt there is a pause, of random length when a server had answered before', async () => {
+  test('the client backs off before each attempt, with jitter once it has reached a server', async () => {
     const startsOf = async (seed: number, isReached: boolean): Promise<number[]> => {
       const stage = new ClientFixture(seed);
       const starts: number[] = [];
@@ -481,7 +481,7 @@ describe('a lost connection', () => {
       await stage.until(() => starts.length === 5);
       return starts.map((at, i) => Math.round(at - (starts[i - 1] ?? at))).slice(1);
     };
-    // Two milliseconds go by until the server's machine says no.
+    // A refused connection takes a 2 ms round trip.
     expect(await startsOf(1, false)).toEqual([1002, 1002, 1002, 1002]);
     const lengths = new Set<number>();
     for (let seed = 0; seed < 5; seed++) {
@@ -495,7 +495,7 @@ describe('a lost connection', () => {
     proves('CL-07');
   });
 
-  test('of the servers, the next one is tried without the pause that comes after a whole round', async () => {
+  test('the next server is tried without the delay that follows a full round', async () => {
     for (let seed = 0; seed < 10; seed++) {
       const stage = new ClientFixture(seed);
       stage.simulation.machine('dead');
@@ -514,7 +514,7 @@ describe('a lost connection', () => {
     proves('CL-07');
   });
 
-  test('requests that wait for a connection fail with the attempt that failed', async () => {
+  test('queued requests fail when a connection attempt fails', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     server.last.connection.destroy();
@@ -526,7 +526,7 @@ describe('a lost connection', () => {
     proves('CL-08');
   });
 
-  test('requests that wait for a connection are sent when there is one', async () => {
+  test('queued requests are sent after the reconnect', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -538,7 +538,7 @@ describe('a lost connection', () => {
     expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected', 'waiting ok']);
   });
 
-  test('who the client is, and then its watches, come before all else on the new connection', async () => {
+  test('credentials and then watches are sent first on the new connection', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => answer(connection, xid, type),
@@ -571,7 +571,7 @@ describe('a lost connection', () => {
     proves('CL-10', 'CL-11', 'CL-14', 'HS-7');
   });
 
-  test('watches that stay are set again with SetWatches2', async () => {
+  test('persistent watches are restored with SetWatches2', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => answer(connection, xid, type),
@@ -591,7 +591,7 @@ describe('a lost connection', () => {
   });
 });
 
-/** Good replies to what the tests above ask. */
+/** Sends the replies that the tests above expect. */
 function answer(connection: ScriptedConnection, xid: number, type: number): void {
   if (type === OpCode.getData && connection.requests.length === 4) connection.reply(xid, 5, ErrorCode.NoNode);
   else if (type === OpCode.getData) replyWithData(connection, xid, '');
@@ -607,8 +607,8 @@ function addWatchReply(xid: number): Buffer {
   return bytes;
 }
 
-describe('a session that has expired', () => {
-  test('is told once, fails everything, and is not tried again', async () => {
+describe('session expiry', () => {
+  test('is reported once, fails all requests, and stops reconnecting', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onConnect: (connection, request) =>
@@ -632,7 +632,7 @@ describe('a session that has expired', () => {
     proves('HS-3', 'CL-08');
   });
 
-  test('is found out without a server, a third of the time-out after it', async () => {
+  test('is detected locally after 4/3 of the session timeout without a server', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const lastHeardMs = stage.simulation.nowMs;
@@ -645,7 +645,7 @@ describe('a session that has expired', () => {
     proves('CL-09');
   });
 
-  test('is not found out when a server was reached in between', async () => {
+  test('is not reported if the client reconnects in time', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     for (let i = 0; i < 10; i++) {
@@ -658,7 +658,7 @@ describe('a session that has expired', () => {
     expect(stage.observed).not.toContain('Expired');
   });
 
-  test('handed over and expired: connect says so', async () => {
+  test('makes connect reject when it resumes an expired session', async () => {
     const stage = new ClientFixture();
     await stage.server({ onConnect: (connection) => connection.rejectSession() });
     const session = { id: sessionId(7n), password: Buffer.alloc(16, 1) };
@@ -667,8 +667,8 @@ describe('a session that has expired', () => {
   });
 });
 
-describe('a wrong proof of who the client is', () => {
-  test('is the end of the client', async () => {
+describe('invalid credentials', () => {
+  test('put the client in the terminal AuthFailed state', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => {
@@ -692,8 +692,8 @@ describe('a wrong proof of who the client is', () => {
   });
 });
 
-describe('on a rough network', () => {
-  test('replies are in order, events come before what follows them, and what fails fails with ConnectionLoss', async () => {
+describe('on an unreliable network', () => {
+  test('replies stay in order, events precede later replies, and every failure is a ConnectionLoss', async () => {
     let lostInAll = 0;
     for (let seed = 0; seed < 20; seed++) {
       const stage = new ClientFixture(seed, { ...FAULTY_NETWORK, resetProbability: 0, deferWriteProbability: 1 / 2 });
@@ -721,7 +721,7 @@ describe('on a rough network', () => {
         if (random.integer(40) === 0) network.breakConnections('client', 'server');
       }
       await stage.until(() => outcomes.length === 200);
-      // Only the test breaks connections: neither side ever found a reason in what the other sent.
+      // Only the test drops connections, so there must be no protocol errors.
       expect(stage.log.filter((line) => /a reply with|bytes|Unreasonable/.test(line))).toEqual([]);
       const versions = outcomes.filter((outcome) => outcome !== 0);
       lostInAll += 200 - versions.length;

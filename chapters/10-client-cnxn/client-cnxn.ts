@@ -1,15 +1,17 @@
 /**
- * A session as the client sees it. It outlives connections: when one breaks, the next server is asked to go on with the
- * same session, and the watches are set again.
+ * The client's session state machine. A session outlives its connections: when one is lost, the client resumes the
+ * session on the next server and restores its watches.
  *
  *     waiting -> connecting -> associating [-> loggingIn] -> connected
- *        ^___________|______________|_____________|_____________|         from each of them: expired, closed, authFailed
+ *        ^___________|______________|_____________|_____________|         from any state: expired, closed, authFailed
  *
- * Here is which server it talks to, and when it ends; what travels on the connection is in outstanding-requests.ts.
+ * This file chooses the server and decides when the session ends. Request pipelining is in outstanding-requests.ts.
  *
- * Invariants: replies come in the order of the requests, or the connection is given up; a request whose connection
- * breaks fails with ConnectionLoss, which says whether it was sent; results and events reach the program in the order in
- * which they came; nothing happens after `expired`, `closed` or `authFailed`.
+ * Invariants:
+ * - Replies arrive in request order; otherwise the client closes the connection.
+ * - A request whose connection is lost fails with ConnectionLoss, which reports whether it was sent.
+ * - Results and events reach the application in the order in which they were received.
+ * - `expired`, `closed` and `authFailed` are terminal.
  */
 import { Buffer } from 'node:buffer';
 import { type Address, NetworkError, type Timer, type World } from '#00-introduction/world.js';
@@ -49,13 +51,13 @@ import { formatAddress } from '#runtime/network-error.js';
 import { SaslError } from '#security/sasl/digest-md5.js';
 
 type State =
-  /** Between two attempts. */
+  /** Backing off between two connection attempts. */
   | { readonly kind: 'waiting'; readonly address: Address; readonly timer: Timer }
-  /** For TCP. */
+  /** Waiting for the TCP connection. */
   | { readonly kind: 'connecting'; readonly socket: ClientCnxnSocket; readonly timer: Timer }
-  /** The ConnectRequest is sent. */
+  /** Waiting for the response to the ConnectRequest. */
   | { readonly kind: 'associating'; readonly socket: ClientCnxnSocket; readonly timer: Timer }
-  /** By SASL, if the client does so. */
+  /** Authenticating with SASL, if it is configured. */
   | {
       readonly kind: 'loggingIn';
       readonly socket: ClientCnxnSocket;
@@ -67,7 +69,7 @@ type State =
       readonly kind: 'connected';
       readonly socket: ClientCnxnSocket;
       readonly timer: Heartbeat;
-      /** On a server that can only be read from: looks for a better one. */
+      /** The search for a writable server. Null unless the current server is read-only. */
       readonly search: Timer | null;
     }
   | { readonly kind: 'expired' }
@@ -76,15 +78,15 @@ type State =
 
 type TerminalState = 'expired' | 'closed' | 'authFailed';
 
-/** What `close` has begun. */
+/** The state of a `close` call in progress. */
 interface PendingClose {
   readonly done: Promise<void>;
   readonly resolve: () => void;
-  /** So many connections may fail before it is done without them. */
+  /** How many more connections may fail before `close` resolves without a reply from a server. */
   attemptsLeft: number;
 }
 
-/** So long a server may take for each step of a new connection when that is only needed to end the session. */
+/** The maximum timeout for each step of a connection attempt whose only purpose is to close the session. */
 const CLOSE_CONNECT_TIMEOUT_MS = 2000;
 
 /** @apache ClientCnxn */
@@ -101,13 +103,13 @@ export class ClientCnxn {
   private readonly authInfos: AuthInfo[];
   private state: State;
   private session: SessionHandover;
-  /** Whether the ensemble knows the session: not what a server that can only be read from has made up. */
+  /** Whether the ensemble knows the session. A session created by a read-only server does not count. */
   private hasSession: boolean;
   private hasReachedServer = false;
   private reportedState: KeeperStateName = 'Disconnected';
-  /** Whether it changes to another server as soon as all that was sent is answered. */
+  /** Whether the client will switch servers as soon as all in-flight requests have their replies. */
   private isSwitchingServer = false;
-  /** Whether the session may have nodes that go with it. */
+  /** Whether the session may own ephemeral nodes. */
   private hasEphemerals: boolean;
   private closing: PendingClose | null = null;
 
@@ -124,13 +126,13 @@ export class ClientCnxn {
     this.session = options.session ?? { id: NO_SESSION, password: Buffer.alloc(SESSION_PASSWORD_BYTES) };
     this.hasSession = options.session !== null;
     this.hasEphemerals = this.hasSession;
-    const expire = () => this.expire('no server was reached in time');
+    const expire = () => this.expire('could not reach any server in time');
     this.expiry = new SessionExpiry(world.clock, options.sessionTimeoutMs, expire);
     this.armExpiryTimer();
     this.state = this.tryNextServer();
   }
 
-  // ------------------------------------------------------------------------------------- for the API
+  // ----------------------------------------------------------------------------------------- used by the API
 
   get sessionId(): SessionId {
     return this.session.id;
@@ -145,14 +147,14 @@ export class ClientCnxn {
   }
 
   get keeperState(): KeeperStateName {
-    // After a long pause of the program its code may run before any timer does.
+    // After a long process pause, application code can run before the heartbeat timer fires.
     return this.state.kind === 'connected' && this.state.timer.isOverdue ? 'Disconnected' : this.reportedState;
   }
 
   /**
-   * Sends a request, as soon as there is a connection.
+   * Queues a request, and sends it as soon as the client is connected.
    * @throws {OperationError} (as a rejection) the server's error, ConnectionLoss, SessionExpired or AuthFailed
-   * @throws {AbortError} (as a rejection)
+   * @throws {AbortError} (as a rejection) if the signal is aborted
    */
   submit<T>(request: ClientRequest<T>, limits?: CallOptions): Promise<T> {
     return new Promise((resolve, reject) => {
@@ -165,30 +167,31 @@ export class ClientCnxn {
   }
 
   /**
-   * Takes watches out, and tells them so.
-   * @param path as the server knows it
-   * @param watcher whose; by default, everybody's
+   * Removes watches from the registry and sends a removal event to their watchers.
+   * @param path the server-side path, including the chroot
+   * @param watcher the watcher to remove; by default, all of them
    */
   removeLocalWatches(kinds: readonly WatchKind[], path: string, watcher?: Watcher): void {
     for (const [type, watchers] of this.watches.remove(kinds, path, watcher)) this.notifyWatchers(type, path, watchers);
   }
 
-  /** Tells this server, and each later one, who the client is. */
+  /** Sends credentials to the current server, and again after every reconnect. */
   addAuthInfo(info: AuthInfo): void {
     this.authInfos.push(info);
     if (this.state.kind === 'connected') this.state.socket.send(authFrame(info));
   }
 
-  /** Takes another list of servers. The client may change to another one, so that all have as many clients. */
+  /** Replaces the server list. The client may switch servers to keep the load balanced. */
   updateServers(addresses: readonly Address[]): void {
     const server = 'socket' in this.state ? this.state.socket.address : null;
     if (this.hosts.update(addresses, server)) this.switchServer();
   }
 
   /**
-   * Ends the session on the server, to which it connects again if it has to. When no server can be reached, it is done
-   * after one try with each; then it goes on trying until the session has expired, as long as the program runs. Never
-   * fails.
+   * Closes the session on the server, reconnecting first if necessary. Never rejects.
+   *
+   * If no server is reachable, the promise resolves after one attempt per server. The client then keeps trying in the
+   * background until the session expires or the process exits.
    */
   close(): Promise<void> {
     if (this.closing) return this.closing.done;
@@ -204,19 +207,19 @@ export class ClientCnxn {
     return done;
   }
 
-  /** Ends the client, and leaves the session to whoever takes it up. */
+  /** Stops the client without closing the session, so that another client can resume it. */
   abandon(): void {
     if (!isTerminal(this.state)) this.terminate('closed');
   }
 
-  // ------------------------------------------------------------------------------ finding a server
+  // ---------------------------------------------------------------------------------------------- connecting
 
   private tryNextServer(): State {
     const { address, startsNewRound } = this.hosts.next();
     if (this.closing && this.closing.attemptsLeft > 0) return this.open(address);
     const { retryDelayMs } = this.options;
     const roundDelayMs = startsNewRound ? retryDelayMs : 0;
-    // At random, lest all clients of a server that went down come to the next one at the same moment.
+    // Jitter keeps the clients of a failed server from all reconnecting at the same moment.
     const delayMs = roundDelayMs + (this.hasReachedServer ? this.world.random.integer(retryDelayMs + 1) : 0);
     const open = () => {
       this.state = this.open(address);
@@ -225,7 +228,7 @@ export class ClientCnxn {
     return { kind: 'waiting', address, timer: this.world.clock.schedule(delayMs, open, true) };
   }
 
-  /** Somebody waits for the end of the session: no pause any more, and less patience. */
+  /** The application is waiting for `close`, so skip the backoff and shorten the connect timeout. */
   private expediteClose(state: Exclude<State, { kind: 'connected' | 'expired' | 'closed' }>): void {
     this.stopTimer();
     this.armExpiryTimer();
@@ -244,16 +247,18 @@ export class ClientCnxn {
     return { kind: 'connecting', socket, timer: this.startConnectTimer(socket) };
   }
 
-  /** Each server has its share of the time, so that the last of them is asked before the session is over. */
+  /** Divides the remaining time among the servers, so that each is tried before the session expires. */
   private startConnectTimer(socket: ClientCnxnSocket): Timer {
     const { timeoutMs } = this.expiry;
     const remainingMs = this.hasSession ? Math.min(timeoutMs, this.expiry.remainingMs) : timeoutMs;
     const perServerMs = Math.ceil(remainingMs / this.hosts.size);
     const limitMs = this.closing ? Math.min(perServerMs, CLOSE_CONNECT_TIMEOUT_MS) : perServerMs;
-    return this.world.clock.schedule(limitMs, () => socket.fail(new Error(`no answer within ${limitMs} ms`)));
+    return this.world.clock.schedule(limitMs, () =>
+      socket.fail(new Error(`connect timeout: no response within ${limitMs} ms`)),
+    );
   }
 
-  /** TCP is there: says who we are. Nothing else is sent before the answer, which may be that the session is over. */
+  /** Starts the handshake. Nothing else is sent before the response, which may say that the session has expired. */
   private sendConnectRequest(socket: ClientCnxnSocket): void {
     this.stopTimer();
     this.hasReachedServer = true;
@@ -263,7 +268,7 @@ export class ClientCnxn {
       timeOut: this.options.sessionTimeoutMs,
       sessionId: this.hasSession ? this.session.id : NO_SESSION,
       passwd: this.session.password,
-      // A server that can only be read from ends no session of the ensemble.
+      // A read-only server cannot close a session of the ensemble.
       readOnly: this.options.canBeReadOnly && !this.closing,
     };
     socket.send({ writeFrame: (archive) => ConnectRequest.write(archive, request) });
@@ -273,7 +278,7 @@ export class ClientCnxn {
   private onConnectResponse(socket: ClientCnxnSocket, response: ConnectResponse): void {
     this.stopTimer();
     if (response.timeOut <= 0) {
-      this.expire('the server says that it is over');
+      this.expire('the server refused to resume it');
       return;
     }
     const { readOnly, timeOut } = response;
@@ -291,7 +296,7 @@ export class ClientCnxn {
     this.state = { kind: 'loggingIn', socket, login, isReadOnly: readOnly, timer: this.startConnectTimer(socket) };
   }
 
-  /** The server knows the user, or says that it does not: then no other try would go better. */
+  /** Handles one SASL step. Rejected credentials are terminal, because a retry would fail in the same way. */
   private onSaslResponse(
     { socket, login, isReadOnly }: Extract<State, { kind: 'loggingIn' }>,
     archive: BinaryInputArchive,
@@ -316,15 +321,15 @@ export class ClientCnxn {
     this.failures.reset();
     const search = readOnly && !this.closing ? this.startWritableServerSearch() : null;
     this.state = { kind: 'connected', socket, search, timer: new Heartbeat(this.world.clock, socket, timeOut) };
-    this.world.log.info(`${this.sessionName} is connected to ${formatAddress(socket.address)}, time-out ${timeOut} ms`);
-    // To end a session takes no more than its password.
+    this.world.log.info(`${this.sessionName} is connected to ${formatAddress(socket.address)}, timeout ${timeOut} ms`);
+    // Closing a session needs only the session password, not credentials or watches.
     if (!this.closing || this.requests.hasUnsent) this.primeConnection(socket);
     this.sendRequests();
     if (this.closing) this.sendCloseSession();
     else this.changeState(readOnly ? 'ConnectedReadOnly' : 'SyncConnected');
   }
 
-  /** Who the client is, and what it watches. */
+  /** Sends the client's credentials and restores its watches. */
   private primeConnection(socket: ClientCnxnSocket): void {
     for (const info of this.authInfos) socket.send(authFrame(info));
     this.requests.restoreWatches(socket);
@@ -338,7 +343,7 @@ export class ClientCnxn {
     });
   }
 
-  // ---------------------------------------------------------------------------------------- sending
+  // ------------------------------------------------------------------------------------------------- sending
 
   private admit(packet: Packet, { signal, timeoutMs = this.options.requestTimeoutMs }: CallOptions = {}): void {
     if (signal || timeoutMs !== undefined) applyCallLimits(packet, { signal, timeoutMs }, this.world.clock);
@@ -367,7 +372,7 @@ export class ClientCnxn {
     if (this.state.kind === 'connected' && !this.isSwitchingServer) this.requests.send(this.state.socket);
   }
 
-  // -------------------------------------------------------------------------------------- receiving
+  // ----------------------------------------------------------------------------------------------- receiving
 
   private receiveFrame(socket: ClientCnxnSocket, archive: BinaryInputArchive): void {
     if (this.state.kind === 'associating') {
@@ -385,7 +390,7 @@ export class ClientCnxn {
         return;
       case Xid.auth:
         if (header.err === ErrorCode.OK) return;
-        if (this.closing) socket.fail(new Error('it does not take the proof of who the client is'));
+        if (this.closing) socket.fail(new Error('the server rejected the credentials'));
         else this.terminate('authFailed');
         return;
       case Xid.notification:
@@ -402,7 +407,7 @@ export class ClientCnxn {
   private receiveEvent(event: WatcherEvent): void {
     const type = eventTypeName(event.type);
     if (type === undefined || type === 'None' || event.path === null) {
-      throw new ProtocolError(`an event of type ${event.type} came, which no server sends`);
+      throw new ProtocolError(`received an invalid watch event of type ${event.type}`);
     }
     this.notifyWatchers(type, event.path, this.watches.materialize(type, event.path));
   }
@@ -411,9 +416,9 @@ export class ClientCnxn {
     this.deliveries.queueEvent({ type, state: 'SyncConnected', path: this.chroot.toClient(path) }, watchers);
   }
 
-  // ------------------------------------------------------------------------------------------ ends
+  // ------------------------------------------------------------------------------------------- disconnecting
 
-  /** Changes to another server, when all that was sent is answered. So no request fails; new ones wait. */
+  /** Switches servers once all in-flight requests have their replies, so that none fails. New requests are queued. */
   private switchServer(): void {
     if (isTerminal(this.state) || this.closing) return;
     this.isSwitchingServer = this.requests.hasInFlight;
@@ -434,8 +439,8 @@ export class ClientCnxn {
     this.stopTimer();
     if (!this.closing) this.failures.logLast(this.sessionName);
     if (reason instanceof FrameLengthError && reason.lengthBytes > 0) {
-      // Answers come in the order of the requests, so this was the answer to the first of them.
-      const detail = `its answer has ${reason.lengthBytes} bytes, and the client takes ${this.options.maxFrameBytes} (maxFrameBytes)`;
+      // Replies arrive in request order, so the oversized frame was the reply to the oldest in-flight request.
+      const detail = `the reply is ${reason.lengthBytes} bytes, but the client accepts at most ${this.options.maxFrameBytes} (maxFrameBytes)`;
       this.requests.failNext(ErrorCode.ConnectionLoss, detail);
     }
     this.requests.fail(ErrorCode.ConnectionLoss);
@@ -460,12 +465,12 @@ export class ClientCnxn {
   }
 
   /**
-   * Whether the program can notice what becomes of the session. Then it runs on until a server is there again, or the
-   * session is over; a client that was forgotten does not keep it from ending.
+   * Whether the application can observe what happens to the session. If it can, the process stays alive until the
+   * client reconnects or the session expires. An unused client that was never closed does not keep the process alive.
    */
   private get keepsProcessAlive(): boolean {
     if (this.closing) return false;
-    // These hear of the end, too.
+    // Queued requests and session watchers also observe an expiry, so they count even if every server is gone for good.
     if (this.requests.hasUnsent || this.watches.hasSessionWatcher) return true;
     return (
       (this.hasEphemerals || this.watches.all().size > 0) && !this.hosts.all.every(this.options.isPermanentlyClosed)
@@ -514,7 +519,7 @@ export class ClientCnxn {
 
 const TERMINAL_STATES: Readonly<Record<TerminalState, { keeperState: KeeperStateName; errorCode: ErrorCode }>> = {
   expired: { keeperState: 'Expired', errorCode: ErrorCode.SessionExpired },
-  // As in Apache's client: after its end, a session is as good as expired.
+  // As in Apache's client, requests on a closed session fail with SessionExpired.
   closed: { keeperState: 'Closed', errorCode: ErrorCode.SessionExpired },
   authFailed: { keeperState: 'AuthFailed', errorCode: ErrorCode.AuthFailed },
 };
@@ -533,7 +538,7 @@ function authFrame({ scheme, auth }: AuthInfo): FrameWriter {
 }
 
 const closedDuringLoginError = ({ message }: Error): Error =>
-  new Error(`${message} during the log-in by SASL; some do when the password is wrong`);
+  new Error(`${message} during SASL authentication; some servers do this when the password is wrong`);
 
 function deferred(): { promise: Promise<void>; resolve: () => void } {
   let resolve = noop;

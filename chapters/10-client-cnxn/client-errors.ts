@@ -1,34 +1,40 @@
 /**
- * What can go wrong for a program that uses the client.
+ * The errors that the client API throws.
  *
- * An operation is done when its promise fulfils. When it does not, the error says what is known: `notDone`, or `unknown`
- * when the request was sent and no answer came. The request may then have been carried out a moment before the
- * connection broke, and only the program can find out, by looking.
+ * An operation has taken effect if its promise resolves. If it rejects, the error's `outcome` is either `notDone` or
+ * `unknown`. The outcome is unknown when the request was sent but no reply arrived: the server may have applied it just
+ * before the connection was lost, and the application has to read the data to find out.
  */
 import { type ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 
-/** What became of an operation that failed. */
+/**
+ * Whether a failed operation took effect. `notDone`: it did not. `unknown`: the request was sent but no reply arrived,
+ * so it may have.
+ */
 export type Outcome = 'notDone' | 'unknown';
 
-/** Which operation failed, and what is known of it. */
+/** Identifies a failed operation and what is known about its outcome. */
 export interface FailedOperation {
-  /** The name of the method: `setData`. */
+  /** The name of the client method, such as `setData`. */
   readonly operation: string;
+  /** The path that the caller passed, if the operation has one. */
   readonly path: string | undefined;
-  /** Whether a server may have seen it. */
+  /** Whether the request was sent, so that a server may have received it. */
   readonly isSent: boolean;
+  /** Whether the operation may have taken effect. */
   readonly outcome: Outcome;
 }
 
 /**
- * An operation that a server refused, or of which no answer came: ConnectionLoss, SessionExpired, RequestTimeout.
+ * An operation failed. Either the server returned an error code, or no reply arrived (ConnectionLoss, SessionExpired,
+ * RequestTimeout). Check `outcome` before retrying a write that is not idempotent.
  * @example
  * ```ts
  * try {
  *   await client.create('/orders/17', order);
  * } catch (error) {
  *   if (!(error instanceof OperationError) || error.outcome !== 'unknown') throw error;
- *   // The connection broke. Look whether /orders/17 is there before you create it again.
+ *   // The create may have succeeded. Check whether /orders/17 exists before retrying.
  * }
  * ```
  */
@@ -37,8 +43,8 @@ export class OperationError extends KeeperException implements FailedOperation {
   readonly isSent: boolean;
   readonly outcome: Outcome;
   /**
-   * Whether the connection broke because the request or its answer is longer than the other side takes. Who asks again breaks
-   * the next one.
+   * Whether the connection was lost because the request or its reply exceeded the receiver's frame size limit. Do not
+   * retry such an operation: it would close the next connection too.
    */
   readonly isTooLong: boolean;
 
@@ -51,10 +57,13 @@ export class OperationError extends KeeperException implements FailedOperation {
   }
 }
 
-/** An operation that the program gave up, by the `signal` that it gave along. The signal's reason is the `cause`. */
+/**
+ * An operation was canceled through its `signal`. `cause` is the signal's reason. If the request had already been sent,
+ * `outcome` is `unknown` and the operation may still take effect.
+ */
 export class AbortError extends Error implements FailedOperation {
   override readonly name = 'AbortError';
-  /** As Node.js has it. */
+  /** The code that Node.js uses for its own abort errors. */
   readonly code = 'ABORT_ERR';
   readonly operation: string;
   readonly path: string | undefined;
@@ -71,32 +80,35 @@ export class AbortError extends Error implements FailedOperation {
   }
 }
 
-/** A call that can't be right, whatever the state of the ensemble. Nothing was sent. */
+/** An argument or option is invalid, regardless of the state of the ensemble. No request was sent. */
 export class InvalidArgumentError extends Error {
   override readonly name = 'InvalidArgumentError';
 }
 
-/** No server could be connected to in the time that the caller gave. */
+/** `connect` could not establish a session within its timeout. The message includes the last connection error. */
 export class ConnectError extends Error {
   override readonly name = 'ConnectError';
 }
 
-/** The server sent what no server may send. The connection can't be trusted any more. */
+/** The server violated the wire protocol, so the connection must be closed. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 }
 
-/** How a step of a multi went that did nothing: its error, or 0 when only another step was wrong. */
+/**
+ * The result of a `multi` step that had no effect. `code` is the step's error, or 0 if the step was valid but a later
+ * one failed.
+ */
 export interface StepError {
   readonly op: 'error';
   readonly code: ErrorCode;
 }
 
-/** A multi of which nothing was done, because one of its steps could not be. Code and path are those of that step. */
+/** A `multi` was rolled back because one of its steps failed. `code` and `path` are those of the failed step. */
 export class MultiException extends OperationError {
-  /** One for each step. Those after the one that failed have RuntimeInconsistency. */
+  /** One result per step. Steps after the failed one have the code RuntimeInconsistency. */
   readonly results: readonly StepError[];
-  /** The first step that failed, counted from 0. */
+  /** The zero-based index of the first step that failed. */
   readonly failedStep: number;
   constructor(code: ErrorCode, path: string | undefined, failedStep: number, results: readonly StepError[]) {
     super(code, { operation: 'multi', path, isSent: true, outcome: 'notDone' });

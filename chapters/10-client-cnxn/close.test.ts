@@ -1,4 +1,4 @@
-/** How a client ends, and what becomes of its session. */
+/** Tests of `close` and its effect on the session. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -8,7 +8,7 @@ import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.j
 import type { ScriptedConnection, ScriptedServer, ScriptedServerOptions } from '#testing/fixtures/scripted-server.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** A server that does nothing else. */
+/** A server that replies only to closeSession. */
 const ENDS_SESSIONS: ScriptedServerOptions = {
   onRequest: (connection, { xid, type }) => {
     if (type !== OpCode.closeSession) return;
@@ -20,7 +20,7 @@ const ENDS_SESSIONS: ScriptedServerOptions = {
 const typesOf = (connection: ScriptedConnection | undefined) => connection?.requests.map(({ type }) => type);
 
 describe('close', () => {
-  test('sends closeSession behind what was asked before, and waits for the answer', async () => {
+  test('sends closeSession after earlier requests, and waits for the reply', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     stage.recordOutcome('before', zk.getData('/a'));
@@ -50,7 +50,7 @@ describe('close', () => {
     proves('CS-1', 'CL-21');
   });
 
-  test('is asked for again when the connection breaks before the answer', async () => {
+  test('resends closeSession if the connection is lost before the reply', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => {
@@ -69,17 +69,17 @@ describe('close', () => {
     expect(server.connections).toHaveLength(2);
   });
 
-  test('comes to an end when the server says nothing more', async () => {
+  test('resolves when the server stops responding', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair();
     stage.simulation.network.partition('client', 'server');
     await stage.simulation.settle(zk.close());
-    // Two thirds of the time-out until the connection is given up, and one more try.
+    // The read timeout (two thirds of the session timeout), plus one more connection attempt.
     expect(stage.simulation.nowMs).toBeLessThan(23_000);
     expect(zk.state).toBe('Closed');
   });
 
-  test('between two connections ends the session without a pause, and without what only a longer life needs', async () => {
+  test('reconnects without backoff and without resending credentials when disconnected', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair(ENDS_SESSIONS);
     zk.addAuthInfo('digest', 'u:p');
@@ -96,7 +96,7 @@ describe('close', () => {
     expect(stage.simulation.isIdle).toBe(true);
   });
 
-  test('finds the one server that can be reached', async () => {
+  test('finds the only reachable server', async () => {
     for (let seed = 0; seed < 10; seed++) {
       const stage = new ClientFixture(seed);
       const servers = new Map<string, ScriptedServer>();
@@ -111,7 +111,7 @@ describe('close', () => {
     }
   });
 
-  test('without a server is done after one try, and ends the session when there is one again', async () => {
+  test('resolves after one attempt if no server is up, and closes the session once one is back', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     stage.simulation.machine('server').kill();
@@ -132,7 +132,7 @@ describe('close', () => {
     expect(stage.log.filter((line) => line.includes('refused'))).toEqual([]);
   });
 
-  test('without a server for longer than the session lives gives up', async () => {
+  test('stops trying once the session has expired', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair();
     stage.simulation.machine('server').kill();
@@ -143,17 +143,17 @@ describe('close', () => {
     expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
   });
 
-  test('is done when the server breaks each connection at the request for it', async () => {
+  test('resolves if the server drops every connection on closeSession', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({ onRequest: ({ connection }) => connection.destroy() });
     await stage.simulation.settle(zk.close());
     expect(server.connections).toHaveLength(2);
     await stage.runFor(41_000);
-    // From then on with pauses.
+    // After `close` has resolved, further attempts back off.
     expect(server.connections.length).toBeLessThan(45);
   });
 
-  test('after a wrong proof of who the client is ends the session all the same', async () => {
+  test('still closes the session after AuthFailed', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid, type }) => {
@@ -168,17 +168,19 @@ describe('close', () => {
     expect(server.connections).toHaveLength(2);
   });
 
-  test('is no part of a connect that gives up: a session of another client stays', async () => {
+  test("is not sent when connect times out while resuming another client's session", async () => {
     const stage = new ClientFixture();
     const server = await stage.server({ onConnect: () => {} });
     const session = { id: sessionId(7n), password: Buffer.alloc(16, 1) };
-    await expect(stage.connect('server', { session, connectTimeoutMs: 1000 })).rejects.toThrow('gave a session');
+    await expect(stage.connect('server', { session, connectTimeoutMs: 1000 })).rejects.toThrow(
+      'cannot establish a session',
+    );
     await stage.runFor(60_000);
     expect(server.connections).toHaveLength(1);
     expect(typesOf(server.last)).toEqual([]);
   });
 
-  test('during the handshake ends the session that the server grants', async () => {
+  test('during the handshake closes the session that the server grants', async () => {
     const stage = new ClientFixture();
     let isFirst = true;
     const { zk, server } = await stage.connectedPair({
@@ -197,7 +199,7 @@ describe('close', () => {
     expect(zk.state).toBe('Closed');
   });
 
-  test('during the handshake of a session that turns out to be over is a close all the same', async () => {
+  test('during the handshake reports Closed even if the session has expired', async () => {
     const stage = new ClientFixture();
     let isFirst = true;
     const { zk, server } = await stage.connectedPair({

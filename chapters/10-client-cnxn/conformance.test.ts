@@ -1,4 +1,4 @@
-/** The client with real servers over TCP: every call, watches in their order, sessions that end and that move. */
+/** Conformance tests of the client against real servers over TCP: operations, watch ordering, and session lifecycle. */
 import { Buffer } from 'node:buffer';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import type { Address, Connection, ConnectionHandler, World } from '#00-introduction/world.js';
@@ -23,11 +23,11 @@ import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.j
 
 const world = realWorld({ log: { info() {}, warn() {}, error() {} } });
 
-/** Everything that passes is decoded on its way: what our decoder can't read is a failure of the test. */
+/** All traffic is also run through our packet decoder. A packet that it cannot decode fails the test. */
 const undecodable: string[] = [];
 const overheard: World = { ...world, network: { listen: world.network.listen, connect: connectOverheard } };
 
-/** The latest one, for tests that break it. */
+/** The most recent connection, for tests that drop it. */
 let lastConnection: Connection;
 
 function connectOverheard(address: Address, handler: ConnectionHandler): Connection {
@@ -65,14 +65,14 @@ async function open(connectString: string, options: ConnectOptions = {}): Promis
 
 async function codeOf(promise: Promise<unknown>): Promise<ErrorCode> {
   const error = await promise.then(
-    () => new Error('it did not fail'),
+    () => new Error('expected the call to fail'),
     (reason: unknown) => reason,
   );
   if (!(error instanceof KeeperException)) throw error;
   return error.code;
 }
 
-/** Events as they come, and a way to wait until there are so many. */
+/** Records events and lets a test wait for them. */
 class Events {
   readonly seen: string[] = [];
   private waiting: { count: number; resolve: () => void }[] = [];
@@ -91,14 +91,14 @@ class Events {
     if (this.seen.length < count) await new Promise<void>((resolve) => this.waiting.push({ count, resolve }));
     return this.seen;
   }
-  /** Settles when a text is there that was not before this call. */
+  /** Resolves when `text` is next recorded. */
   async next(text: string): Promise<void> {
     const from = this.seen.length;
     while (!this.seen.slice(from).includes(text)) await this.first(this.seen.length + 1);
   }
 }
 
-describeServers('every call', (server) => {
+describeServers('operations', (server) => {
   const running = useSharedServer(server, { config: { extendedTypesEnabled: 'true' } });
   const at = (chroot = '') => `${running.host}:${running.port}${chroot}`;
 
@@ -132,22 +132,22 @@ describeServers('every call', (server) => {
     await expect(zk.delete('/calls')).rejects.toMatchObject(refused);
   });
 
-  test('what is too long for a frame fails with the length', async () => {
+  test('an oversized request or reply fails with an error that gives its size', async () => {
     const zk = await open(at(), { maxFrameBytes: 10_000 });
     await expect(zk.create('/long', Buffer.alloc(2_000_000))).rejects.toThrow(
-      /^ConnectionLoss for \/long: the request has 2000052 bytes, and a server takes 1048575 unless its jute.maxbuffer/,
+      /^ConnectionLoss for \/long: the request is 2000052 bytes, but a server accepts at most 1048575 unless its jute.maxbuffer/,
     );
     await zk.create('/long', Buffer.alloc(10_000));
     const reads = [zk.exists('/long'), zk.getData('/long'), zk.exists('/')];
     expect((await reads[0]) as unknown).not.toBeNull();
     await expect(reads[1]).rejects.toThrow(
-      'ConnectionLoss for /long: its answer has 10088 bytes, and the client takes 10000 (maxFrameBytes)',
+      'ConnectionLoss for /long: the reply is 10088 bytes, but the client accepts at most 10000 (maxFrameBytes)',
     );
-    await expect(reads[2]).rejects.toThrow('ConnectionLoss for /: exists was sent, and no answer came');
+    await expect(reads[2]).rejects.toThrow('ConnectionLoss for /: exists was sent, but no reply arrived');
     await zk.delete('/long');
   });
 
-  test('nodes of every kind', async () => {
+  test('creates sequential, ephemeral, container and TTL nodes', async () => {
     const zk = await open(at());
     await zk.create('/kinds');
     const first = await zk.create('/kinds/s-', '', { mode: CreateMode.persistentSequential });
@@ -166,7 +166,7 @@ describeServers('every call', (server) => {
     proves('CM-5', 'CM-6', 'MU-4');
   });
 
-  test('lists of access', async () => {
+  test('getACL and setACL', async () => {
     const zk = await open(at());
     await zk.create('/acl');
     expect(await zk.getACL('/acl')).toMatchObject({ acl: OPEN_ACL_UNSAFE, stat: { aversion: 0 } });
@@ -176,18 +176,18 @@ describeServers('every call', (server) => {
     expect(await codeOf(zk.setData('/acl', ''))).toBe(ErrorCode.NoAuth);
   });
 
-  test('sync comes back after what was asked before', async () => {
+  test('sync completes in order with other requests', async () => {
     const zk = await open(at());
     const order: string[] = [];
     await Promise.all([
       zk.create('/sync').then(() => order.push('create')),
       zk.sync('/sync').then(() => order.push('sync')),
-      zk.exists('/sync').then((stat) => order.push(stat ? 'there' : 'not there')),
+      zk.exists('/sync').then((stat) => order.push(stat ? 'exists' : 'missing')),
     ]);
-    expect(order).toEqual(['create', 'sync', 'there']);
+    expect(order).toEqual(['create', 'sync', 'exists']);
   });
 
-  test('a thousand requests at once are answered in order', async () => {
+  test('a thousand pipelined requests complete in order', async () => {
     const zk = await open(at());
     await zk.create('/many');
     const order: number[] = [];
@@ -203,7 +203,7 @@ describeServers('every call', (server) => {
     proves('FR-05', 'XID-5');
   });
 
-  test('multi does all', async () => {
+  test('multi applies all of its steps', async () => {
     const zk = await open(at());
     const results = await zk.multi([
       { op: 'create', path: '/multi', data: 'a' },
@@ -220,7 +220,7 @@ describeServers('every call', (server) => {
     proves('MU-1', 'MU-3', 'MU-9');
   });
 
-  test('multi does nothing when one step is wrong, and says which', async () => {
+  test('multi applies nothing if a step fails, and reports which step', async () => {
     const zk = await open(at());
     const error: unknown = await zk
       .multi([
@@ -237,7 +237,7 @@ describeServers('every call', (server) => {
     proves('MU-6');
   });
 
-  test('multi that reads: each step by itself', async () => {
+  test('the steps of a read-only multi succeed or fail independently', async () => {
     const zk = await open(at());
     await zk.create('/reads', 'x');
     await zk.create('/reads/child');
@@ -252,7 +252,7 @@ describeServers('every call', (server) => {
     proves('MU-8');
   });
 
-  test('below a chroot', async () => {
+  test('paths in requests, results and events are relative to the chroot', async () => {
     const outside = await open(at());
     await outside.create('/app');
     await outside.create('/app/x');
@@ -279,7 +279,7 @@ describeServers('watches', (server) => {
   const running = useSharedServer(server);
   const at = () => `${running.host}:${running.port}`;
 
-  test('are called once, for what they were set on', async () => {
+  test('a one-shot watch fires once, for the kind of change that it watches', async () => {
     const zk = await open(at());
     const events = new Events();
     await zk.exists('/w', { watch: events.watcher });
@@ -302,7 +302,7 @@ describeServers('watches', (server) => {
     proves('CL-11', 'CL-12');
   });
 
-  test('a function that was given twice is called once', async () => {
+  test('a watcher that is registered twice is called once', async () => {
     const zk = await open(at());
     const events = new Events();
     await zk.create('/twice');
@@ -314,7 +314,7 @@ describeServers('watches', (server) => {
     proves('CL-13');
   });
 
-  test('a failed read sets none', async () => {
+  test('a failed read sets no watch', async () => {
     const zk = await open(at());
     const events = new Events();
     expect(await codeOf(zk.getData('/none', { watch: events.watcher }))).toBe(ErrorCode.NoNode);
@@ -325,7 +325,7 @@ describeServers('watches', (server) => {
     proves('CL-11');
   });
 
-  test('true means the default watcher', async () => {
+  test('watch: true uses the default watcher', async () => {
     const events = new Events();
     const zk = await open(at(), { watcher: events.watcher });
     await zk.exists('/default', { watch: true });
@@ -334,19 +334,19 @@ describeServers('watches', (server) => {
     expect(events.seen).toEqual(['SyncConnected', 'NodeCreated /default']);
   });
 
-  test('come after the results before them and before the results after them', async () => {
+  test('events are delivered in order with results', async () => {
     const zk = await open(at());
     const events = new Events();
     const read = async (what: string) => events.note(`${what} ${(await zk.getData('/order')).data}`);
     await zk.create('/order', 'old');
     await zk.getData('/order', { watch: events.watcher });
-    // Sent in one burst: the replies and the event arrive together.
+    // The requests are pipelined, so the replies and the event arrive together.
     await Promise.all([read('before:'), zk.setData('/order', 'new'), read('after:')]);
     expect(events.seen).toEqual(['before: old', 'NodeDataChanged /order', 'after: new']);
     proves('CL-18');
   });
 
-  test('that stay', async () => {
+  test('a persistent recursive watch fires for every change in the subtree', async () => {
     const zk = await open(at());
     const events = new Events();
     await zk.create('/stay');
@@ -369,14 +369,14 @@ describeServers('a session', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '200' } });
   const at = () => `${running.host}:${running.port}`;
 
-  test('has the time-out that the server grants', async () => {
+  test('has the timeout that the server negotiates', async () => {
     expect((await open(at(), { sessionTimeoutMs: 1_000_000 })).sessionTimeoutMs).toBe(4000);
     const least = await open(at(), { sessionTimeoutMs: 100, connectTimeoutMs: 30_000 });
     expect(least.sessionTimeoutMs).toBe(400);
     proves('HS-5');
   });
 
-  test('lives on without requests: the client pings', async () => {
+  test('is kept alive by pings while idle', async () => {
     const idle = await open(at(), { sessionTimeoutMs: 4000 });
     const events = new Events();
     idle.setDefaultWatcher(events.watcher);
@@ -392,7 +392,7 @@ describeServers('a session', (server) => {
     proves('PI-1', 'CL-06');
   });
 
-  test('ends with close, and takes its ephemeral nodes along', async () => {
+  test('ends on close, which deletes its ephemeral nodes', async () => {
     const events = new Events();
     const zk = await open(at(), { watcher: events.watcher });
     const other = await open(at());
@@ -410,7 +410,7 @@ describeServers('a session', (server) => {
     proves('CS-1', 'CL-21');
   });
 
-  test('ends with close between two connections too', async () => {
+  test('ends on close even while the client is disconnected', async () => {
     const events = new Events();
     const other = await open(at());
     const zk = await open(at(), { watcher: events.watcher, retryDelayMs: 600_000 });
@@ -422,7 +422,7 @@ describeServers('a session', (server) => {
     expect(await other.exists('/between')).toBeNull();
   });
 
-  test('can be handed over to another client; when that one closes it, it has expired', async () => {
+  test('can be resumed by another client, and expires for the first when the second closes it', async () => {
     const events = new Events();
     const first = await open(at(), { watcher: events.watcher });
     await first.create('/mine', '', { mode: CreateMode.ephemeral });
@@ -438,7 +438,7 @@ describeServers('a session', (server) => {
     proves('CL-26', 'HS-3', 'HS-6');
   });
 
-  test('with a wrong password is refused', async () => {
+  test('cannot be resumed with the wrong password', async () => {
     const first = await open(at());
     const session = { id: first.sessionId, password: Buffer.alloc(16, 1) };
     await expect(open(at(), { session })).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
@@ -446,11 +446,11 @@ describeServers('a session', (server) => {
   });
 });
 
-describeServers('who the client is', (server) => {
+describeServers('authentication', (server) => {
   const running = useSharedServer(server);
   const at = () => `${running.host}:${running.port}`;
 
-  test('a wrong proof ends the client', async () => {
+  test('invalid credentials put the client in the AuthFailed state', async () => {
     const events = new Events();
     const zk = await open(at(), { watcher: events.watcher });
     zk.addAuthInfo('no-such-scheme', 'x');
@@ -461,7 +461,7 @@ describeServers('who the client is', (server) => {
     proves('AU-1');
   });
 
-  test('a proof opens what it created', async () => {
+  test('credentials give access to nodes created with CREATOR_ALL_ACL', async () => {
     const zk = await open(at(), { auth: [{ scheme: 'digest', auth: 'user:secret' }] });
     await zk.create('/secret', 'x', { acl: CREATOR_ALL_ACL });
     expect((await zk.getData('/secret')).data?.toString()).toBe('x');
@@ -473,11 +473,11 @@ describeServers('who the client is', (server) => {
   });
 });
 
-describeWithPeers([peers.apacheServer], 'a server that is killed and comes back [apache]', () => {
-  test('keeps the session, the ephemeral node, and the watches', async () => {
+describeWithPeers([peers.apacheServer], 'a server restart [apache]', () => {
+  test('preserves the session, its ephemeral node and its watches', async () => {
     const apache = await startApacheServer();
     onTestFinished(() => apache[Symbol.asyncDispose]());
-    // Apache 3.8.0 never answers a client that connects while it starts, so the gate holds the client back until then.
+    // Apache 3.8.0 never responds to a client that connects during startup, so the proxy holds the client back.
     const gate = await startSwitchableProxy(apache.port);
     onTestFinished(() => gate[Symbol.asyncDispose]());
     const events = new Events();
@@ -514,7 +514,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed and comes back 
     proves('CL-07', 'CL-08', 'CL-10', 'HS-7');
   });
 
-  test('a list of servers of which one is there, for programs that run on Node', async () => {
+  test('the Node.js connect skips a server that is down', async () => {
     const dead = await freePort();
     await using apache = await startApacheServer();
     await using zk = await connectOnNode(`127.0.0.1:${dead},127.0.0.1:${apache.port}`, { log: world.log });

@@ -1,4 +1,4 @@
-/** `connect` for programs that run on Node. */
+/** The public `connect` function for Node.js, which adds the real network, clock and log, and TLS. */
 import tls from 'node:tls';
 import type { Log, Network } from '#00-introduction/world.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
@@ -9,18 +9,23 @@ import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 
+/** Options for `connect`. */
 export interface NodeConnectOptions extends ConnectOptions {
   /**
-   * Connects with TLS. What `tls.connect` of Node takes, above all `ca`, the certificate of who has signed that of the server,
-   * and `cert` and `key`, by which the client shows who it is. `true`: nothing of it. Default: without TLS.
+   * Connects over TLS. Pass `true` for Node's default settings, or options for `tls.connect`: typically `ca` to verify
+   * the server's certificate, and `cert` and `key` to present a client certificate. Default: no TLS.
    */
   readonly tls?: tls.ConnectionOptions | boolean;
 }
 
 /**
- * Connects to a ZooKeeper, ours or Apache's, and waits until it has given the client a session.
- * @param connectString `host:port`, or several with commas between them; a path at the end is put before all paths
- * @param options time-outs, a watcher for the state of the session, who the client is, TLS
+ * Connects to a Zoowalk or Apache ZooKeeper ensemble and resolves once a session is established.
+ *
+ * If the connection is lost later, the client reconnects and resumes its session automatically. An expired session
+ * cannot be resumed: call `connect` again for a new client.
+ * @param connectString a comma-separated list of `host:port` pairs, optionally followed by a chroot path that is
+ * prepended to every path, such as `zk1:2181,zk2:2181/app`. The default port is 2181.
+ * @param options timeouts, the default watcher, credentials and TLS settings
  * @example
  * ```ts
  * const client = await connect('127.0.0.1:2181');
@@ -28,9 +33,11 @@ export interface NodeConnectOptions extends ConnectOptions {
  * const { data } = await client.getData('/config');
  * await client.close();
  * ```
- * @throws {ConnectError} (as a rejection) when no server gave a session in time; the message has the last reason
- * @throws {InvalidArgumentError} when the connect string or an option is wrong
- * @throws {KeeperException} SessionExpired when `options.session` is over; AuthFailed when the log-in by `options.sasl` is refused
+ * @throws {ConnectError} (as a rejection) if no session is established within `connectTimeoutMs`
+ * @throws {InvalidArgumentError} if the connect string or an option is invalid
+ * @throws {AbortError} if `options.signal` is aborted before the session is established
+ * @throws {KeeperException} SessionExpired if `options.session` has expired; AuthFailed if the server rejects
+ * `options.sasl`
  */
 export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
@@ -40,17 +47,17 @@ export async function connect(connectString: string, options: NodeConnectOptions
   return connectIn({ ...world, network }, connectString, connectOptions, isClosed);
 }
 
-/** @throws {InvalidArgumentError} a key or a certificate can't be read */
+/** @throws {InvalidArgumentError} if a key or certificate cannot be loaded */
 function createTlsNetwork(log: Log, options: tls.ConnectionOptions | true): Network {
   if (options !== true && (typeof options !== 'object' || options === null)) {
-    throw new InvalidArgumentError('tls must be true, false, or an object as tls.connect takes it');
+    throw new InvalidArgumentError('tls must be true, false, or an options object for tls.connect');
   }
   const tlsOptions = options === true ? {} : options;
   try {
-    // Once for all connections, and at once if it can't be.
+    // Create the context once for all connections, so that a bad key or certificate fails immediately.
     const secureContext = tlsOptions.secureContext ?? tls.createSecureContext(tlsOptions);
     return new TlsNetwork(log, { keys: { current: {} }, options: { ...tlsOptions, secureContext } });
   } catch (error) {
-    throw new InvalidArgumentError(`tls: a key or a certificate can't be used: ${(error as Error).message}`);
+    throw new InvalidArgumentError(`tls: cannot load a key or certificate: ${(error as Error).message}`);
   }
 }

@@ -1,6 +1,4 @@
-/**
- * How a program gets a client: `connect` gives one that is connected.
- */
+/** The platform-independent `connect`: validates the options and resolves to a client once it has a session. */
 
 import type { Address, Log, World } from '#00-introduction/world.js';
 import { DEFAULT_MAX_BUFFER_BYTES } from '#04-serialization/binary-archive.js';
@@ -29,44 +27,52 @@ import {
   required,
 } from '#runtime/option-validation.js';
 
+/** Options for `connect`. */
 export interface ConnectOptions {
-  /** What to ask for; the server decides (`minSessionTimeout` to `maxSessionTimeout`). Default: 30 000. */
+  /**
+   * The session timeout to request. The server clamps it to the range from `minSessionTimeout` to `maxSessionTimeout`;
+   * `client.sessionTimeoutMs` has the result. Default: 30,000.
+   */
   readonly sessionTimeoutMs?: number;
-  /** How long to try before `connect` gives up. Default: `sessionTimeoutMs`. */
+  /** How long `connect` keeps trying before it rejects with a `ConnectError`. Default: `sessionTimeoutMs`. */
   readonly connectTimeoutMs?: number;
-  /** Gives the attempt up when it is aborted. It has no meaning for the client that is connected. */
+  /** Cancels `connect` with an `AbortError`. It has no effect once the client is connected. */
   readonly signal?: AbortSignal;
-  /** How long each operation may take that says nothing else. Default: as long as it does. */
+  /** The timeout for operations that do not set their own `timeoutMs`. Default: no timeout. */
   readonly requestTimeoutMs?: number;
-  /** The pause after a round of all servers, and the longest random pause before a reconnection. Default: 1000. */
+  /**
+   * The delay after every server has been tried once, and the maximum random jitter before each reconnect attempt.
+   * Default: 1000.
+   */
   readonly retryDelayMs?: number;
-  /** The longest frame that is taken from a server, as `jute.maxbuffer`. Default: 1 048 575. */
+  /** The largest reply that the client accepts, like Apache's `jute.maxbuffer`. Default: 1,048,575. */
   readonly maxFrameBytes?: number;
-  /** The default watcher: is called with session events. */
+  /** The default watcher. It receives session events, and the events of watches set with `watch: true`. */
   readonly watcher?: Watcher;
   /**
-   * Whether a server will do that is cut off from its ensemble, and that can only be read from. What is read there may be
-   * old. The client goes on looking for a better one. Default: false.
+   * Whether to accept a read-only server, which is one that is partitioned from the quorum. Reads from it may be stale
+   * and writes fail with NotReadOnly. The client switches to a writable server as soon as it finds one. Default: false.
    */
   readonly canBeReadOnly?: boolean;
-  /** A session of another client to go on with. */
+  /** Resumes an existing session instead of creating one. Pass another client's `sessionId` and `sessionPassword`. */
   readonly session?: SessionHandover;
-  /** Who the client is. */
+  /** Credentials to send on every connection, as with `addAuthInfo`. */
   readonly auth?: readonly AuthInfo[];
-  /** A user who logs in by SASL, on each new connection before anything else. */
+  /** Authenticates with SASL on every connection, before any request is sent. */
   readonly sasl?: SaslOptions;
-  /** Default, on Node: warnings and errors, to standard error. */
+  /** Where the client logs. Default on Node.js: warnings and errors go to standard error. */
   readonly log?: Log;
 }
 
+/** Credentials for SASL authentication. */
 export interface SaslOptions {
   readonly username: string;
   readonly password: string;
-  /** The only one there is. */
+  /** DIGEST-MD5 is the default and the only supported mechanism. */
   readonly mechanism?: 'DIGEST-MD5';
 }
 
-/** The protocol has an int for it. */
+/** The wire protocol stores a frame's length in a 32-bit signed integer. */
 const INT_MAX = 2 ** 31 - 1;
 
 const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
@@ -79,16 +85,16 @@ const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
   watcher: NULLABLE_WATCHER_OPTION,
   canBeReadOnly: aBoolean,
   session: anything,
-  auth: { expected: 'an array of proofs, each { scheme, auth }', matches: Array.isArray },
+  auth: { expected: 'an array of { scheme, auth } objects', matches: Array.isArray },
   sasl: anything,
-  log: { expected: 'an object with info, warn and error', matches: isLog },
+  log: { expected: 'an object with info, warn and error methods', matches: isLog },
 };
 
 const SASL_OPTIONS: OptionSchema<SaslOptions> = {
   username: required(aString),
   password: required(aString),
   mechanism: {
-    expected: '"DIGEST-MD5" (there is no Kerberos, GSSAPI; what it is for can be done with certificates: tls)',
+    expected: '"DIGEST-MD5" (Kerberos/GSSAPI is not supported; use client certificates with the tls option)',
     matches: (value) => value === 'DIGEST-MD5',
   },
 };
@@ -99,13 +105,13 @@ const DEFAULT_RETRY_DELAY_MS = 1000;
 /**
  * Connects to an ensemble.
  * @param connectString `host:port,host:port/chroot`
- * @param isPermanentlyClosed whether nobody will start the server there again
- * @returns the client, once a server has given it a session
- * @throws {InvalidArgumentError} (as a rejection) when the connect string or an option is wrong
- * @throws {ConnectError} when no server did so in time; the message has the reason of the last failure
- * @throws {AbortError} when `signal` was aborted before
- * @throws {KeeperException} SessionExpired when `session` is over; AuthFailed when the log-in by `sasl` is refused. A wrong proof
- * in `auth` shows later, as the state AuthFailed.
+ * @param isPermanentlyClosed whether the server at an address has shut down and will never restart
+ * @returns the client, once it has a session
+ * @throws {InvalidArgumentError} (as a rejection) if the connect string or an option is invalid
+ * @throws {ConnectError} if no session is established in time; the message includes the last connection error
+ * @throws {AbortError} if `signal` is aborted first
+ * @throws {KeeperException} SessionExpired if `session` has expired; AuthFailed if the server rejects `sasl`. Invalid
+ * credentials in `auth` are reported later, as the AuthFailed state.
  */
 export async function connect(
   world: World,
@@ -113,7 +119,7 @@ export async function connect(
   options: ConnectOptions = {},
   isPermanentlyClosed: (address: Address) => boolean = () => false,
 ): Promise<ZooKeeper> {
-  checkOptions('the options of connect', options, CONNECT_OPTIONS);
+  checkOptions('connect options', options, CONNECT_OPTIONS);
   const { sessionTimeoutMs = DEFAULT_SESSION_TIMEOUT_MS, connectTimeoutMs = sessionTimeoutMs } = options;
   for (const info of options.auth ?? []) checkAuthInfo(info);
   if (options.session) checkSession(options.session);
@@ -167,8 +173,8 @@ function openConnection(world: World, options: ClientCnxnOptions, { signal, limi
     const cnxn = new ClientCnxn(world, { ...options, onStateChange });
     const timer = world.clock.schedule(limitMs, () => {
       const { last } = cnxn.failures;
-      const reason = last ? `the last failure: ${last.message}` : 'none has answered';
-      fail(new ConnectError(`no server of "${connectString}" gave a session within ${limitMs} ms; ${reason}`));
+      const reason = last ? `last error: ${last.message}` : 'no server responded';
+      fail(new ConnectError(`cannot establish a session with "${connectString}" within ${limitMs} ms; ${reason}`));
     });
     if (signal?.aborted) abort();
     else signal?.addEventListener('abort', abort);

@@ -1,10 +1,10 @@
 /**
- * Hands results and events to the program in the order in which the server sent them. A program that has read a node
- * and is then told of its change must have its result before it is told, whatever it does with the promise in between;
- * and who is told of a change must be told before it can read the new data.
+ * Delivers results and watch events to the application in the order in which the server sent them. The application must
+ * see the result of a read before the watch event for a later change, however long its promise chain is. It must also
+ * see a watch event before any result that contains the new data.
  *
- * A promise runs on only when the present piece of code is done. So an event waits for the end of the turn, and what
- * comes after the event waits behind it.
+ * Promise callbacks run only after the current synchronous code has returned. An event is therefore deferred to the end
+ * of the event loop turn, and everything received after it is queued behind it.
  *
  * @apache ClientCnxn.EventThread
  */
@@ -28,13 +28,13 @@ export class DeliveryQueue {
     this.log = log;
   }
 
-  /** Settles a request: now, unless an event has to go first. */
+  /** Settles a request immediately, unless an earlier event is still queued. */
   settle(result: Settleable): void {
     if (this.pending.length === 0) result.settle();
     else this.pending.push(result);
   }
 
-  /** Calls the watchers with an event, at the end of the turn or later. */
+  /** Queues an event. The watchers are called at the end of the current turn at the earliest. */
   queueEvent(event: WatchedEvent, watchers: ReadonlySet<Watcher>): void {
     this.pending.push(new WatcherNotification(event, watchers));
     this.schedule();
@@ -79,11 +79,11 @@ class WatcherNotification {
   dispatch(log: Log): void {
     const { type, state, path } = this.event;
     const logError = (error: unknown): void =>
-      log.error(`a watch threw an error when it was told ${type === 'None' ? state : `${type} ${path}`}`, error);
+      log.error(`a watcher threw an error while handling ${type === 'None' ? state : `${type} ${path}`}`, error);
     for (const watcher of this.watchers) {
       try {
         const result: unknown = watcher(this.event);
-        // What an async function asks for after the end is refused: that is no news.
+        // Requests that an async watcher makes after close always fail, which is not worth logging.
         if (result instanceof Promise) result.catch(state === 'Closed' ? () => {} : logError);
       } catch (error) {
         logError(error);

@@ -1,4 +1,4 @@
-/** A client that knows several servers: whom it asks, in which order, and what goes along to the next one. */
+/** Tests of failover: the order in which the client tries servers, and the state that it carries to the next one. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode, type KeeperException } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -12,8 +12,8 @@ import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/process
 
 const codeOf = (error: KeeperException): ErrorCode => error.code;
 
-describe('of several servers', () => {
-  test('each is asked once before any is asked again, however often it is named', async () => {
+describe('with several servers', () => {
+  test('the client tries each server once per round, even if it is listed twice', async () => {
     for (let seed = 0; seed < 20; seed++) {
       const stage = new ClientFixture(seed);
       for (const name of ['a', 'b', 'c']) await stage.server({}, name);
@@ -30,7 +30,7 @@ describe('of several servers', () => {
     }
   });
 
-  test('two may fall silent, and the session lives on with the third', async () => {
+  test('the session survives when two of three servers stop responding', async () => {
     for (let seed = 0; seed < 20; seed++) {
       const stage = new ClientFixture(seed);
       const servers = new Map([
@@ -47,14 +47,14 @@ describe('of several servers', () => {
       await stage.until(() => zk.state === 'Disconnected');
       await stage.until(() => zk.state !== 'Disconnected');
       expect(servers.get(last)?.connections).toHaveLength(1);
-      // By then the ensemble has not given it up.
+      // The client reconnected within the session timeout.
       expect(stage.simulation.nowMs - silentAtMs).toBeLessThan(30_000);
     }
   });
 });
 
 describeWithPeers([peers.apacheServer], 'an ensemble [apache]', () => {
-  test('whose member dies: session, ephemeral node and watches go on with another one', async () => {
+  test('the session, its ephemeral node and its watches survive a server crash', async () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], GENEROUS_LIMITS);
     await Promise.all([1, 2, 3].map((id) => zoo.startApache(id)));
     await zoo.waitUntilServing();
@@ -75,20 +75,23 @@ describeWithPeers([peers.apacheServer], 'an ensemble [apache]', () => {
 
     const serving = members.find(({ clientPort }) => clientPort === connectedTo[0]);
     await zoo.kill(serving?.id ?? 0);
-    await eventually('another one is found', () => connectedTo.length === 2 && zk.state === 'SyncConnected');
+    await eventually(
+      'the client has reconnected to another server',
+      () => connectedTo.length === 2 && zk.state === 'SyncConnected',
+    );
     expect(connectedTo[1]).not.toBe(connectedTo[0]);
     expect(zk.sessionId).toBe(sessionId);
     expect((await zk.exists('/mine'))?.ephemeralOwner).toBe(sessionId);
     await eventually(
-      'the others have a leader',
+      'the remaining servers have elected a leader',
       async () => (await other.create('/app/later').catch(codeOf)) === ErrorCode.NodeExists,
     );
-    await eventually('the watch is told', () => seen.length > 0);
+    await eventually('the watch has fired', () => seen.length > 0);
     expect(seen).toEqual(['NodeCreated /later']);
     proves('CL-04', 'CL-07', 'CL-10');
   });
 
-  test('of which one is left: it can be read from, and is left for others that can write', async () => {
+  test('a client reads from a read-only server, and can write once there is a quorum', async () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, localSessionsEnabled: 'true' });
     const properties = { 'readonlymode.enabled': 'true' };
     await zoo.startApache(1, { properties });

@@ -1,4 +1,4 @@
-/** Something breaks at each step of a conversation, from the first packet to the last answer. */
+/** Injects a fault at every step of a client's run, from the first packet to the last reply. */
 import { expect, test } from 'vitest';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
@@ -7,7 +7,7 @@ type Result = 'done' | 'notDone' | 'unknown';
 
 const PATHS = ['/a', '/b', '/c', '/d'];
 
-/** Connects, and creates some nodes: the first two at once, the others one after the other. */
+/** Connects and creates four nodes: the first two pipelined, the others sequentially. */
 async function converse(zoo: SimulatedServer): Promise<Result[]> {
   const client = await zoo.connect('alice', { retryDelayMs: 100 });
   const create = (path: string): Promise<Result> =>
@@ -25,7 +25,7 @@ async function converse(zoo: SimulatedServer): Promise<Result[]> {
 
 const faults = {
   connection: async ({ simulation }: SimulatedServer) => simulation.network.breakConnections('alice', 'server'),
-  /** For so long that clients look for it in vain. */
+  /** The server stays down long enough for connection attempts to fail. */
   server: async (zoo: SimulatedServer) => {
     zoo.kill();
     await zoo.simulation.runFor(500);
@@ -33,7 +33,7 @@ const faults = {
   },
 } as const;
 
-/** @returns null when the conversation was over before */
+/** @returns null if the run finished before `step` */
 async function breakAt(
   step: number,
   fault: keyof typeof faults,
@@ -56,15 +56,15 @@ async function breakAt(
 }
 
 test.each<[keyof typeof faults, string[]]>([
-  // Of what is unknown, some is done and some is not: no client could know more.
-  ['connection', ['done: there', 'unknown: not there', 'unknown: there']],
-  ['server', ['done: there', 'notDone: not there', 'unknown: not there', 'unknown: there']],
-])('the %s breaks: what a client says of its requests is true', async (fault, expected) => {
+  // An unknown outcome occurs both with and without the node, so the client could not be more precise.
+  ['connection', ['done: exists', 'unknown: exists', 'unknown: missing']],
+  ['server', ['done: exists', 'notDone: missing', 'unknown: exists', 'unknown: missing']],
+])('after a %s failure, the reported outcome of each request is accurate', async (fault, expected) => {
   const seen = new Set<string>();
   let steps = 0;
   for (let run = await breakAt(0, fault); run !== null; run = await breakAt(++steps, fault)) {
     const { results, isThere } = run;
-    for (const [i, result] of results.entries()) seen.add(`${result}: ${isThere[i] ? 'there' : 'not there'}`);
+    for (const [i, result] of results.entries()) seen.add(`${result}: ${isThere[i] ? 'exists' : 'missing'}`);
   }
   expect(steps).toBeGreaterThan(20);
   expect([...seen].sort()).toEqual(expected);

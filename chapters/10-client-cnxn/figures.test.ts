@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { paidTwice } from '#10-client-cnxn/scenarios/paid-twice.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
@@ -7,14 +7,14 @@ import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
-/** As many as the page runs. */
+/** The number of runs that the chapter quotes. */
 const SEEDS = 100;
 
-test('how often an order is paid twice', async () => {
+test('the table of duplicate payments', async () => {
   const paysTwice = async (after: string, program: string): Promise<string> => {
     let times = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
-      const choices = { 'the program': program, 'breaks after': after };
+      const choices = { application: program, 'connection lost after': after };
       const { outcome } = await ScenarioRun.of(paidTwice, { seed, choices });
       expect(outcome).toMatch(/^order 17 is paid (once|2 times)$/);
       if (outcome?.endsWith('2 times')) times++;
@@ -23,14 +23,14 @@ test('how often an order is paid twice', async () => {
   };
   const rows: string[][] = [];
   for (const after of ['0 ms', '1 ms', '2 ms']) {
-    rows.push([after, await paysTwice(after, 'asks again'), await paysTwice(after, 'looks first')]);
+    rows.push([after, await paysTwice(after, 'retries blindly'), await paysTwice(after, 'checks first')]);
   }
   expect(
     TEXT.table('| the connection breaks after | paid twice: it asks again | paid twice: it looks first |'),
   ).toEqual(rows);
 });
 
-test('when it becomes silent', async () => {
+test('the timeline of a network partition', async () => {
   const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK, config: { tickTimeMs: 2000 } });
   await zoo.settle(zoo.start());
   const w1 = await zoo.settle(zoo.connect('w1', { sessionTimeoutMs: 6000 }));
@@ -43,7 +43,7 @@ test('when it becomes silent', async () => {
   for (const entry of transcript.entries) {
     const ms = entry.atMs - startMs;
     if (entry.kind === 'packet' && ms > 0) rows.push([ms, '`w1`', entry.text]);
-    else if (entry.kind === 'log' && entry.text.includes('expired: nothing came')) rows.push([ms, 'server', 'ends']);
+    else if (entry.kind === 'log' && entry.text.includes('expired: timeout of')) rows.push([ms, 'server', 'ends']);
   }
   const found = rows.sort(([one], [other]) => one - other).map(([ms, who, what]) => [ms.toFixed(0), who, what]);
   const told = TEXT.table('| ms | who | |');

@@ -1,11 +1,11 @@
 /**
- * Keeps a connection alive, and finds out when it is not. With a time-out of T agreed on, a ping is sent when nothing
- * else was sent for T/3, and the connection is given up when nothing came for 2/3 T: the last third is for finding
- * another server before the session expires.
+ * Sends pings and detects a dead connection. With a negotiated session timeout T, the client pings after T/3 without
+ * sending anything, and closes the connection after 2T/3 without receiving anything. That leaves T/3 to reach another
+ * server before the session expires.
  *
- * A program that stood still, because its process was stopped or had no processor, sent no pings either. If that took less
- * than T, the silence says nothing about the server, and the next ping shows how it is. After T the session may be over, and
- * the connection is given up at once: whoever goes on now must not believe that a lock is still held.
+ * A paused process (stopped, or starved of CPU) sends no pings. If the silence has lasted less than T, it says nothing
+ * about the server, so the client pings and waits for the reply. After T the session may have expired, so the client
+ * disconnects immediately: the application must not assume that it still holds a lock.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
 import { RequestHeader } from '#05-jute/records/proto.js';
@@ -13,7 +13,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import type { ClientCnxnSocket, FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
 
-/** A ping is sent at least so often, however long the time-out is. */
+/** The upper bound on the ping interval, however long the session timeout is. */
 const MAX_PING_INTERVAL_MS = 10_000;
 
 export class Heartbeat implements Timer {
@@ -25,7 +25,7 @@ export class Heartbeat implements Timer {
   private timer: Timer;
   private dueMs = 0;
 
-  /** @param timeoutMs of the session, as the server has granted it */
+  /** @param timeoutMs the negotiated session timeout */
   constructor(clock: Clock, socket: ClientCnxnSocket, timeoutMs: number) {
     this.clock = clock;
     this.socket = socket;
@@ -35,17 +35,16 @@ export class Heartbeat implements Timer {
     this.timer = this.scheduleNext();
   }
 
-  /** Whether the session may be over. True before `onTick` notices, when the program has stood still. */
+  /** Whether the session may have expired. After a process pause, this is true before `onTick` has run. */
   get isOverdue(): boolean {
     return this.clock.monotonicMs() - this.socket.lastHeardMs >= this.timeoutMs;
   }
 
-  /** Stops it. */
   cancel(): void {
     this.timer.cancel();
   }
 
-  /** One timer for both. It is not moved by every frame: it looks when it fires what is due, and sets itself again. */
+  /** One timer serves both deadlines. It is not reset on every frame: `onTick` checks what is due and reschedules. */
   private scheduleNext(): Timer {
     const { lastHeardMs, lastSendMs } = this.socket;
     const dueMs = Math.min(lastHeardMs + this.readTimeoutMs, lastSendMs + this.pingIntervalMs);
@@ -66,7 +65,7 @@ export class Heartbeat implements Timer {
     }
     const idleMs = nowMs - this.socket.lastHeardMs;
     if (idleMs >= this.readTimeoutMs) {
-      this.socket.fail(new Error(`not a word from the server for ${Math.floor(idleMs)} ms`));
+      this.socket.fail(new Error(`read timeout: no data from the server for ${Math.floor(idleMs)} ms`));
       return;
     }
     if (nowMs - this.socket.lastSendMs >= this.pingIntervalMs) this.socket.send(PING);

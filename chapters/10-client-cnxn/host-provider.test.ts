@@ -13,8 +13,8 @@ const take = (hosts: HostProvider, count: number) => Array.from({ length: count 
 const names = (hosts: HostProvider, count: number) => take(hosts, count).map(({ address }) => address.host);
 const pauses = (hosts: HostProvider, count: number) => take(hosts, count).map(({ startsNewRound }) => startsNewRound);
 
-describe('a host list', () => {
-  test('goes round: each server once in a round, in the same order', () => {
+describe('HostProvider', () => {
+  test('returns each server once per round, in the same order', () => {
     const [first, second] = [provider(), provider()];
     const round = names(first, 3);
     expect([...round].sort()).toEqual(['a', 'b', 'c']);
@@ -22,7 +22,7 @@ describe('a host list', () => {
     expect(names(second, 3)).toEqual(round);
   });
 
-  test('is shuffled: every order comes about equally often', () => {
+  test('shuffles the list uniformly', () => {
     const orders = new Map<string, number>();
     for (let seed = 0; seed < 600; seed++) {
       const order = names(provider(seed), 3).join('');
@@ -33,12 +33,12 @@ describe('a host list', () => {
     proves('CL-17');
   });
 
-  test('asks for a pause after each whole round, not before the first', () => {
+  test('requests a backoff after each full round, but not before the first', () => {
     expect(pauses(provider(), 7)).toEqual([false, false, false, true, false, false, true]);
     proves('CL-07');
   });
 
-  test('counts the round from the last server that answered', () => {
+  test('starts a round at the last successful connection', () => {
     const hosts = provider();
     hosts.next();
     hosts.next();
@@ -46,17 +46,17 @@ describe('a host list', () => {
     expect(pauses(hosts, 6)).toEqual([false, false, true, false, false, true]);
   });
 
-  test('of one server asks for a pause before each attempt but the first', () => {
+  test('with a single server, requests a backoff before every attempt but the first', () => {
     const hosts = new HostProvider([{ host: 'a', port: 1 }], new SeededRandom(1));
     expect(pauses(hosts, 3)).toEqual([false, true, true]);
     expect(hosts.size).toBe(1);
   });
 });
 
-describe('another list', () => {
+describe('updating the server list', () => {
   const list = (text: string) => text.split(' ').map((host) => ({ host, port: 2181 }));
 
-  /** What becomes of many clients that were spread evenly: who has how many thousandths of them, and how many moved. */
+  /** Rebalances evenly spread clients. Returns each server's fraction of the clients, and the fraction that moved. */
   function spread(before: string, after: string): { loads: Record<string, number>; moved: number } {
     const count = 6000;
     const clients: Record<string, number> = {};
@@ -83,7 +83,7 @@ describe('another list', () => {
     ['a b c d', 'a b e', 1 / 2],
     ['a b c', 'd e', 1],
     ['a b c', 'c b a', 0],
-  ])('%s, then %s: all have as many clients, and no more move than have to', (before, after, expectedMoves) => {
+  ])('from %s to %s balances the load with the fewest moves', (before, after, expectedMoves) => {
     const { loads, moved } = spread(before, after);
     const hosts = after.split(' ');
     expect(Object.keys(loads).sort()).toEqual([...hosts].sort());
@@ -92,7 +92,7 @@ describe('another list', () => {
     proves('CL-16');
   });
 
-  test('is gone round as a whole when those to which it was to move do not answer', () => {
+  test('falls back to round-robin if the rebalancing targets do not respond', () => {
     const hosts = provider();
     hosts.next();
     hosts.onConnected();
@@ -102,7 +102,7 @@ describe('another list', () => {
     expect(names(hosts, 4).sort()).toEqual(['d', 'd', 'e', 'e']);
   });
 
-  test('may come again before the client has moved', () => {
+  test('handles a second update before the client has moved', () => {
     const hosts = provider();
     hosts.update(list('d e'), { host: 'a', port: 2181 });
     expect(hosts.update(list('e d'), { host: 'a', port: 2181 })).toBe(true);

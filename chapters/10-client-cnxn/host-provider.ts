@@ -1,7 +1,7 @@
 /**
- * Which server to try next. The list has each server once, and is shuffled once, so that many clients with the same list
- * spread over all servers; then it goes round. Who has tried them all in vain, or lost a connection and gone round since,
- * waits before the next round.
+ * Chooses the next server to connect to. The list is deduplicated and shuffled once, so that clients with the same
+ * connect string spread over all servers, and is then used round-robin. After a full round without a successful
+ * connection, the client backs off.
  *
  * @apache client.StaticHostProvider
  */
@@ -11,15 +11,15 @@ import { formatAddress } from '#runtime/network-error.js';
 
 export interface ConnectAttempt {
   readonly address: Address;
-  /** Whether a whole round has gone by without success: time for a pause. */
+  /** Whether a full round has failed, so that the client should back off before this attempt. */
   readonly startsNewRound: boolean;
 }
 
-/** A client that leaves its server for the sake of balance: where it may go, before the rounds begin again. */
+/** The candidates for a client that is moving to another server. They are tried before round-robin resumes. */
 interface Rebalance {
   readonly oldServers: Address[];
   readonly newServers: Address[];
-  /** How often it takes one of those that were in the list before, while there are both. */
+  /** The probability of choosing from `oldServers` while both lists are non-empty. */
   readonly oldServerProbability: number;
 }
 
@@ -27,7 +27,7 @@ export class HostProvider {
   private readonly random: Random;
   private addresses: readonly Address[];
   private currentIndex = -1;
-  /** Where the round began: the last server that answered. */
+  /** The index at which the round started: that of the last successful connection. */
   private roundStartIndex = -1;
   private rebalance: Rebalance | null = null;
 
@@ -57,26 +57,26 @@ export class HostProvider {
     return { address: this.addresses[this.currentIndex] as Address, startsNewRound };
   }
 
-  /** The next attempt goes there. */
+  /** Makes `address` the target of the next attempt. */
   prefer(address: Address): void {
     this.rebalance = { oldServers: [address], newServers: [], oldServerProbability: 1 };
   }
 
-  /** The last attempt was a success. */
+  /** Records that the last attempt succeeded. */
   onConnected(): void {
     this.roundStartIndex = this.currentIndex;
     this.rebalance = null;
   }
 
   /**
-   * Takes another list, for all clients at about the same time. They were spread evenly over the old list, and are to be so
-   * over the new one, with as few of them moving as possible:
+   * Replaces the server list and rebalances. All clients are assumed to receive the new list at about the same time and
+   * to be spread evenly over the old one. The goal is an even spread over the new list with as few moves as possible:
    *
-   * - More servers than before: of n clients on n servers, m - n of m have to go, and only to servers that are new.
-   * - As many or fewer: who has its server still stays there. The others fill up each server to the same level, and so the
-   *   new ones, which have nobody, take more of them.
-   * @param server to which the client is connected, or was last; null when it never was
-   * @returns whether the client has to leave that server
+   * - If the list grows from n to m servers, a client moves with probability (m - n) / m, and only to a new server.
+   * - Otherwise, a client stays if its server is still listed. The displaced clients bring every server to the same
+   *   load, so the new servers, which start empty, receive more of them.
+   * @param server the current or most recent server; null if there is none
+   * @returns whether the client must leave that server
    */
   update(addresses: readonly Address[], server: Address | null): boolean {
     const oldList = this.addresses;
@@ -87,7 +87,7 @@ export class HostProvider {
     const isStillListed = includesAddress(newList, currentServer);
     const grows = newList.length > oldList.length;
     const stays = isStillListed && (!grows || this.randomBoolean(oldList.length / newList.length));
-    // Who has to move, and how many of them the kept servers lack to the level of the new list.
+    // The load from removed servers, and how much of it the remaining old servers need to reach the new average.
     const displacedLoad = newList.length * (oldList.length - oldServers.length);
     const oldServerDeficit = oldServers.length * (oldList.length - newList.length);
     const oldServerProbability = grows || displacedLoad === 0 ? 0 : oldServerDeficit / displacedLoad;
@@ -115,9 +115,9 @@ export class HostProvider {
     return this.random.integer(2 ** 32) < probability * 2 ** 32;
   }
 
-  /** Each once. */
+  /** Removes duplicates and applies a Fisher-Yates shuffle. */
   private shuffled(addresses: readonly Address[]): Address[] {
-    invariant('client-knows-a-server', addresses.length > 0);
+    invariant('server-list-not-empty', addresses.length > 0);
     const result = [...new Map(addresses.map((address) => [formatAddress(address), address])).values()];
     for (let i = result.length - 1; i > 0; i--) {
       const j = this.random.integer(i + 1);

@@ -1,4 +1,4 @@
-/** The calls that most programs need less often: of administrators, and those that take watches away. */
+/** Conformance tests of the less common operations: counting, recursion, administration and watch removal. */
 import { expect, onTestFinished, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
@@ -10,7 +10,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
-describeServers('calls', (server) => {
+describeServers('operations', (server) => {
   const running = useSharedServer(server);
 
   async function open(chroot = '', options: ConnectOptions = {}): Promise<ZooKeeper> {
@@ -19,7 +19,7 @@ describeServers('calls', (server) => {
     return client;
   }
 
-  test('that count and list, below a chroot', async () => {
+  test('getAllChildrenNumber and getEphemerals respect the chroot', async () => {
     const outside = await open();
     await outside.create('/count');
     const zk = await open('/count');
@@ -34,7 +34,7 @@ describeServers('calls', (server) => {
     proves('CL-22');
   });
 
-  test('that create all that leads to a node, and delete all below it', async () => {
+  test('ensurePath creates missing ancestors, and deleteRecursive deletes a subtree', async () => {
     const outside = await open();
     await outside.create('/trees');
     const zk = await open('/trees');
@@ -43,12 +43,12 @@ describeServers('calls', (server) => {
     expect((await zk.getChildren('/a/b')).children.sort()).toEqual(['c', 'd']);
     await Promise.all(Array.from({ length: 1500 }, (_, i) => zk.create(`/a/b/c/${i}`)));
     const deleting = zk.deleteRecursive('/a/b');
-    // After the first list of what there is, and before anything is deleted.
+    // This create lands after the first listing and before the first delete.
     await zk.create('/a/b/late');
     await deleting;
     expect((await zk.getChildren('/a')).children).toEqual([]);
     await expect(zk.deleteRecursive('/a/b')).rejects.toMatchObject({ code: ErrorCode.NoNode, path: '/a/b' });
-    await expect(outside.deleteRecursive('/')).rejects.toThrow('the root can not be deleted');
+    await expect(outside.deleteRecursive('/')).rejects.toThrow('cannot delete the root');
     await zk.create('/locked', '', { acl: READ_ACL_UNSAFE });
     await expect(zk.ensurePath('/locked/x/y')).rejects.toMatchObject({ code: ErrorCode.NoAuth, path: '/locked/x' });
     await zk.deleteRecursive('/');
@@ -69,7 +69,7 @@ describeServers('calls', (server) => {
     proves('CL-22');
   });
 
-  test('that take a watch away: the function is told, and others are left', async () => {
+  test('removeWatches notifies the removed watcher and leaves the others in place', async () => {
     const outside = await open();
     await outside.create('/taken');
     const zk = await open('/taken');
@@ -90,7 +90,7 @@ describeServers('calls', (server) => {
     proves('CL-23');
   });
 
-  test('that take a watch away, and set it again behind that', async () => {
+  test('an addWatch pipelined after removeWatches stays registered', async () => {
     const zk = await open();
     const seen: string[] = [];
     const watch = ({ type }: WatchedEvent) => void seen.push(type);
@@ -102,7 +102,7 @@ describeServers('calls', (server) => {
     proves('CL-23');
   });
 
-  test('that loop over what happens to a node and below it', async () => {
+  test('changes iterates over the events of a subtree', async () => {
     const outside = await open();
     await outside.create('/loop');
     const zk = await open('/loop');

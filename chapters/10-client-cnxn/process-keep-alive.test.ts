@@ -1,4 +1,4 @@
-/** Which clients keep a program running when their server is gone: those that it waits for. */
+/** Tests that a disconnected client keeps the process alive only if the application can observe its session. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
 const library = new URL('../index.node.ts', import.meta.url).href;
-/** A session that outlives every guard. */
+/** Allows a session timeout longer than any test timeout. */
 const LONG = { config: { tickTime: '10000000' }, quiet: true };
 const LONG_MS = 100_000_000;
 
@@ -31,12 +31,10 @@ test.each([
   ['an ephemeral node', "create('/a', '', { mode: 1 })", server],
   ['a watch', "exists('/a', { watch() {} })", server],
   ['an ephemeral node in an ensemble', "create('/a', '', { mode: 1 })", ensemble],
-])(
-  'node:test ends without one that made %s and was forgotten, and prints few lines about it',
-  async (_, call, start) => {
-    const program = programOf(
-      'forgotten.test.mjs',
-      `import { after, test } from 'node:test';
+])('node:test exits, with little log output, when an unclosed client has created %s', async (_, call, start) => {
+  const program = programOf(
+    'forgotten.test.mjs',
+    `import { after, test } from 'node:test';
     const zoo = await ${start};
     after(() => zoo.close());
     test('a', async () => {
@@ -44,14 +42,13 @@ test.each([
       const client = await connect(connectString, { sessionTimeoutMs: ${LONG_MS} });
       await client.${call};
     });`,
-    );
-    const { exitCode, stdout, stderr } = await runProgram(process.execPath, ['--import', tsx, '--test', program]);
-    expect(exitCode).toBe(0);
-    expect(`${stdout}${stderr}`.match(/session 0x/g)?.length ?? 0).toBeLessThanOrEqual(4);
-  },
-);
+  );
+  const { exitCode, stdout, stderr } = await runProgram(process.execPath, ['--import', tsx, '--test', program]);
+  expect(exitCode).toBe(0);
+  expect(`${stdout}${stderr}`.match(/session 0x/g)?.length ?? 0).toBeLessThanOrEqual(4);
+});
 
-test('a program that has closed its server still hears what becomes of its requests and of its session', async () => {
+test('an application that closes its own server still sees its requests fail and its session expire', async () => {
   const program = programOf(
     'closed.mjs',
     `const server = await startServer({ config: { tickTime: 200 }, quiet: true });
@@ -66,7 +63,7 @@ test('a program that has closed its server still hears what becomes of its reque
     console.log(await expired);`,
   );
   const { exitCode, stdout } = await runProgram(process.execPath, ['--import', tsx, program]);
-  const loss = 'ConnectionLoss for /: getData was sent, and no answer came';
+  const loss = 'ConnectionLoss for /: getData was sent, but no reply arrived';
   expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: `${loss}\nExpired\n` });
 });
 
@@ -74,7 +71,7 @@ test.each([
   ['a watcher', '{ watcher() {} }', ''],
   ['an ephemeral node', '{}', "await client.create('/mine', '', { mode: 1 });"],
   ['requests', '{}', "const read = () => client.getData('/').then(read, read); void read();"],
-])('a program with %s waits for the next server', async (_, options, use) => {
+])('an application with %s stays alive until it can reconnect', async (_, options, use) => {
   await using server = await startServer(LONG);
   const program = programOf(
     'waiting.mjs',
@@ -86,7 +83,7 @@ test.each([
   const exited = once(child, 'exit');
   await once(child.stdout as Readable, 'data');
   await server.close();
-  // One that does not wait ends of itself, while this goes on.
+  // A process that is not kept alive exits on its own while the server restarts.
   await using again = await startServer({ ...LONG, port: server.port });
   expect(again.port).toBe(server.port);
   child.kill();

@@ -1,4 +1,4 @@
-/** A client that changes its server though nothing is broken: for another list, or for a server that can write. */
+/** Tests of voluntary server switches: after a server list update, and from a read-only server to a writable one. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
@@ -8,8 +8,8 @@ import { proves } from '#testing/harness/proves.js';
 
 const answering: ScriptedServerOptions = { onRequest: (connection, { xid }) => replyWithData(connection, xid, '') };
 
-describe('another list of servers', () => {
-  test('without its server: it goes when all is answered, and what is asked meanwhile waits', async () => {
+describe('updateServerList', () => {
+  test('leaves a removed server once in-flight requests complete, and queues new requests meanwhile', async () => {
     const stage = new ClientFixture();
     const old = await stage.server({}, 'old');
     const other = await stage.server(answering, 'other');
@@ -28,7 +28,7 @@ describe('another list of servers', () => {
     proves('CL-16');
   });
 
-  test('with its server, and no longer: it stays', async () => {
+  test('stays on a server that is still listed if the list does not grow', async () => {
     const stage = new ClientFixture();
     const server = await stage.server({}, 'old');
     const zk = await stage.connect('old/app');
@@ -36,31 +36,28 @@ describe('another list of servers', () => {
     zk.updateServerList('old:2181/app');
     await stage.runFor(5000);
     expect(server.connections).toHaveLength(1);
-    expect(() => zk.updateServerList('old/other')).toThrow('the client\'s chroot is "/app" and stays so');
-    expect(() => zk.updateServerList('')).toThrow('the name of a server is missing');
+    expect(() => zk.updateServerList('old/other')).toThrow('cannot change the chroot from "/app"');
+    expect(() => zk.updateServerList('')).toThrow('a host name is missing');
   });
 
-  test.each([0, 5000])(
-    '%i ms after its connection has broken: it asks none of the old ones any more',
-    async (delayMs) => {
-      const stage = new ClientFixture();
-      const old = await stage.server({}, 'old');
-      const other = await stage.server({}, 'other');
-      const zk = await stage.connect('old');
-      // Later, it waits for an answer to its first packet.
-      stage.simulation.network.partition('client', 'old');
-      await stage.until(() => zk.state === 'Disconnected');
-      await stage.runFor(delayMs);
-      zk.updateServerList('other');
-      stage.simulation.network.heal('client', 'old');
-      await stage.runFor(2500);
-      expect([zk.state, other.connections.length, old.connections.length]).toEqual(['SyncConnected', 1, 1]);
-    },
-  );
+  test.each([0, 5000])('stops trying the old servers when called %i ms after a connection loss', async (delayMs) => {
+    const stage = new ClientFixture();
+    const old = await stage.server({}, 'old');
+    const other = await stage.server({}, 'other');
+    const zk = await stage.connect('old');
+    // With the longer delay, the client is in the middle of a connection attempt.
+    stage.simulation.network.partition('client', 'old');
+    await stage.until(() => zk.state === 'Disconnected');
+    await stage.runFor(delayMs);
+    zk.updateServerList('other');
+    stage.simulation.network.heal('client', 'old');
+    await stage.runFor(2500);
+    expect([zk.state, other.connections.length, old.connections.length]).toEqual(['SyncConnected', 1, 1]);
+  });
 });
 
-describe('a server that can only be read from', () => {
-  test('is left for one that can write, which gives the session', async () => {
+describe('read-only servers', () => {
+  test('the client switches to a writable server and gets a new session from it', async () => {
     const stage = new ClientFixture();
     let isCutOff = true;
     const options: ScriptedServerOptions = {
@@ -91,15 +88,15 @@ describe('a server that can only be read from', () => {
     proves('CL-15');
   });
 
-  test('may give no new sessions: connect says why', async () => {
+  test('connect reports a read-only server that refuses new sessions', async () => {
     const stage = new ClientFixture();
     await stage.server({ onConnect: (connection) => connection.reply(0, 0, ErrorCode.NotReadOnly) });
     await expect(stage.connect('server', { canBeReadOnly: true, connectTimeoutMs: 3000 })).rejects.toThrow(
-      'server:2181: the server gives no session, NotReadOnly: it can only be read from',
+      'server:2181: the server refused the session with NotReadOnly: it is read-only',
     );
   });
 
-  test('is not taken by a client that did not ask for it', async () => {
+  test('the client does not accept a read-only server by default', async () => {
     const stage = new ClientFixture();
     const { server } = await stage.connectedPair();
     expect(server.last.connectRequest?.readOnly).toBe(false);

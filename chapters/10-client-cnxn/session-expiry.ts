@@ -1,19 +1,19 @@
 /**
- * When a client gives its session up, without a server having said that it is over. A server gives a session up when it has
- * heard nothing of it for the time-out T. A client counts from the last word of a server:
+ * The client-side session expiry timer, for when no server is reachable to report the expiry. A server expires a
+ * session after the timeout T without traffic. The client counts from the last data that it received:
  *
  *     0          2/3 T                 T                  4/3 T
- *     | connected  | Disconnected      | may be over      | Expired
+ *     | connected  | Disconnected      | may be expired   | Expired
  *
- * At 2/3 T it gives the connection up and says so: who holds a lock must stop now, and may hope. At 4/3 T it says that
- * the session is lost, with a third of T for clocks and for words that were on their way.
+ * At 2/3 T the client reports Disconnected. A lock holder must stop work, although the session may still survive. At
+ * 4/3 T it reports Expired. The extra third allows for clock drift and for messages that were still in flight.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
 
 export class SessionExpiry {
-  /** As the server has granted it; before, as it was asked for. */
+  /** The negotiated session timeout, or the requested one before the first handshake. */
   timeoutMs: number;
-  /** When a server last said anything. */
+  /** When data was last received from a server. */
   lastHeardMs: number;
   private readonly clock: Clock;
   private readonly onExpire: () => void;
@@ -31,7 +31,7 @@ export class SessionExpiry {
     return Math.max(0, dueMs - this.clock.monotonicMs());
   }
 
-  /** @param isBackground whether the program may end before that */
+  /** @param isBackground whether the process may exit while the timer is pending */
   start(isBackground: boolean): void {
     this.stop();
     this.timer = this.clock.schedule(this.remainingMs, this.onExpire, isBackground);

@@ -1,4 +1,4 @@
-/** What becomes of watches when the connection breaks, or when they are taken away. */
+/** Tests of restoring watches after a reconnect, and of removing them. */
 import { describe, expect, test } from 'vitest';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { SetWatches } from '#05-jute/records/proto.js';
@@ -6,7 +6,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 
-test('are set again where they were: below the chroot, but for the configuration', async () => {
+test('watches are restored with their chroot prefix, except for the config watch', async () => {
   const stage = new ClientFixture();
   const server = await stage.server({ onRequest: (connection, { xid }) => replyWithData(connection, xid, '') });
   const zk = await stage.connect('server/app');
@@ -26,12 +26,12 @@ test('are set again where they were: below the chroot, but for the configuration
   expect(stage.observed).toEqual(['NodeDataChanged /data', 'NodeDataChanged /zookeeper/config']);
 });
 
-test('take several requests to be set again, and until all are answered they have heard of nothing new', async () => {
+test('relativeZxid does not advance until every SetWatches batch has been acknowledged', async () => {
   const stage = new ClientFixture();
   const server = await stage.server({
     onRequest: (connection, { xid, type }) => {
       if (type === OpCode.getData) return replyWithData(connection, xid, '');
-      // The second connection ends when the first of them is answered.
+      // The second connection closes after the reply to the first batch.
       if (connection === server.connections[1] && connection.requests.length > 1) connection.connection.end();
       else connection.reply(xid, 90);
     },
@@ -56,7 +56,7 @@ test('take several requests to be set again, and until all are answered they hav
   expect(namedBy(3)).toEqual([90n, 90n]);
 });
 
-describe('taken away without a server', () => {
+describe('removing a watch while no server is reachable', () => {
   test.each([true, false])('local: %s', async (local) => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
@@ -77,7 +77,7 @@ describe('taken away without a server', () => {
   });
 });
 
-test('of one function, while another waits for the same: the server keeps its watch', async () => {
+test('the server-side watch stays until its last watcher is removed', async () => {
   const stage = new ClientFixture();
   const { zk, server } = await stage.connectedPair({
     onRequest: (connection, { xid, type }) =>

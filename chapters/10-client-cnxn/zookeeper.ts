@@ -1,4 +1,4 @@
-/** The API that programs use: one method for each request, each with a promise. */
+/** The public client API, with one promise-returning method per operation. */
 import type { Buffer } from 'node:buffer';
 import type { World } from '#00-introduction/world.js';
 import type { ACL, ClientInfo, Stat } from '#05-jute/records/data.js';
@@ -59,16 +59,21 @@ import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-even
 import { withCallerStack } from '#runtime/caller-stack.js';
 import { aFunction, anArray } from '#runtime/option-validation.js';
 
-/** For `version`: whatever the version is. */
+/** Pass this as `version` to skip the version check. */
 export const ANY_VERSION = -1;
 
 /**
- * A client of ZooKeeper, with its session; `connect` gives one.
+ * A ZooKeeper client and its session. Use `connect` to create one.
  *
- * Requests that are made one after the other are sent at once, without waiting for each other's replies, and are
- * carried out in that order. A rejection is an `OperationError`: it has the server's code, or `ConnectionLoss` when the
- * connection broke, and its `outcome` says whether the request may have been carried out all the same. For a call that can't
- * be right it is an `InvalidArgumentError`, and nothing was sent.
+ * Requests are pipelined: each is sent without waiting for earlier replies, and the server executes them in call order.
+ * Writes are linearizable. Reads are served by the connected server and may be stale; see `sync`.
+ *
+ * A failed operation rejects with an `OperationError`. Its `code` is the server's error code, or `ConnectionLoss` if
+ * the connection was lost, and its `outcome` says whether the operation may still have taken effect. The client never
+ * resends a failed request; see `retry`. Invalid arguments cause an `InvalidArgumentError`, and nothing is sent.
+ *
+ * The last argument of each operation accepts a `signal` and a `timeoutMs`; see `CallOptions`.
+ *
  * @apache ZooKeeper
  */
 export class ZooKeeper {
@@ -77,32 +82,38 @@ export class ZooKeeper {
 
   constructor(cnxn: ClientCnxn) {
     if (!(cnxn instanceof ClientCnxn)) {
-      throw new InvalidArgumentError('a ZooKeeper is made by connect: await connect("host:2181")');
+      throw new InvalidArgumentError('cannot construct a ZooKeeper directly; use await connect("host:2181")');
     }
     this.cnxn = cnxn;
   }
 
   /**
-   * What it runs in: for recipes, which are built on the client.
+   * The client's clock, randomness and log, for recipes built on top of it.
    * @internal
    */
   get world(): World {
     return this.cnxn.world;
   }
 
-  /** How the client stands with the ensemble now. */
+  /**
+   * The connection state, with Apache's names: `SyncConnected`, `ConnectedReadOnly`, `Disconnected`, `Expired`,
+   * `AuthFailed` or `Closed`.
+   */
   get state(): KeeperStateName {
     return this.cnxn.keeperState;
   }
 
-  /** The same in three words: how far a program may rely on its session. */
+  /** Whether the application can rely on its session: `connected`, `suspended` or `lost`. A simpler view of `state`. */
   get status(): SessionStatus {
     return statusOf(this.cnxn.keeperState);
   }
 
   /**
-   * Is aborted when the session is lost, or closed: for all that must not outlive it. Its ephemeral nodes may have gone
-   * before; what only one at a time may do takes the `signal` of a lock.
+   * A signal that is aborted when the session is lost or closed. Use it to cancel work that must not outlive the
+   * session.
+   *
+   * The server may delete the session's ephemeral nodes before this signal fires. For work that needs mutual exclusion,
+   * use the `signal` of a lock instead.
    * @example
    * ```ts
    * await client.create('/workers/w1', '', { mode: CreateMode.ephemeral });
@@ -114,41 +125,44 @@ export class ZooKeeper {
     return this.lostSignal;
   }
 
-  /** 0 before the first connection. */
+  /** The session ID that the server assigned. It is the `ephemeralOwner` of this session's ephemeral nodes. */
   get sessionId(): SessionId {
     return this.cnxn.sessionId;
   }
 
-  /** With the id, this lets another client go on with the session. */
+  /**
+   * The session password. With `sessionId`, it lets another client resume the session; see `ConnectOptions.session`.
+   */
   get sessionPassword(): Buffer {
     return this.cnxn.sessionPassword;
   }
 
-  /** As the server has granted it; before the first connection, as it was asked for. */
+  /** The session timeout negotiated with the server, which may differ from the requested one. */
   get sessionTimeoutMs(): number {
     return this.cnxn.sessionTimeoutMs;
   }
 
-  // --------------------------------------------------------------------------------------- writing
+  // -------------------------------------------------------------------------------------------------- writes
 
   /**
-   * Creates a node. Its parent must be there.
-   * @param data default: no bytes
-   * @param options its kind (by default it stays until it is deleted) and who may do what with it (by default, anyone)
-   * @returns its path: for a sequential node, with the number
+   * Creates a node. Its parent must exist; see `ensurePath`.
+   * @param data the node's data; empty by default
+   * @param options the create mode (persistent by default) and the ACL (open to everyone by default)
+   * @returns the path of the new node, including the sequence number of a sequential node
    * @example
    * ```ts
    * await client.create('/workers');
    * const path = await client.create('/workers/w-', 'host-7', { mode: CreateMode.ephemeralSequential });
-   * // '/workers/w-0000000000', which goes when the session ends
+   * // '/workers/w-0000000000', which is deleted when the session ends
    * ```
-   * @throws {OperationError} NodeExists; NoNode when there is no parent; NoChildrenForEphemerals
+   * @throws {OperationError} NodeExists; NoNode if the parent does not exist; NoChildrenForEphemerals if the parent is
+   * ephemeral
    */
   create(path: string, data?: Data, options: CreateOptions & CallOptions = {}): Promise<string> {
     return this.submit(options, () => createRequest(this.cnxn.chroot, path, data, options));
   }
 
-  /** As `create`, and tells the node's Stat too. */
+  /** Like `create`, but returns the new node's `Stat` along with its path. */
   createWithStat(
     path: string,
     data?: Data,
@@ -158,56 +172,60 @@ export class ZooKeeper {
   }
 
   /**
-   * Deletes a node that has no children.
-   * @param version the one that the node must still have; by default, any
-   * @throws {OperationError} NoNode, NotEmpty, BadVersion
+   * Deletes a node that has no children. To delete a subtree, use `deleteRecursive`.
+   * @param version deletes the node only if its data version matches; by default, any version matches
+   * @throws {OperationError} NoNode; NotEmpty if the node has children; BadVersion if the version does not match
    */
   delete(path: string, version: number = ANY_VERSION, limits?: CallOptions): Promise<void> {
     return this.submitWithin(limits, () => deleteRequest(this.cnxn.chroot, path, version));
   }
 
   /**
-   * Creates a node and all that leads to it, as far as they are not there.
-   * @param options who may do what with those that are created
+   * Creates a node and any missing ancestors, like `mkdir -p`. New nodes have empty data, and existing nodes are left
+   * unchanged. The operation is not atomic.
+   * @param options applied to every node that is created, for example the ACL
    * @throws {OperationError} NoAuth, NoChildrenForEphemerals
    */
   ensurePath(path: string, options: CreateOptions & CallOptions = {}): Promise<void> {
     return withCallerStack(() => {
-      checkOptions('the options of ensurePath', options, CREATE_CALL_OPTIONS);
+      checkOptions('ensurePath options', options, CREATE_CALL_OPTIONS);
       return ensurePath(this.cnxn, path, options);
     });
   }
 
   /**
-   * Deletes a node and all below it, in many steps: others can see it half done.
+   * Deletes a node and all of its descendants. The operation is not atomic: other clients can see a partly deleted
+   * subtree, and a failure can leave one behind.
    * @throws {OperationError} NoNode, NoAuth
+   * @throws {InvalidArgumentError} if the path is the server's root node
    */
   deleteRecursive(path: string, limits: CallOptions = {}): Promise<void> {
     return withCallerStack(() => {
-      checkOptions('the options of deleteRecursive', limits, CALL_OPTIONS);
+      checkOptions('deleteRecursive options', limits, CALL_OPTIONS);
       return deleteRecursive(this.cnxn, path, limits);
     });
   }
 
   /**
-   * Sets the data of a node.
-   * @param data takes the place of what is there
-   * @param version the one that the node must still have; by default, any
-   * @returns the Stat that the node has now
+   * Replaces a node's data. Pass `version` to make the write a compare-and-set, for optimistic concurrency control.
+   * @param data the new data
+   * @param version writes only if the node's data version matches; by default, any version matches
+   * @returns the node's `Stat` after the write
    * @example
    * ```ts
    * const { data, stat } = await client.getData('/done');
-   * await client.setData('/done', String(Number(data) + 1), stat.version); // BadVersion if another was quicker
+   * await client.setData('/done', String(Number(data) + 1), stat.version); // BadVersion after a concurrent write
    * ```
-   * @throws {OperationError} NoNode, BadVersion
+   * @throws {OperationError} NoNode; BadVersion if the version does not match
    */
   setData(path: string, data: Data, version: number = ANY_VERSION, limits?: CallOptions): Promise<Stat> {
     return this.submitWithin(limits, () => setDataRequest(this.cnxn.chroot, path, data, version));
   }
 
   /**
-   * Says anew who may do what with a node.
-   * @param version the `aversion` that the list must still have; by default, any
+   * Replaces a node's access control list. The ACLs of its children are not affected.
+   * @param version writes only if the node's ACL version (`stat.aversion`) matches; by default, any version matches
+   * @returns the node's `Stat` after the write
    * @throws {OperationError} NoNode, BadVersion, InvalidACL
    */
   setACL(path: string, acl: readonly ACL[], version: number = ANY_VERSION, limits?: CallOptions): Promise<Stat> {
@@ -215,12 +233,23 @@ export class ZooKeeper {
   }
 
   /**
-   * Does several things, all or none.
-   * @returns one result for each step
-   * @throws {MultiException} (as a rejection) when a step was wrong
+   * Runs several operations as one atomic transaction: either all of them take effect, or none does.
+   *
+   * The steps must be either all writes (`create`, `delete`, `setData`, `check`) or all reads (`getData`,
+   * `getChildren`). Reads succeed or fail independently, and a failed read has the result `{ op: 'error', code }`.
+   * @returns one result per step, in order
+   * @example
+   * ```ts
+   * const [job] = await client.multi([
+   *   { op: 'create', path: '/jobs/j-', mode: CreateMode.persistentSequential },
+   *   { op: 'check', path: '/config', version: 7 },
+   * ]);
+   * console.log(job.path);
+   * ```
+   * @throws {MultiException} (as a rejection) if a write step fails; `failedStep` is its index
    */
   async multi<const S extends readonly Step[]>(steps: S, limits?: CallOptions): Promise<StepResults<S>> {
-    checkArgument('the steps of a multi', steps, anArray);
+    checkArgument('multi steps', steps, anArray);
     if (steps.length === 0) return [] as unknown as StepResults<S>;
     const { chroot } = this.cnxn;
     const results = await this.submitWithin(limits, () => multiRequest(chroot, steps));
@@ -228,8 +257,9 @@ export class ZooKeeper {
   }
 
   /**
-   * Changes who is a member of the ensemble. It needs the right to, and `reconfigEnabled` in zoo.cfg.
-   * @returns the new configuration
+   * Changes the ensemble's membership while it is running (dynamic reconfiguration). Requires `reconfigEnabled=true` in
+   * zoo.cfg and write permission on `/zookeeper/config`.
+   * @returns the new configuration, as `getConfig` returns it
    * @example
    * ```ts
    * await admin.reconfigure({ joining: ['server.4=host4:2888:3888;2181'], leaving: [1] });
@@ -240,21 +270,23 @@ export class ZooKeeper {
     return this.submit(change, () => reconfigureRequest(change));
   }
 
-  // --------------------------------------------------------------------------------------- reading
+  // --------------------------------------------------------------------------------------------------- reads
 
   /**
-   * Looks whether there is a node.
-   * @param options with `watch`, called when the node is created, changed or deleted next
-   * @returns null when there is no such node; a watch then waits for it
+   * Checks whether a node exists.
+   * @param options `watch` sets a one-shot watch that fires when the node is created or deleted or its data changes.
+   * The watch is set even if the node does not exist.
+   * @returns the node's `Stat`, or null if the node does not exist
    */
   exists(path: string, options?: WatchOptions): Promise<Stat | null> {
     return this.submit(options, () => existsRequest(this.cnxn.chroot, path, this.watcherOf(options)));
   }
 
   /**
-   * Reads the data of a node.
-   * @param options with `watch`, called when the data change next, or the node is deleted
-   * @returns the data, null if that was written, and the Stat of the node
+   * Reads a node's data.
+   * @param options `watch` sets a one-shot watch that fires when the data changes or the node is deleted. No watch is
+   * set if the read fails.
+   * @returns the data (null if null was written) and the node's `Stat`
    * @example
    * ```ts
    * const { data } = await client.getData('/config', { watch: (event) => console.log(event.type, event.path) });
@@ -266,9 +298,10 @@ export class ZooKeeper {
   }
 
   /**
-   * Lists the nodes below a node.
-   * @param options with `watch`, called when a child comes or goes next, or the node is deleted
-   * @returns names, not paths, in no order
+   * Lists a node's children.
+   * @param options `watch` sets a one-shot watch that fires when a child is created or deleted, or the node itself is
+   * deleted. No watch is set if the read fails.
+   * @returns the children's names (not their paths) in no particular order, and the node's `Stat`
    * @throws {OperationError} NoNode
    */
   getChildren(path: string, options?: WatchOptions): Promise<{ children: string[]; stat: Stat }> {
@@ -276,7 +309,7 @@ export class ZooKeeper {
   }
 
   /**
-   * Counts the nodes below a node, at all depths.
+   * Counts a node's descendants at all depths, not including the node itself.
    * @throws {OperationError} NoNode
    */
   getAllChildrenNumber(path: string, limits?: CallOptions): Promise<number> {
@@ -284,55 +317,70 @@ export class ZooKeeper {
   }
 
   /**
-   * Lists the ephemeral nodes of this session.
-   * @param path what their paths begin with: `/job` is for `/jobs/1`, too
-   * @returns paths, in no order
+   * Lists the ephemeral nodes that this session owns.
+   * @param path a string prefix to filter by: `/job` also matches `/jobs/1`
+   * @returns their paths, in no particular order
    */
   getEphemerals(path = '/', limits?: CallOptions): Promise<string[]> {
     return this.submitWithin(limits, () => getEphemeralsRequest(this.cnxn.chroot, path));
   }
 
   /**
-   * Reads the configuration of the ensemble: who is a member, as in zoo.cfg. A chroot does not matter.
-   * @param options with `watch`, called when it changes next
+   * Reads the ensemble's membership from `/zookeeper/config`, in zoo.cfg syntax. The chroot is ignored.
+   * @param options `watch` sets a one-shot watch that fires on the next reconfiguration
    */
   getConfig(options?: WatchOptions): Promise<{ data: Buffer | null; stat: Stat }> {
     return this.submit(options, () => getConfigRequest(this.watcherOf(options)));
   }
 
-  /** Tells as whom the server knows this client: one entry for each proof, and one for its address. */
+  /**
+   * Lists the identities that the server has authenticated for this client: one per credential, plus its IP address.
+   */
   whoAmI(limits?: CallOptions): Promise<ClientInfo[]> {
     return this.submitWithin(limits, whoAmIRequest);
   }
 
   /**
-   * Tells who may do what with a node.
+   * Reads a node's access control list and its `Stat`.
    * @throws {OperationError} NoNode
    */
   getACL(path: string, limits?: CallOptions): Promise<{ acl: ACL[]; stat: Stat }> {
     return this.submitWithin(limits, () => getAclRequest(this.cnxn.chroot, path));
   }
 
-  /** Waits until this client's server has all that the leader had when it was asked. Reads after it are up to date. */
+  /**
+   * Waits until this client's server has caught up with the leader, so that a subsequent read sees the writes that were
+   * committed before the call.
+   * @example
+   * ```ts
+   * await client.sync('/config');
+   * const { data } = await client.getData('/config');
+   * ```
+   */
   sync(path = '/', limits?: CallOptions): Promise<void> {
     return this.submitWithin(limits, () => syncRequest(this.cnxn.chroot, path));
   }
 
-  // ------------------------------------------------------------------------- watches and the session
+  // --------------------------------------------------------------------------------- watches and the session
 
   /**
-   * Sets a watch that stays when it fires. The node need not be there.
-   * @param options the function that is called, and whether it is told of the nodes below as well
+   * Sets a persistent watch, which stays registered after it fires. The node does not have to exist.
+   *
+   * The watch is restored after a reconnect, but changes made while the client was disconnected are not reported.
+   * `changes` tells you when to reread for that reason.
+   * @param options the watcher, and whether to watch all descendants too
    */
   addWatch(path: string, options: AddWatchOptions): Promise<void> {
     return this.submit(options, () => addWatchRequest(this.cnxn, path, options));
   }
 
   /**
-   * What happens to a node, as something to loop over; leaving the loop takes the watch away. The first event has the type
-   * `None`, and so has one after each new connection, since what happened in between is told by nobody. So read what is
-   * there at each event, and nothing is missed.
-   * @param options whether it is about the nodes below as well, and a signal that ends it
+   * Watches a node and yields its events as an async iterator. Leaving the loop removes the watch.
+   *
+   * An event of type `None` means that changes may have been missed. One is yielded first, after every reconnect, and
+   * in place of the backlog if the loop falls more than 1000 events behind. If you reread the node on every event, you
+   * always end up with its latest state. The loop ends normally when the client is closed.
+   * @param options whether to watch all descendants too, and a signal that ends the loop with an `AbortError`
    * @example
    * ```ts
    * for await (const event of client.changes('/config')) {
@@ -340,24 +388,27 @@ export class ZooKeeper {
    *   if (stat) apply((await client.getData('/config')).data);
    * }
    * ```
-   * @throws {OperationError} (in the loop) SessionExpired or AuthFailed. It ends without an error when the client is closed
+   * @throws {OperationError} (from the loop) SessionExpired or AuthFailed
    */
   changes(path: string, options: ChangesOptions = {}): AsyncGenerator<WatchedEvent, void, void> {
     return watchChanges(this.cnxn, path, options);
   }
 
   /**
-   * Takes watches away. Each function is told so: `DataWatchRemoved`, `ChildWatchRemoved`, `PersistentWatchRemoved`.
-   * @param options whose watches, and which; by default, all that are set on the path itself
-   * @throws {OperationError} NoWatcher when there is none
+   * Removes watches from a path. Each removed watcher receives a `DataWatchRemoved`, `ChildWatchRemoved` or
+   * `PersistentWatchRemoved` event.
+   * @param options which watcher and which type of watch to remove; by default, all of this client's watches on exactly
+   * this path
+   * @throws {OperationError} NoWatcher if no watch matches
    */
   removeWatches(path: string, options: RemoveWatchesOptions = {}): Promise<void> {
     return withCallerStack(() => removeWatches(this.cnxn, path, options));
   }
 
   /**
-   * Is called with session events, and for `watch: true`.
-   * @throws {InvalidArgumentError}
+   * Replaces the default watcher, which receives session events and the events of watches set with `watch: true`. Pass
+   * null to remove it. Watches that are already set keep their watcher.
+   * @throws {InvalidArgumentError} if `watcher` is neither a function nor null
    */
   setDefaultWatcher(watcher: Watcher | null): void {
     checkArgument('the default watcher', watcher, NULLABLE_WATCHER_OPTION);
@@ -365,9 +416,11 @@ export class ZooKeeper {
   }
 
   /**
-   * Proves who the client is, to this server and to each later one. A wrong proof ends the client: AuthFailed.
-   * @param auth in the scheme's own form, such as `user:password` for digest
-   * @throws {InvalidArgumentError} when it is not even of the right type
+   * Adds credentials to the session. They are sent to the current server and again after every reconnect. If a server
+   * rejects them, the client enters the terminal `AuthFailed` state.
+   * @param scheme the authentication scheme, such as `digest`
+   * @param auth the credentials in the scheme's format, such as `user:password` for `digest`
+   * @throws {InvalidArgumentError} if an argument has the wrong type
    */
   addAuthInfo(scheme: string, auth: Uint8Array | string): void {
     const info = { scheme, auth };
@@ -376,33 +429,33 @@ export class ZooKeeper {
   }
 
   /**
-   * Takes another list of servers. So that all of them have as many clients as before, this one may change its server, once
-   * what it has asked for is answered; the session stays.
-   * @param connectString the whole list; a chroot, if there is one, must be that of the client
-   * @throws {InvalidArgumentError}
+   * Replaces the list of servers. To keep the load balanced, the client may switch to another server once its in-flight
+   * requests have completed. The session is preserved.
+   * @param connectString the complete new list; if it has a chroot, that must be the client's current one
+   * @throws {InvalidArgumentError} if the connect string is invalid or has a different chroot
    */
   updateServerList(connectString: string): void {
     this.cnxn.updateServers(parseServerList(this.cnxn.chroot, connectString));
   }
 
   /**
-   * Takes the list of servers from the ensemble, now and whenever somebody changes who is in it. It stays as it is where the
-   * configuration does not say of all servers where clients connect.
-   * @returns a function that ends it
+   * Keeps the list of servers in sync with the ensemble's configuration, now and after every reconfiguration. The list
+   * is left unchanged if any server in the configuration has no client address.
+   * @returns a function that stops following the configuration
    */
   followServerList(): () => void {
     return trackEnsemble(this.cnxn);
   }
 
   /**
-   * Calls a function whenever `status` changes, in order with results and events.
-   * @returns a function that ends it
+   * Calls `listener` whenever `status` changes. The calls are delivered in order with results and watch events.
+   * @returns a function that removes the listener
    * @example
    * ```ts
    * client.onStatus((status) => {
-   *   if (status === 'suspended') pause(); // somebody else may soon hold what this program holds
-   *   if (status === 'connected') goOn(); // the session is the same, with all its nodes
-   *   if (status === 'lost') giveUp(); // its nodes are gone
+   *   if (status === 'suspended') pause(); // another client may soon take over this session's locks
+   *   if (status === 'connected') resume(); // same session, and its ephemeral nodes still exist
+   *   if (status === 'lost') shutDown(); // the session has ended, and its ephemeral nodes with it
    * });
    * ```
    */
@@ -412,57 +465,68 @@ export class ZooKeeper {
   }
 
   /**
-   * Waits until `status` is as it is said here.
+   * Waits until the session has the given status. Resolves immediately if it already does.
    * @example
    * ```ts
    * await client.until('connected', { timeoutMs: 5000 });
    * ```
-   * @throws {OperationError} SessionExpired or AuthFailed when that can never be any more
+   * @throws {OperationError} SessionExpired or AuthFailed if the session is lost before it reaches the status;
+   * RequestTimeout if `timeoutMs` elapses
    */
   until(status: SessionStatus, limits: CallOptions = {}): Promise<void> {
     return withCallerStack(() => {
       checkArgument('status', status, STATUS_OPTION);
-      checkOptions('the options of until', limits, CALL_OPTIONS);
+      checkOptions('until options', limits, CALL_OPTIONS);
       return waitForStatus(this.cnxn, status, limits);
     });
   }
 
-  /** Ends the session: its ephemeral nodes go. Every later call fails with SessionExpired. Never fails itself. */
+  /**
+   * Closes the session, which deletes its ephemeral nodes. Requests made earlier are sent first, and later ones fail
+   * with SessionExpired. Safe to call more than once, and never rejects.
+   *
+   * If no server is reachable, it resolves after one attempt per server, and the ephemeral nodes can remain until the
+   * session expires.
+   */
   close(): Promise<void> {
     return this.cnxn.close();
   }
 
+  /** Calls `close`, so that the client can be declared with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  // ---------------------------------------------------------------------------------------- helpers
+  // ------------------------------------------------------------------------------------------------- helpers
 
   /**
-   * @param options of the call, which `buildRequest` has checked
-   * @param buildRequest what it finds wrong with the call becomes a rejection, like all else that goes wrong
+   * Builds and submits a request.
+   * @param options the call's options, which `buildRequest` validates
+   * @param buildRequest may throw; the error becomes a rejection like any other failure
    */
   private submit<T>(options: CallOptions | undefined, buildRequest: () => ClientRequest<T>): Promise<T> {
     return withCallerStack(() => this.cnxn.submit(buildRequest(), options));
   }
 
-  /** The same for a call that has no options but its limits. */
+  /** Like `submit`, for operations whose only options are `CallOptions`. Validates those options. */
   private submitWithin<T>(limits: CallOptions | undefined, buildRequest: () => ClientRequest<T>): Promise<T> {
     return this.submit(limits, () => {
       const request = buildRequest();
-      if (limits !== undefined) checkOptions(`the options of ${request.operation}`, limits, CALL_OPTIONS);
+      if (limits !== undefined) checkOptions(`${request.operation} options`, limits, CALL_OPTIONS);
       return request;
     });
   }
 
-  /** Who is to be called: a function, the default watcher for true, or nobody. */
+  /** Resolves the `watch` option to a watcher. `true` selects the default watcher. */
   private watcherOf(options: WatchOptions | undefined): Watcher | undefined {
     if (options === undefined) return undefined;
-    checkOptions('the options of a read', options, WATCH_OPTIONS);
+    checkOptions('read options', options, WATCH_OPTIONS);
     const { watch = false } = options;
     if (watch === false) return undefined;
     const watcher = watch === true ? this.cnxn.watches.defaultWatcher : watch;
     if (watcher) return watcher;
-    throw new InvalidArgumentError('watch: true needs a default watcher: give one to connect, or a function here');
+    throw new InvalidArgumentError(
+      'watch: true requires a default watcher; pass a watcher to connect, or pass a function as watch',
+    );
   }
 }

@@ -1,26 +1,28 @@
 /**
- * What a loop over a cache has not heard yet.
+ * The change events of a cache, and the buffer that holds them until a subscriber consumes them.
  *
- * Invariant: the changes that a loop is told, applied one after the other, give what the cache has: a parent is added before
- * its children, and removed after them.
+ * Invariant: applying a subscriber's changes in order reproduces the cache's contents. A parent is added before its
+ * children and removed after them.
  */
 import type { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 
+/** A node in a cache. */
 export interface CachedNode {
   readonly data: Buffer | null;
-  /** As it was when the data were read. What it says of the children and of the ACL may have changed since. */
+  /** The `Stat` from when the data was read. Its fields about children and the ACL may be stale. */
   readonly stat: Stat;
 }
 
+/** An event from `TreeCache.changes`. `node` is the node's new state, and `before` is its previous one. */
 export type CacheChange =
   | { readonly type: 'added'; readonly path: string; readonly node: CachedNode }
   | { readonly type: 'changed'; readonly path: string; readonly node: CachedNode; readonly before: CachedNode }
   | { readonly type: 'removed'; readonly path: string; readonly before: CachedNode }
-  /** Once for each loop: all that was there when it began has been told. */
+  /** Sent once per subscriber, after an `added` for every node that was cached when it subscribed. */
   | { readonly type: 'initialized' };
 
-/** So many changes may always wait; more of them only as long as they are about as many nodes. */
+/** The buffer can always hold this many changes. Beyond that, it stays proportional to the number of changed nodes. */
 const MIN_COMPACTION_THRESHOLD = 1000;
 
 export class CacheChangeBuffer {
@@ -29,7 +31,7 @@ export class CacheChangeBuffer {
   private compactionThreshold: number;
   private resolve: (() => void) | null = null;
 
-  /** @param nodes what the cache has, parents first; it changes before `push` is called */
+  /** @param nodes the cache's live contents, parents first; each change is applied there before `push` is called */
   constructor(nodes: ReadonlyMap<string, CachedNode>) {
     this.nodes = nodes;
     this.pending = Array.from(nodes, ([path, node]) => ({ type: 'added', path, node }));
@@ -42,7 +44,7 @@ export class CacheChangeBuffer {
     this.wake();
   }
 
-  /** To be called between two changes of the cache: forgets what a slow loop need not know any more. */
+  /** Coalesces a slow subscriber's backlog. Must not be called in the middle of a cache update. */
   compact(): void {
     if (this.pending.length <= this.compactionThreshold) return;
     this.pending = coalesce(this.pending, this.nodes);
@@ -60,7 +62,7 @@ export class CacheChangeBuffer {
     this.resolve = null;
   }
 
-  /** Waits for `wake`. */
+  /** Resolves on the next call to `wake`. */
   waitForWake(): Promise<void> {
     return new Promise((resolve) => {
       this.resolve = resolve;
@@ -68,7 +70,7 @@ export class CacheChangeBuffer {
   }
 }
 
-/** @returns changes with the same result, at most two for each node */
+/** @returns changes with the same net effect, at most two per node */
 function coalesce(changes: readonly CacheChange[], nodes: ReadonlyMap<string, CachedNode>): CacheChange[] {
   const lastDelivered = new Map<string, CachedNode | null>();
   for (const change of changes) {
@@ -77,7 +79,7 @@ function coalesce(changes: readonly CacheChange[], nodes: ReadonlyMap<string, Ca
   }
   const removed: CacheChange[] = [];
   const addedOrChanged: CacheChange[] = [];
-  // In this order a path comes before all that lie below it.
+  // Lexicographic order puts every path before its descendants.
   for (const path of [...lastDelivered.keys()].sort()) {
     const before = lastDelivered.get(path);
     const node = nodes.get(path);

@@ -1,4 +1,6 @@
-/** Caches of Curator, of kazoo and ours follow the same nodes, on Apache's server and ours. */
+/**
+ * Interoperability test: the Curator, kazoo and Zoowalk caches track the same subtree, on Apache and Zoowalk servers.
+ */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { openCache } from '#13-curator/tree-cache.js';
@@ -7,7 +9,7 @@ import { spawnCurator } from '#testing/peers/curator.node.js';
 import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
-/** Each tells all that it has whenever something changes: `has /services, /services/billing,host-7;`. */
+/** Each peer prints its whole cache on every change, as in `has /services, /services/billing,host-7;`. */
 const curatorProgram = `
     var cache = org.apache.curator.framework.recipes.cache.CuratorCache.build(client, "/services");
     cache.listenable().addListener((type, before, after) -> {
@@ -29,11 +31,11 @@ cache.start()
 sys.stdin.readline()
 `;
 
-describeWithPeers([peers.curator, peers.kazoo], 'caches of all kinds', () => {
+describeWithPeers([peers.curator, peers.kazoo], 'the Curator, kazoo and Zoowalk caches', () => {
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
-    test('have the same', async () => {
+    test('converge on the same contents', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       await client.ensurePath('/services');
       await client.create('/services/billing', 'host-7');

@@ -1,4 +1,4 @@
-/** What is built on the client, with Apache's server and ours. */
+/** Conformance test of the cache against Apache and Zoowalk servers. */
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -14,7 +14,7 @@ describeServers('a cache', (server) => {
     return client;
   }
 
-  test('of a chroot is told of all that happens there', async () => {
+  test('of a chroot reports every change inside it', async () => {
     const writer = await open();
     await writer.ensurePath('/app/a');
     const cache = await openCache(await open('/app'), '/');

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -22,7 +22,7 @@ async function stage(): Promise<{ zoo: SimulatedServer; w1: ZooKeeper; w2: ZooKe
   return { zoo, w1, w2: await zoo.settle(zoo.connect('w2')) };
 }
 
-test('what somebody is told who asks twice', async () => {
+test('the table of results of a repeated request', async () => {
   const create = (client: ZooKeeper): Promise<unknown> => client.create('/payout/order-17');
   const total = (client: ZooKeeper): Promise<unknown> => client.create('/payout/total', '0');
   const mode = CreateMode.persistentSequential;
@@ -56,10 +56,10 @@ test('what somebody is told who asks twice', async () => {
   expect(found[0]?.[0]).toBe('done');
 });
 
-test('an answer is lost', async () => {
+test('the transcript of a lost reply', async () => {
   const run = await EnsembleRun.of(lostReply, { seed: 7 });
   const lines = run.text().trimEnd().split('\n');
-  const untilTold = lines.slice(0, lines.findIndex((line) => line.includes('is told')) + 1);
+  const untilTold = lines.slice(0, lines.findIndex((line) => line.includes('gets the result')) + 1);
   const inShort = untilTold.map((line) => {
     const [time = '', ...words] = line.split(' ');
     const text = words.join(' ').replace(/ (#\d+|0x\w+|(version|zxid|session) \w+)(?= |$)/g, '');
@@ -69,11 +69,11 @@ test('an answer is lost', async () => {
   const asked = inShort.slice(6).filter((line) => line.includes('w1 -> zoo1'));
   expect(TEXT.answerTo('The network loses the answer to w1')).toBe(['None', 'One', 'Two', 'Three'][asked.length]);
   expect(run.outcome).toBe('order 17 is paid once');
-  const other = await EnsembleRun.of(lostReply, { seed: 7, choices: { w1: 'asks again' } });
+  const other = await EnsembleRun.of(lostReply, { seed: 7, choices: { w1: 'retries blindly' } });
   expect(other.outcome).toBe('order 17 is paid 2 times');
 });
 
-test('another node with the same name', async () => {
+test('the changes for a node that is recreated during a disconnect', async () => {
   const { zoo, w1, w2 } = await stage();
   await zoo.settle(w1.ensurePath('/payout/workers/w3'));
   const cache = await zoo.settle(openCache(w2, '/payout'));
@@ -97,7 +97,7 @@ test('another node with the same name', async () => {
   expect(TEXT.answerTo(question)).toBe(told.map((line) => line.split(' ')[0]).join(', and then '));
 });
 
-test('what a cache costs', async () => {
+test('the table of requests that a cache sends', async () => {
   const { zoo, w1, w2 } = await stage();
   const orders = Array.from({ length: 1000 }, (_, number) => `/payout/order-${number}`);
   await zoo.settle(Promise.all(orders.map((path) => w1.create(path))));
@@ -118,7 +118,7 @@ test('what a cache costs', async () => {
   ]);
 });
 
-test('how often a cache is late', async () => {
+test('the table of stale cache reads', async () => {
   const SEEDS = 10;
   const rows: string[][] = [];
   for (const w2 of staleCache.choices?.w2 ?? []) {
@@ -133,7 +133,7 @@ test('how often a cache is late', async () => {
   expect(TEXT.table('| `w2` | sees `batch=7` |')).toEqual(rows);
 });
 
-test('its own write is not in the cache yet', async () => {
+test("a client's own write is not yet in its cache when the write completes", async () => {
   const { zoo, w2 } = await stage();
   const cache = await zoo.settle(openCache(w2, '/payout'));
   const seen = w2.setData('/payout', 'batch=8').then(() => `${cache.get('/payout')?.data}`);

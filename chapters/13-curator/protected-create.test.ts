@@ -1,4 +1,4 @@
-/** A create whose answer is lost: is there one node in the end, and none that nobody wants? */
+/** Tests that a protected create with a lost reply ends with exactly one node, or none if it was aborted. */
 import { describe, expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -13,7 +13,7 @@ const NAME = /^\/jobs\/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}
 interface Jobs {
   readonly zoo: SimulatedServer;
   readonly client: ZooKeeper;
-  /** What is there when all that is done in the background has been done. */
+  /** The paths of the job nodes, once all background work has finished. */
   children(): Promise<string[]>;
 }
 
@@ -34,8 +34,8 @@ async function jobs(): Promise<Jobs> {
 }
 
 /**
- * Does something at each event of the simulation between the call and its end, in a new run each.
- * @returns how often
+ * Runs a protected create once per simulation step, injecting a fault at that step.
+ * @returns the number of steps
  */
 async function atEachStep(
   disturb: (jobs: Jobs, controller: AbortController) => void | Promise<void>,
@@ -66,7 +66,7 @@ async function atEachStep(
 const breakConnection = ({ zoo }: Jobs): void => zoo.simulation.network.breakConnections('alice', 'server');
 
 describe('a protected create', () => {
-  test('is made once, wherever the connection breaks', async () => {
+  test('creates one node, whenever the connection is lost', async () => {
     const steps = await atEachStep(breakConnection, async ({ children }, created) => {
       expect(created).toMatch(NAME);
       expect(await children()).toEqual([created]);
@@ -75,7 +75,7 @@ describe('a protected create', () => {
     proves('CU-09');
   });
 
-  test('is made once, wherever the server is killed', async () => {
+  test('creates one node, whenever the server is killed', async () => {
     const killServer = async ({ zoo }: Jobs): Promise<void> => {
       zoo.kill();
       await zoo.settle(zoo.restart());
@@ -85,7 +85,7 @@ describe('a protected create', () => {
     });
   });
 
-  test('leaves nothing when it is given up, with a connection or without', async () => {
+  test('leaves no node when aborted, with or without a connection loss', async () => {
     const withNode = new Set<boolean>();
     for (const isBroken of [false, true]) {
       await atEachStep(
@@ -100,11 +100,11 @@ describe('a protected create', () => {
         },
       );
     }
-    // Before the server had created it, and after.
+    // The aborts happened both before and after the server created the node.
     expect(withNode.size).toBe(2);
   });
 
-  test('is made once when the answer takes too long', async () => {
+  test('creates one node when the request times out', async () => {
     const { zoo, children } = await jobs();
     const client = await zoo.settle(zoo.connect('carol', { requestTimeoutMs: 100 }));
     const creating = protectedCreate(client, '/jobs/job-', 'x', OPTIONS);
@@ -113,44 +113,47 @@ describe('a protected create', () => {
     expect(await children()).toEqual([path]);
   });
 
-  test('is given up when no server takes anything as long', async () => {
+  test('is not retried if the request exceeds the frame size limit', async () => {
     const { zoo, client, children } = await jobs();
     const creating = protectedCreate(client, '/jobs/job-', 'x'.repeat(2_000_000), OPTIONS);
-    await expect(zoo.settle(creating)).rejects.toThrow('the request has 2000');
+    await expect(zoo.settle(creating)).rejects.toThrow('the request is 2000');
     expect(await children()).toEqual([]);
   });
 
-  // The connection breaks while the create is on its way to the leader, and while the leader asks the others.
-  test.each([100, 600])('is made once when the next server does not know of it after %i ms', async (breakAfterMs) => {
-    for (let seed = 1; seed <= 4; seed++) {
-      const zoo = new SimulatedEnsemble({ seed });
-      await zoo.settle(zoo.startAll());
-      await zoo.untilAgreed();
-      const { network } = zoo.simulation;
-      const client = await zoo.settle(zoo.connect('alice', { retryDelayMs: 0 }));
-      await zoo.settle(client.create('/jobs'));
-      const names = zoo.members.map(({ machine }) => machine.name);
-      for (const from of names) {
-        for (const to of names) if (from !== to) network.setLatency(from, to, [500, 500]);
+  // The connection is lost while the create is being forwarded to the leader, or while the leader awaits ACKs.
+  test.each([100, 600])(
+    'creates one node when a failover after %i ms reaches a server that has not applied it',
+    async (breakAfterMs) => {
+      for (let seed = 1; seed <= 4; seed++) {
+        const zoo = new SimulatedEnsemble({ seed });
+        await zoo.settle(zoo.startAll());
+        await zoo.untilAgreed();
+        const { network } = zoo.simulation;
+        const client = await zoo.settle(zoo.connect('alice', { retryDelayMs: 0 }));
+        await zoo.settle(client.create('/jobs'));
+        const names = zoo.members.map(({ machine }) => machine.name);
+        for (const from of names) {
+          for (const to of names) if (from !== to) network.setLatency(from, to, [500, 500]);
+        }
+        const creating = protectedCreate(client, '/jobs/job-', 'x', OPTIONS);
+        await zoo.simulation.runFor(breakAfterMs);
+        for (const name of names) network.breakConnections('alice', name);
+        const { path } = await zoo.settle(creating);
+        await zoo.simulation.runFor(5000);
+        const { children } = await zoo.settle(client.getChildren('/jobs'));
+        expect(children.map((child) => `/jobs/${child}`)).toEqual([path]);
       }
-      const creating = protectedCreate(client, '/jobs/job-', 'x', OPTIONS);
-      await zoo.simulation.runFor(breakAfterMs);
-      for (const name of names) network.breakConnections('alice', name);
-      const { path } = await zoo.settle(creating);
-      await zoo.simulation.runFor(5000);
-      const { children } = await zoo.settle(client.getChildren('/jobs'));
-      expect(children.map((child) => `/jobs/${child}`)).toEqual([path]);
-    }
-  });
+    },
+  );
 
-  test('says what the server refuses, and what can not be', async () => {
+  test('reports server errors and invalid arguments', async () => {
     const { zoo, client } = await jobs();
     await expect(zoo.settle(protectedCreate(client, '/none/job-'))).rejects.toThrow('NoNode');
-    await expect(protectedCreate(client, 'jobs')).rejects.toThrow('is no path of a node');
-    await expect(protectedCreate(client, 7 as never)).rejects.toThrow('path must be a text, not 7');
+    await expect(protectedCreate(client, 'jobs')).rejects.toThrow('is not a valid znode path');
+    await expect(protectedCreate(client, 7 as never)).rejects.toThrow('path must be a string, not 7');
   });
 
-  test('has another name each time, also below the root', async () => {
+  test('uses a new ID each time, and works directly under the root', async () => {
     const { zoo, client } = await jobs();
     const [a, b] = await zoo.settle(Promise.all([protectedCreate(client, '/a'), protectedCreate(client, '/a')]));
     expect(a?.path).toMatch(/^\/_c_[^/]*-a$/);

@@ -1,9 +1,10 @@
 /**
- * A create that is not made twice. When the connection breaks before the answer, the node may be there or not. For most
- * nodes one looks; but of a sequential one nobody knows the name. A lock would wait for ever behind a node that is its own.
+ * A create that is safe to retry. If the connection is lost before the reply, the node may or may not exist. For most
+ * nodes the client can simply check, but it does not know the name of a sequential node. A lock that retried blindly
+ * would wait forever behind its own orphaned node.
  *
- * So the name begins with an id that nobody else has, in Curator's form: `_c_<UUID>-lock-0000000007`. Who has no answer
- * looks for the id among the children.
+ * The name therefore starts with a unique ID, in Curator's format: `_c_<UUID>-lock-0000000007`. After a lost reply, the
+ * client looks for that ID among the parent's children.
  *
  * @apache curator.CreateBuilder.withProtection
  */
@@ -16,27 +17,30 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { guaranteedDelete, withRetry } from '#13-curator/retry-loop.js';
 import { aString } from '#runtime/option-validation.js';
 
+/** Options for `protectedCreate`. */
 export interface ProtectedCreateOptions extends CreateOptions {
-  /** Gives it up when it is aborted. What was created all the same is deleted, as soon as that is possible. */
+  /** Cancels the create with an `AbortError`. If the node was created anyway, it is deleted in the background. */
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The node that `protectedCreate` created. */
 export interface CreatedNode {
   readonly path: string;
   readonly stat: Stat;
 }
 
 /**
- * Creates a node once, however often the connection breaks meanwhile.
- * @param path its last name gets the id in front
- * @returns the node, as it is called now
+ * Creates a node exactly once, retrying across connection losses. Use it for sequential nodes, which a plain retry can
+ * duplicate.
+ * @param path the path to create; a unique ID is prepended to its last component
+ * @returns the actual path and the `Stat` of the node
  * @example
  * ```ts
  * const { path } = await protectedCreate(client, '/queue/job-', 'resize 17', { mode: CreateMode.persistentSequential });
  * // '/queue/_c_5f0c1b8e-9d0a-4c57-8f43-2f6c1c6a0b11-job-0000000000'
  * ```
- * @throws what `create` is rejected with, other than for a reason that passes. Only when the session is lost, or the client
- *         closed, may a node remain that is not ephemeral
+ * @throws the non-transient errors of `create`. A non-ephemeral node can be left behind only if the session is lost or
+ * the client is closed.
  */
 export async function protectedCreate(
   client: ZooKeeper,
@@ -69,13 +73,16 @@ export async function protectedCreate(
   }
 }
 
-/** Nobody waits for it. It fails when the session is over, or where the program may not delete what it may create. */
+/**
+ * Not awaited. It can fail if the session ends, or if the ACL allows the client to create the node but not delete it.
+ */
 async function deleteInBackground(client: ZooKeeper, find: () => Promise<CreatedNode | null>): Promise<void> {
   try {
     const found = await withRetry(client, find);
     if (found) await guaranteedDelete(client, found.path);
   } catch (error) {
-    if (client.status !== 'lost') client.world.log.warn('a node that nobody wants could not be deleted', error);
+    if (client.status !== 'lost')
+      client.world.log.warn('cannot delete the node left by an abandoned protected create', error);
   }
 }
 
@@ -86,7 +93,7 @@ async function findProtectedNode(
   signal: AbortSignal | undefined,
 ): Promise<CreatedNode | null> {
   const directory = parent || '/';
-  // The new server may not have yet what the old one was about to do.
+  // The new server may not yet have applied a create that was sent to the previous one.
   await client.sync(directory, { signal });
   const { children } = await client.getChildren(directory, { signal });
   const name = children.find((child) => child.startsWith(id));
@@ -99,7 +106,7 @@ async function findProtectedNode(
 const hasUnknownOutcome = (error: unknown): boolean =>
   (error instanceof OperationError || error instanceof AbortError) && error.outcome === 'unknown';
 
-/** A random one: version 4. */
+/** Returns a random (version 4) UUID. */
 export function randomUuid(random: Random): string {
   const digits = Array.from({ length: 32 }, () => random.integer(16).toString(16));
   digits[12] = '4';

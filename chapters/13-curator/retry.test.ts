@@ -1,4 +1,4 @@
-/** What is asked for again, and what is not; and how long it goes on. */
+/** Tests of which operations `retry` repeats, and for how long. */
 import { describe, expect, test } from 'vitest';
 import { SyncResponse } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -11,10 +11,10 @@ import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scri
 const { delete: erase, sync } = OpCode;
 const { NoNode, OK, SessionMoved, ThrottledOp } = ErrorCode;
 
-/** `lost` breaks the connection instead of an answer. */
+/** `lost` drops the connection instead of replying. */
 type Answer = ErrorCode | 'lost';
 
-/** A server that gives these answers, one after the other, and the last one from then on. */
+/** A scripted server that gives these responses in order, and then repeats the last one. */
 class Run {
   readonly stage = new ClientFixture();
   readonly asked: number[] = [];
@@ -50,26 +50,26 @@ const write = async (client: ZooKeeper): Promise<string> => {
   return 'deleted';
 };
 
-describe('when no answer comes', () => {
-  test('a read is repeated', async () => {
+describe('when the reply is lost', () => {
+  test('a read is retried', async () => {
     const run = new Run('lost', 'lost', OK);
     await run.settle(read);
     expect(run.asked).toEqual([sync, sync, sync]);
   });
 
-  test('a write is not, unless the program can find out whether it was done', async () => {
+  test('a write without find is not retried', async () => {
     const run = new Run('lost', OK);
     await expect(run.settle(write)).rejects.toMatchObject({ operation: 'delete', outcome: 'unknown' });
     expect(run.asked).toEqual([erase]);
   });
 
-  test('a write is, if it may be done twice', async () => {
+  test('a write with isRepeatable is retried', async () => {
     const run = new Run('lost', OK);
     expect(await run.settle(write, { isRepeatable: true })).toBe('deleted');
     expect(run.asked).toEqual([erase, erase]);
   });
 
-  test('a read is not, if its answer was too long', async () => {
+  test('a read whose reply was too large is not retried', async () => {
     const stage = new ClientFixture();
     await stage.server({ onRequest: (connection, { xid }) => replyWithData(connection, xid, 'x'.repeat(2000)) });
     const client = await stage.connect('server', { maxFrameBytes: 1000 });
@@ -78,15 +78,15 @@ describe('when no answer comes', () => {
   });
 
   test.each([
-    ['was done, and is not done again', { result: 'found' }, 'found', [erase, sync, sync]],
-    ['was not done, and is', null, 'deleted', [erase, sync, sync, erase]],
+    ['that find locates is not retried', { result: 'found' }, 'found', [erase, sync, sync]],
+    ['that find does not locate is retried', null, 'deleted', [erase, sync, sync, erase]],
   ])('a write %s', async (_, found, result, asked) => {
     const run = new Run('lost', 'lost', OK);
     expect(await run.settle(write, { find: async () => found })).toBe(result);
     expect(run.asked).toEqual(asked);
   });
 
-  test('the error is that of the write, though the search has failed last', async () => {
+  test("the write's error is reported even if the check failed last", async () => {
     const run = new Run('lost');
     const done = run.settle(write, { find: () => null, times: 2 });
     await expect(done).rejects.toMatchObject({ operation: 'delete', outcome: 'unknown' });
@@ -94,7 +94,7 @@ describe('when no answer comes', () => {
   });
 });
 
-test('what a server refuses is repeated only where that may help', async () => {
+test('a server error is retried only if it is transient', async () => {
   const busy = new Run(ThrottledOp, SessionMoved, OK);
   expect(await busy.settle(write)).toBe('deleted');
   const missing = new Run(NoNode, OK);
@@ -102,14 +102,14 @@ test('what a server refuses is repeated only where that may help', async () => {
   expect(missing.asked).toEqual([erase]);
 });
 
-describe('it goes on', () => {
-  test('so many times', async () => {
+describe('retrying stops', () => {
+  test('after the given number of retries', async () => {
     const run = new Run(ThrottledOp);
     await expect(run.settle(write, { times: 3 })).rejects.toMatchObject({ code: ThrottledOp });
     expect(run.asked).toHaveLength(4);
   });
 
-  test('so long', async () => {
+  test('at the withinMs deadline', async () => {
     const run = new Run(ThrottledOp);
     await expect(run.settle(write, { withinMs: 5000, maxPauseMs: 500 })).rejects.toMatchObject({ code: ThrottledOp });
     const lastedMs = (run.askedAtMs.at(-1) ?? 0) - (run.askedAtMs[0] ?? 0);
@@ -117,7 +117,7 @@ describe('it goes on', () => {
     expect(lastedMs).toBeLessThanOrEqual(5010);
   });
 
-  test('as long as there is a session', async () => {
+  test('when the session expires', async () => {
     const run = new Run('lost');
     const client = await run.start();
     const done = run.stage.simulation.settle(retry(client, () => client.sync()));
@@ -126,7 +126,7 @@ describe('it goes on', () => {
     expect(run.askedAtMs.at(-1)).toBeGreaterThan(50_000);
   });
 
-  test('until it is aborted, and tells then what is known', async () => {
+  test('when aborted, and reports the outcome of the write', async () => {
     const run = new Run('lost');
     const controller = new AbortController();
     run.stage.simulation.schedule(20_000, () => controller.abort());
@@ -136,7 +136,7 @@ describe('it goes on', () => {
   });
 });
 
-test('pauses are random, and grow up to a limit', async () => {
+test('backoff delays are jittered and grow up to maxPauseMs', async () => {
   const run = new Run(ThrottledOp);
   await run.settle(write, { times: 200, pauseMs: 100, maxPauseMs: 1000 }).catch(() => {});
   const pauses = run.askedAtMs.slice(1).map((atMs, index) => atMs - (run.askedAtMs[index] as number));

@@ -1,11 +1,11 @@
 /**
- * Asking again, as often as a program likes, and only for what may be asked for again.
+ * Retries with exponential backoff and jitter, for operations that are safe to repeat.
  *
- * When a request fails for a reason that passes, one of three things is so. It was not done: then it is repeated. It was a
- * read: then that does no harm. Or it was a write, and nobody knows whether it was done: then the program says how to find
- * out, or is told.
+ * A transient failure falls into one of three cases. If the request did not take effect, it is retried. If it was a
+ * read, it is retried too, because reads are idempotent. If it was a write with an unknown outcome, the application
+ * must supply a way to check for it, or else it receives the error.
  *
- * Invariant: the error that comes in the end tells what is known of the operation itself, not of the search for it.
+ * Invariant: the final error describes the outcome of the operation itself, not of the check for it.
  *
  * @apache curator.RetryPolicy
  */
@@ -18,24 +18,30 @@ import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-ar
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { aBoolean, aFunction, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
-/** How long to go on. Without `times` and `withinMs`: as long as there is a session. */
+/** Options for `retry`. Without `times` and `withinMs`, it retries for as long as the session lives. */
 export interface RetryOptions<T> {
-  /** So often it is repeated. */
+  /** The maximum number of retries after the first attempt. */
   readonly times?: number;
-  /** After that it is not repeated any more. */
+  /** The time after which no further retry is started, measured from the call to `retry`. */
   readonly withinMs?: number;
-  /** The first pause at most; each later one may be twice as long. A pause is of random length. Default: 100. */
+  /**
+   * The upper bound of the first backoff delay. The bound doubles with each retry, and each delay is chosen at random
+   * between 0 and the bound. Default: 100.
+   */
   readonly pauseMs?: number;
-  /** No pause is longer. Default: 10 000. */
+  /** The maximum backoff delay. Default: 10,000. */
   readonly maxPauseMs?: number;
-  /** Whether it may be done twice though it writes, as one that sets the same data again. Default: false. */
+  /**
+   * Declares a write idempotent, such as one that sets the same data again, so that it is retried even if its outcome
+   * is unknown. Default: false.
+   */
   readonly isRepeatable?: boolean;
   /**
-   * Looks whether a write was done of which no answer came. What is read in it is up to date.
-   * @returns the result if it was done; null if it was not
+   * Checks whether a write with an unknown outcome took effect. `retry` calls `sync` first, so reads in it are current.
+   * @returns `{ result }` if the write took effect, or null to have it retried
    */
   readonly find?: () => Promise<{ readonly result: T } | null> | null;
-  /** Ends it with an `AbortError`. */
+  /** Stops retrying, with an `AbortError`. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -49,31 +55,33 @@ const RETRY_OPTIONS: OptionSchema<RetryOptions<unknown>> = {
   signal: CALL_OPTIONS.signal,
 };
 
-/** After these the same request may go well. */
+/** The errors after which the same request may succeed. */
 const TRANSIENT_CODES: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.ConnectionLoss,
   ErrorCode.RequestTimeout,
   ErrorCode.OperationTimeout,
   ErrorCode.SessionMoved,
   ErrorCode.ThrottledOp,
-  // The client looks for a server that is not cut off.
+  // The client is already searching for a writable server.
   ErrorCode.NotReadOnly,
 ]);
 
-/** @returns whether the same request may go well later */
+/** @returns whether the same request may succeed if it is retried */
 export const isTransientError = (error: unknown): error is OperationError =>
   error instanceof OperationError && TRANSIENT_CODES.has(error.code) && !error.isTooLong;
 
-/** Methods of the client that may be called twice. */
+/** The client methods that are always safe to retry. */
 const IDEMPOTENT_OPERATIONS: ReadonlySet<string> = new Set([
   ...['exists', 'getData', 'getChildren', 'getAllChildrenNumber', 'getEphemerals', 'getACL', 'getConfig'],
   ...['sync', 'whoAmI', 'addWatch', 'until'],
 ]);
 
 /**
- * Does one operation, and repeats it while it fails for a reason that passes, such as a lost connection.
- * @param run calls one method of the client; of several, those that went well would be repeated, too
- * @returns what it gives, or what `find` has found
+ * Runs an operation and retries it after transient errors such as a connection loss, with exponential backoff and
+ * jitter. A write whose outcome is unknown is retried only if `isRepeatable` is set or `find` reports that it did not
+ * take effect.
+ * @param run should make one client call; if it makes several, those that succeeded are repeated too
+ * @returns the result of `run`, or the result that `find` returned
  * @example
  * ```ts
  * const { data } = await retry(client, () => client.getData('/config'), { times: 5 });
@@ -82,21 +90,22 @@ const IDEMPOTENT_OPERATIONS: ReadonlySet<string> = new Set([
  *   find: async () => ((await client.exists('/jobs/17')) ? { result: '/jobs/17' } : null),
  * });
  * ```
- * @throws {OperationError} the last one; of a write that may have been done, with the `outcome` "unknown"
+ * @throws {OperationError} the last error; or, if a write may have taken effect, that write's error, whose `outcome` is
+ * `unknown`
  */
 export async function retry<T>(client: ZooKeeper, run: () => Promise<T>, options: RetryOptions<T> = {}): Promise<T> {
-  checkArgument('what is to be retried', run, aFunction);
-  checkOptions('the options of retry', options, RETRY_OPTIONS);
+  checkArgument('the operation to retry', run, aFunction);
+  checkOptions('retry options', options, RETRY_OPTIONS);
   const { times = Number.POSITIVE_INFINITY, withinMs = Number.POSITIVE_INFINITY } = options;
   const { isRepeatable = false, find, signal } = options;
   const { world } = client;
   const deadlineMs = world.clock.monotonicMs() + withinMs;
-  /** Of a write that may have been done. */
+  /** The error of a write that may have taken effect. */
   let ambiguousError: OperationError | null = null;
   for (let retryCount = 0; ; retryCount++) {
     try {
       if (ambiguousError && find) {
-        // The new server may not have yet what the old one was about to do.
+        // The new server may not yet have applied a write that was sent to the previous one.
         await client.sync();
         const found = await find();
         if (found) return found.result;
@@ -116,13 +125,13 @@ export async function retry<T>(client: ZooKeeper, run: () => Promise<T>, options
   }
 }
 
-/** At random, lest all who have lost the same server come back at the same moment. */
+/** Full jitter keeps the clients of a failed server from all retrying at the same moment. */
 function backoffDelayMs(retryCount: number, options: RetryOptions<unknown>, { random }: World): number {
   const { pauseMs = 100, maxPauseMs = 10_000 } = options;
   return random.integer(Math.min(maxPauseMs, pauseMs * 2 ** retryCount) + 1);
 }
 
-/** @param signal ends it early */
+/** @param signal makes the promise resolve early */
 export function sleep({ clock }: World, ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const finish = (): void => {

@@ -1,4 +1,4 @@
-/** A cache beside a tree that others change without a break, while connections and servers are lost. */
+/** Tests of `TreeCache` under concurrent writes, connection losses and server failures. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -9,12 +9,12 @@ import { type CacheOptions, openCache, type TreeCache } from '#13-curator/tree-c
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
-/** What a program makes of the changes that it is told. It finds those that don't fit. */
+/** A subscriber that rebuilds the cache from its changes and asserts that each is consistent with the earlier ones. */
 class Copy {
   readonly nodes = new Map<string, CachedNode>();
   readonly told: string[] = [];
   end = 'none';
-  /** Nodes are told apart by the transaction that has created them. */
+  /** Each node added so far, identified by its path and czxid. */
   private readonly added = new Set<string>();
 
   constructor(cache: TreeCache, pause: () => Promise<void> = async () => {}) {
@@ -52,7 +52,7 @@ class Copy {
       const { stat } = change.node;
       const name = `${path} ${stat.czxid}`;
       if (type === 'changed') expect(stat.mzxid).toBeGreaterThan(change.before.stat.mzxid);
-      else expect(this.added, 'those that were added before').not.toContain(name);
+      else expect(this.added, 'the nodes added earlier').not.toContain(name);
       this.added.add(name);
       nodes.set(path, change.node);
     }
@@ -64,7 +64,7 @@ const inShort = (nodes: Iterable<[string, CachedNode]>): string[] =>
     .map(([path, { data, stat }]) => `${path}=${data?.toString()} ${stat.czxid} ${stat.mzxid} ${stat.version}`)
     .sort();
 
-/** What a client reads that has asked for everything. */
+/** Reads the whole subtree directly from the server. */
 async function tree(client: ZooKeeper, path = '/app'): Promise<[string, CachedNode][]> {
   const node = await client.getData(path).catch(() => null);
   if (!node) return [];
@@ -76,12 +76,12 @@ const unlessLost = (error: unknown): void => {
   if (!(error instanceof KeeperException)) throw error;
 };
 
-/** Names are few, so that nodes go and come again. */
+/** Makes random writes. There are few names, so that nodes are often deleted and recreated. */
 async function write(zoo: SimulatedEnsemble, client: ZooKeeper, isOver: () => boolean): Promise<void> {
   const random = zoo.simulation.random.fork('writer');
   const name = (): string => `/${'abc'[random.integer(3)]}`;
   while (!isOver()) {
-    // Seldom the root itself: when that is a new one, everything is read anyway.
+    // Rarely pick the root, because recreating it makes the cache reread everything anyway.
     const depth = random.integer(50) === 0 ? 0 : 1 + random.integer(3);
     const path = `/app${Array.from({ length: depth }, name).join('')}`;
     const change = [
@@ -103,7 +103,7 @@ async function write(zoo: SimulatedEnsemble, client: ZooKeeper, isOver: () => bo
   }
 }
 
-/** Each server is lost once, in one way or another. */
+/** Makes each server unavailable to the reader once, by a partition or a crash. */
 function strike(zoo: SimulatedEnsemble): void {
   const { simulation } = zoo;
   const random = simulation.random.fork('faults');
@@ -119,7 +119,7 @@ function strike(zoo: SimulatedEnsemble): void {
   });
 }
 
-/** The reader hears that its connection is gone, and gets no other one. */
+/** Resets the reader's connections to these members, and then partitions it from them. */
 function cutOff({ simulation }: SimulatedEnsemble, members: SimulatedEnsemble['members']): void {
   for (const { machine } of members) simulation.network.breakConnections('reader', machine.name);
   simulation.schedule(HEARD_MS, () => {
@@ -127,7 +127,7 @@ function cutOff({ simulation }: SimulatedEnsemble, members: SimulatedEnsemble['m
   });
 }
 
-/** Less than the client waits before it tries again. */
+/** Time for the reset to reach the reader. Shorter than its reconnect backoff. */
 const HEARD_MS = 5;
 
 const { addWatch } = OpCode;
@@ -135,14 +135,14 @@ afterEach(() => {
   Object.assign(OpCode, { addWatch });
 });
 
-/** From now on a client asks for a watch that stays by a number that no server knows, as those before 3.6 don't. */
+/** Emulates servers before 3.6 by making the client send addWatch with an opcode that no server implements. */
 const withOldServers = (): void => void Object.assign(OpCode, { addWatch: 1106 });
 
 describe('a cache', () => {
   test.each([
-    ['servers', () => {}],
+    ['current servers', () => {}],
     ['servers before 3.6', withOldServers],
-  ])('of %s ends equal to the tree, and so does who applies its changes', async (_, prepare) => {
+  ])('on %s converges with the tree, and so do subscribers that apply its changes', async (_, prepare) => {
     prepare();
     for (let seed = 1; seed <= 4; seed++) {
       const zoo = new SimulatedEnsemble({ seed, server: { tickTimeMs: 1000 } });
@@ -161,7 +161,7 @@ describe('a cache', () => {
       );
       strike(zoo);
       await zoo.simulation.runFor(14_000);
-      // What happens now is told by no event, and nothing happens later that would make it known.
+      // These final writes produce no events, and no later write would reveal them.
       cutOff(zoo, zoo.members);
       await zoo.simulation.runFor(2000);
       expect(reader.status).toBe('suspended');
@@ -181,7 +181,7 @@ describe('a cache', () => {
   });
 });
 
-/** One server, a program that writes, and one that has the cache. */
+/** Starts one server, a writer, and a reader with a cache. */
 async function stage(options?: CacheOptions, before: (writer: ZooKeeper) => Promise<unknown> = async () => {}) {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
@@ -202,9 +202,9 @@ async function stage(options?: CacheOptions, before: (writer: ZooKeeper) => Prom
 
 describe.each([
   ['', () => {}],
-  [' of a server before 3.6', withOldServers],
-])('the changes%s', (_, prepare) => {
-  test('are told one by one, also of a node that is not there yet', async () => {
+  [' from a server before 3.6', withOldServers],
+])('changes%s', (_, prepare) => {
+  test('are reported one by one, even if the root does not exist at first', async () => {
     prepare();
     const { writer, cache, run } = await stage();
     expect(cache.size).toBe(0);
@@ -222,21 +222,21 @@ describe.each([
     expect(await run(() => writer.create('/app'))).toEqual(['added /app']);
   });
 
-  test('are those of one node, if that is what was asked for', async () => {
+  test('cover only the root if recursive is false', async () => {
     prepare();
     const { writer, run } = await stage({ recursive: false }, (client) => client.ensurePath('/app/a'));
     expect(await run(() => writer.create('/app/b'))).toEqual([]);
     expect(await run(() => writer.setData('/app', 'x'))).toEqual(['changed /app']);
   });
 
-  test('go on when somebody takes away all watches of the client', async () => {
+  test('continue after the application removes all watches on the root', async () => {
     prepare();
     const { writer, reader, run } = await stage({}, (client) => client.create('/app'));
     expect(await run(() => reader.removeWatches('/app'))).toEqual([]);
     expect(await run(() => writer.create('/app/a'))).toEqual(['added /app/a']);
   });
 
-  test('end with the cache, the client or the session', async () => {
+  test('end when the cache is closed, the client is closed, or the session expires', async () => {
     prepare();
     const closed = await stage();
     await closed.run(async () => closed.cache.close());
@@ -253,7 +253,7 @@ describe.each([
   });
 });
 
-test('what the client may not read is left out, with all below it', async () => {
+test('unreadable nodes and their descendants are omitted', async () => {
   const { writer, cache, run } = await stage({}, async (client) => {
     client.addAuthInfo('digest', 'owner:secret');
     await client.ensurePath('/app/open');
@@ -264,7 +264,7 @@ test('what the client may not read is left out, with all below it', async () => 
   expect([...cache.keys()]).toEqual(['/app', '/app/open']);
 });
 
-test('a child of a node that had none is found, though nobody tells of it', async () => {
+test('a first child created during a disconnect is found after the reconnect', async () => {
   const { zoo, writer, reader, cache } = await stage({}, (client) => client.ensurePath('/app/a'));
   zoo.simulation.network.breakConnections('reader', 'server');
   zoo.simulation.network.partition('reader', 'server');
@@ -276,7 +276,7 @@ test('a child of a node that had none is found, though nobody tells of it', asyn
   expect([...cache.keys()]).toEqual(['/app', '/app/a', '/app/a/b']);
 });
 
-test('an answer that is too long for the client ends it, and each loop is told', async () => {
+test('an oversized reply stops the cache and fails its changes loops', async () => {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const writer = await zoo.settle(zoo.connect('writer'));
@@ -288,14 +288,14 @@ test('an answer that is too long for the client ends it, and each loop is told',
   const copy = new Copy(cache);
   await zoo.settle(writer.setData('/app/a', 'x'.repeat(10_000)));
   await zoo.simulation.runFor(60_000);
-  const tooLong = /^ConnectionLoss for \/app\/a: its answer has 100\d\d bytes, and the client takes 10000/;
+  const tooLong = /^ConnectionLoss for \/app\/a: the reply is 100\d\d bytes, but the client accepts at most 10000/;
   expect(copy.end).toMatch(tooLong);
-  // One connection broke, and then it was over.
-  expect(warnings).toEqual([expect.stringContaining('10088 bytes'), 'a cache has ended']);
+  // Only one connection was lost, so the cache did not retry.
+  expect(warnings).toEqual([expect.stringContaining('10088 bytes'), 'a cache stopped updating after an error']);
   await expect(zoo.settle(openCache(reader, '/app'))).rejects.toThrow(tooLong);
 });
 
-test('of a client that is closed there is none', async () => {
+test('openCache rejects on a closed client', async () => {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('client'));
@@ -303,7 +303,7 @@ test('of a client that is closed there is none', async () => {
   await expect(zoo.settle(openCache(client, '/app'))).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
 });
 
-test('a loop that takes long is told in short what has happened since', async () => {
+test('a slow subscriber receives coalesced changes', async () => {
   const { zoo, writer, cache } = await stage({}, (client) => client.ensurePath('/app/a/b'));
   let goOn = (): void => {};
   const pause = (): Promise<void> =>

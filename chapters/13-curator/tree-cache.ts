@@ -1,4 +1,4 @@
-/** A node and all below it, held in memory and kept as they are on the server: as a Map, and as changes to loop over. */
+/** An in-memory cache of a subtree that stays in sync with the server, with a Map view and a stream of changes. */
 
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -8,41 +8,45 @@ import { sleep } from '#13-curator/retry.js';
 import { TreeReader } from '#13-curator/tree-reader.js';
 import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
 
+/** Options for `openCache`. */
 export interface CacheOptions {
-  /** Whether it has all nodes below, too. Default: true. */
+  /** Whether to cache all descendants too. Default: true. */
   readonly recursive?: boolean;
 }
 
-/** Its iterators have other names in older versions of TypeScript. */
+/** Iterator types are derived from this alias, because their names differ between TypeScript versions. */
 type Nodes = ReadonlyMap<string, CachedNode>;
 
 const CACHE_OPTIONS: OptionSchema<CacheOptions> = { recursive: aBoolean };
 
-/** The longest pause, of random length, before it asks again for what has had no answer. */
+/** The maximum jittered backoff before failed reads are retried. */
 const MAX_BACKOFF_MS = 100;
 
 /**
- * Keeps a copy of a node and of all below it. The node need not be there yet.
- * @returns the cache, once it has all that there is
+ * Opens a cache of a node and its descendants, which a watch keeps up to date. The node does not have to exist yet.
+ * @returns the cache, once its initial contents have been loaded
  * @example
  * ```ts
  * await using services = await openCache(client, '/services');
  * const address = services.get('/services/billing')?.data?.toString();
  * ```
- * @throws {InvalidArgumentError} (as a rejection)
- * @throws {OperationError} SessionExpired or AuthFailed; ConnectionLoss when an answer is longer than the client's
- *         `maxFrameBytes`
+ * @throws {InvalidArgumentError} (as a rejection) if the path or an option is invalid
+ * @throws {OperationError} SessionExpired or AuthFailed; ConnectionLoss if a reply exceeds the client's `maxFrameBytes`
  */
 export async function openCache(client: ZooKeeper, path: string, options: CacheOptions = {}): Promise<TreeCache> {
-  checkOptions('the options of openCache', options, CACHE_OPTIONS);
+  checkOptions('openCache options', options, CACHE_OPTIONS);
   const cache = new TreeCache(client, checkedPath(path), options.recursive ?? true);
   await cache.filled;
   return cache;
 }
 
 /**
- * What `openCache` gives: a Map from paths to nodes, which follows the server while the client is connected, and stays as it
- * is when the session ends. What the client may not read is left out, with all below it.
+ * A read-only Map from paths to nodes that mirrors a subtree on the server. Use `openCache` to create one.
+ *
+ * The cache is eventually consistent: it can lag behind the server, even for this client's own writes, and it catches
+ * up after a reconnect. When the session ends, it keeps its last contents. Nodes that the client is not allowed to read
+ * are omitted, along with their descendants.
+ *
  * @apache CuratorCache
  */
 export class TreeCache implements Nodes {
@@ -73,7 +77,7 @@ export class TreeCache implements Nodes {
     });
   }
 
-  // ------------------------------------------------------------------------------------------ the Map
+  // --------------------------------------------------------------------------------------------- ReadonlyMap
 
   get size(): number {
     return this.tree.nodes.size;
@@ -87,12 +91,12 @@ export class TreeCache implements Nodes {
     return this.tree.nodes.has(path);
   }
 
-  /** The names of the nodes below a node, in no order. */
+  /** The names (not the paths) of a node's cached children, in no particular order. */
   children(path: string): string[] {
     return Array.from(this.tree.childrenOf(path), (child) => child.slice(child.lastIndexOf('/') + 1));
   }
 
-  /** Parents come before their children. */
+  /** Iterates over the cached nodes, with parents before their children. */
   entries(): ReturnType<Nodes['entries']> {
     return this.tree.nodes.entries();
   }
@@ -113,12 +117,12 @@ export class TreeCache implements Nodes {
     for (const [path, node] of this) callback(node, path, this);
   }
 
-  // -------------------------------------------------------------------------------------- the changes
+  // ------------------------------------------------------------------------------------------------- changes
 
   /**
-   * What changes, as something to loop over: first each node that is there, as `added`, then `initialized`, then all that
-   * happens. Applied one after the other, the changes give what the cache has. Of several that follow each other quickly, the
-   * last one may be told alone.
+   * Yields the cache's changes as an async iterator: first an `added` for each cached node, then `initialized`, then
+   * every later change. Applying the changes in order reproduces the cache's contents. Rapid changes to one node may be
+   * coalesced into the last one. The loop ends normally when the cache or the client is closed.
    * @example
    * ```ts
    * for await (const change of cache.changes()) {
@@ -126,8 +130,8 @@ export class TreeCache implements Nodes {
    *   else if (change.type !== 'initialized') apply(change.path, change.node.data);
    * }
    * ```
-   * @throws {OperationError} (in the loop) what has ended the cache: SessionExpired or AuthFailed, or an answer longer than the
-   *         client's `maxFrameBytes`. When the cache or the client is closed, the loop ends without an error
+   * @throws {OperationError} (from the loop) the error that stopped the cache: SessionExpired, AuthFailed, or
+   * ConnectionLoss for a reply that exceeds the client's `maxFrameBytes`
    */
   async *changes(): AsyncGenerator<CacheChange, void, void> {
     const subscriber = new CacheChangeBuffer(this.tree.nodes);
@@ -146,7 +150,7 @@ export class TreeCache implements Nodes {
     }
   }
 
-  /** Ends the cache and its loops; the client stays. */
+  /** Stops updating the cache, removes its watch, and ends its `changes` loops. The client stays open. */
   close(): void {
     this.terminate(null);
   }
@@ -158,14 +162,15 @@ export class TreeCache implements Nodes {
   private terminate(error: unknown): void {
     if (this.termination) return;
     this.termination = { error };
-    // Who only looks things up is told by nobody else. That a session is lost every client says.
-    if (error && this.client.status !== 'lost') this.client.world.log.warn('a cache has ended', error);
+    // An application that only does lookups would not notice otherwise. The client itself reports a lost session.
+    if (error && this.client.status !== 'lost')
+      this.client.world.log.warn('a cache stopped updating after an error', error);
     this.reader.close();
     this.wake();
     for (const subscriber of this.subscribers) subscriber.wake();
   }
 
-  /** @param filled is called when all that was there at the beginning has been read */
+  /** @param onInitialized called once the initial contents have been read */
   private async runRefreshLoop(onInitialized: () => void): Promise<void> {
     const { client, reader, tree } = this;
     await reader.setWatch();
@@ -174,7 +179,7 @@ export class TreeCache implements Nodes {
       await tree.refresh();
       for (const subscriber of this.subscribers) subscriber.compact();
       if (reader.hasFailedReads) await sleep(client.world, client.world.random.integer(MAX_BACKOFF_MS + 1));
-      // Whether or not something is marked again: where others write all the time, something always is.
+      // Do not wait for the dirty set to be empty: under continuous writes it never is.
       else onInitialized();
       if (tree.hasDirtyPaths) continue;
       await new Promise<void>((resolve) => {

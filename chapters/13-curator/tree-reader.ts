@@ -1,9 +1,9 @@
 /**
- * Reads for a cache, and hears for it what has changed. One watch is for the whole tree; servers before 3.6 have only watches
- * that fire once, and there each read sets them.
+ * Performs the reads and owns the watches of a cache. One persistent watch covers the whole subtree. Servers before 3.6
+ * support only one-shot watches, so on those each read sets its own.
  *
- * An answer that was asked for on an earlier connection is none: it may be newer than what the cache still believes of the
- * nodes above it.
+ * A reply to a read that was issued on an earlier connection is discarded, because it may be newer than the cached
+ * state of the node's ancestors.
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -15,11 +15,11 @@ import { isTransientError } from '#13-curator/retry.js';
 import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 import { Fifo } from '#runtime/fifo.js';
 
-/** So many requests are under way at once: others use the same client. */
+/** Bounds the reads in flight, because the client is shared with the rest of the application. */
 const MAX_IN_FLIGHT = 1000;
 
 export class TreeReader implements TreeSource {
-  /** Something that was asked for has no answer yet. */
+  /** Set when a read fails or its reply is discarded, so that it must be retried. */
   hasFailedReads = false;
   private readonly client: ZooKeeper;
   private readonly root: string;
@@ -31,7 +31,7 @@ export class TreeReader implements TreeSource {
   private readonly waiters = new Fifo<() => void>();
   private isClosed = false;
 
-  /** @param listener first hears that there is a connection */
+  /** @param listener receives watch events, starting with a session event once the watch is set */
   constructor(client: ZooKeeper, root: string, isRecursive: boolean, listener: (event: WatchedEvent) => void) {
     this.client = client;
     this.root = root;
@@ -39,7 +39,7 @@ export class TreeReader implements TreeSource {
     this.listener = listener;
   }
 
-  /** @throws {OperationError} (as a rejection) there is no session any more */
+  /** @throws {OperationError} (as a rejection) if the session has ended */
   async setWatch(): Promise<void> {
     const { client, root, isRecursive, onEvent } = this;
     try {
@@ -54,7 +54,7 @@ export class TreeReader implements TreeSource {
 
   close(): void {
     this.isClosed = true;
-    // Nobody waits for it: where it fails, the session is over, and the watch with it.
+    // Not awaited: a failure means that the session has ended, which removes the watch anyway.
     this.client.removeWatches(this.root, { watch: this.onEvent, local: true }).catch(() => {});
   }
 
@@ -62,9 +62,9 @@ export class TreeReader implements TreeSource {
     const { client, onEvent: watch } = this;
     if (!this.usesOneShotWatches) return this.throttledRead(() => client.getData(path));
     const [children, stat, node] = await Promise.all([
-      // First, so that the node's Stat has all children for which this watch comes too late.
+      // Sent first, so that the Stat from getData counts every child created before this watch was set.
       this.isRecursive ? this.throttledRead(() => client.getChildren(path, { watch })) : null,
-      // A node that is not there gets a watch from this alone.
+      // Only exists can set a watch on a node that does not exist.
       path === this.root ? this.throttledRead(() => client.exists(path, { watch })) : null,
       this.throttledRead(() => client.getData(path, { watch })),
     ]);
@@ -86,13 +86,15 @@ export class TreeReader implements TreeSource {
     if (type === 'NodeChildrenChanged' && !this.isRecursive) return;
     if (type === 'None') this.connectionGeneration++;
     this.listener(event);
-    // Somebody took away the watches of all.
+    // The application removed all watches on the root, including this one.
     if (type === 'PersistentWatchRemoved') this.setWatch().catch(() => {});
-    // It needs a new watch.
+    // Force a reread, which sets a new one-shot watch.
     if (type === 'NodeDeleted' && this.usesOneShotWatches) this.listener({ type: 'NodeCreated', state, path });
   };
 
-  /** @returns null when there is no such node, or none for this client; undefined when there is no answer that counts */
+  /**
+   * @returns null if the node does not exist or is unreadable; undefined if the read failed or its reply was discarded
+   */
   private async throttledRead<T>(request: () => Promise<T>): Promise<T | null | undefined> {
     if (this.inFlight < MAX_IN_FLIGHT) this.inFlight++;
     else await new Promise<void>((resolve) => this.waiters.push(resolve));

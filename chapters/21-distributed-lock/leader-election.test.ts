@@ -29,8 +29,10 @@ describe('a leader', () => {
     const zoo = new SimulatedServer({ seed: 1 });
     await zoo.settle(zoo.start());
     const client = await zoo.settle(zoo.connect('alice'));
-    expect(() => new LeaderElection(client, 'scheduler')).toThrow('is no path of a node');
-    expect(() => new LeaderElection(client, '/scheduler', 7 as never)).toThrow('name must be a text, not 7');
-    await expect(new LeaderElection(client, '/scheduler').lead({ until: 5 } as never)).rejects.toThrow('is unknown');
+    expect(() => new LeaderElection(client, 'scheduler')).toThrow('is not a valid znode path');
+    expect(() => new LeaderElection(client, '/scheduler', 7 as never)).toThrow('name must be a string, not 7');
+    await expect(new LeaderElection(client, '/scheduler').lead({ until: 5 } as never)).rejects.toThrow(
+      'unknown option',
+    );
   });
 });

@@ -116,9 +116,9 @@ describe('a mutex', () => {
 
   test('says what can not be', async () => {
     const { alice } = await start();
-    expect(() => new Mutex(alice.client, 'orders')).toThrow('is no path of a node');
-    expect(() => new Mutex(alice.client, PATH, 7 as never)).toThrow('holder must be a text, not 7');
-    await expect(alice.mutex.acquire({ timeout: 5 } as never)).rejects.toThrow('"timeout" is unknown');
+    expect(() => new Mutex(alice.client, 'orders')).toThrow('is not a valid znode path');
+    expect(() => new Mutex(alice.client, PATH, 7 as never)).toThrow('holder must be a string, not 7');
+    await expect(alice.mutex.acquire({ timeout: 5 } as never)).rejects.toThrow('unknown option "timeout"');
   });
 });
 

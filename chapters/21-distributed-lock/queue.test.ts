@@ -109,19 +109,19 @@ describe('a queue', () => {
     await zoo.settle(Promise.all(Array.from({ length: 50 }, () => queue.put('x'))));
     const reader = new Queue(await zoo.settle(zoo.connect('reader', { maxFrameBytes: 1000 })), '/jobs');
     await expect(zoo.settle(reader.take())).rejects.toThrow(
-      /^ConnectionLoss for \/jobs\/entries: its answer has 1\d+ bytes/,
+      /^ConnectionLoss for \/jobs\/entries: the reply is 1\d+ bytes/,
     );
   });
 
   test('says what can not be', async () => {
     const { alice } = await start();
     const queue = new Queue(alice, '/jobs');
-    expect(() => new Queue(alice, '/jobs', { maxItems: 0 })).toThrow('maxItems must be a whole number from 1');
-    await expect(queue.put('x', { priority: 1000 })).rejects.toThrow('priority must be a whole number from 0 to 999');
-    await expect(queue.put({} as never)).rejects.toThrow('data must be bytes, a string or null');
+    expect(() => new Queue(alice, '/jobs', { maxItems: 0 })).toThrow('maxItems must be an integer from 1');
+    await expect(queue.put('x', { priority: 1000 })).rejects.toThrow('priority must be an integer from 0 to 999');
+    await expect(queue.put({} as never)).rejects.toThrow('data must be a Uint8Array, a string or null');
     const forCurator = new Queue(alice, '/jobs', { format: 'curator' });
     await expect(forCurator.put('x', { priority: 1 })).rejects.toThrow('has no priorities');
-    await expect(queue.take({ timeout: 1 } as never)).rejects.toThrow('"timeout" is unknown');
+    await expect(queue.take({ timeout: 1 } as never)).rejects.toThrow('unknown option "timeout"');
   });
 });
 

@@ -34,7 +34,9 @@ test('says what can not be', async () => {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('alice'));
-  expect(() => new Semaphore(client, '/printers', 0)).toThrow('count must be a whole number from 1');
-  expect(() => new Semaphore(client, 'printers', 1)).toThrow('is no path of a node');
-  await expect(new Semaphore(client, '/printers', 1).acquire({ timeout: 1 } as never)).rejects.toThrow('is unknown');
+  expect(() => new Semaphore(client, '/printers', 0)).toThrow('count must be an integer from 1');
+  expect(() => new Semaphore(client, 'printers', 1)).toThrow('is not a valid znode path');
+  await expect(new Semaphore(client, '/printers', 1).acquire({ timeout: 1 } as never)).rejects.toThrow(
+    'unknown option',
+  );
 });

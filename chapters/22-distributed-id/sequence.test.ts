@@ -73,8 +73,8 @@ describe('a sequence', () => {
     await expect(zoo.settle(new Sequence(w1, '/payout').next())).rejects.toThrow('no count');
     await zoo.settle(w1.setData('/payout', Buffer.from('001fffffffffffff', 'hex')));
     await expect(zoo.settle(new Sequence(w1, '/payout').next())).rejects.toThrow('no numbers left');
-    expect(() => new Sequence(w1, 'orders')).toThrow('is no path of a node');
+    expect(() => new Sequence(w1, 'orders')).toThrow('is not a valid znode path');
     expect(() => new Sequence(w1, PATH, { blockSize: 0 })).toThrow('blockSize must be');
-    await expect(new Sequence(w1, PATH).next({ timeout: 5 } as never)).rejects.toThrow('"timeout" is unknown');
+    await expect(new Sequence(w1, PATH).next({ timeout: 5 } as never)).rejects.toThrow('unknown option "timeout"');
   });
 });

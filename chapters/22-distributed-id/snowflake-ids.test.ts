@@ -131,7 +131,7 @@ describe('the number of a worker', () => {
 
 test('wrong arguments are refused', async () => {
   const { client, ids } = await start();
-  expect(() => new SnowflakeIds(client, 'ids')).toThrow('is no path of a node');
-  expect(() => new SnowflakeIds(client, PATH, 7 as never)).toThrow('holder must be a text, not 7');
-  await expect(ids.next({ timeout: 5 } as never)).rejects.toThrow('"timeout" is unknown');
+  expect(() => new SnowflakeIds(client, 'ids')).toThrow('is not a valid znode path');
+  expect(() => new SnowflakeIds(client, PATH, 7 as never)).toThrow('holder must be a string, not 7');
+  await expect(ids.next({ timeout: 5 } as never)).rejects.toThrow('unknown option "timeout"');
 });

@@ -135,7 +135,7 @@ test('who stays in the list keeps its rest; who was started again does not', asy
 });
 
 test('says what is wrong with its options', async () => {
-  expect(() => new Calls({ restMs: -1 })).toThrow('restMs must be a whole number of milliseconds from 0 on');
+  expect(() => new Calls({ restMs: -1 })).toThrow('restMs must be an integer number of milliseconds, at least 0');
   const { balancer } = new Calls();
   await expect(balancer.call(null as never)).rejects.toThrow('what makes the call must be a function');
   await expect(balancer.call(async () => {}, { tries: 0 })).rejects.toThrow('tries must be');

@@ -1,12 +1,12 @@
-/** A program that asks, a server that answers, and connections that come and go, in any order. */
+/** The differential check of lab 10: random sequences of calls, replies and connection losses. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { LoopUnderTest, type RequestsModule } from './grade-requests.js';
 
 const GAPS = {
   call: '10.1',
-  callWrongly: '10.1',
-  giveUp: '10.1',
+  callInvalid: '10.1',
+  cancel: '10.1',
   send: '10.1',
   reply: '10.2',
   replyToLast: '10.2',
@@ -14,22 +14,22 @@ const GAPS = {
   failNext: '10.3',
   reconnect: '10.4',
 } as const;
-/** What happens most stands there more than once. */
+/** The actions to choose from. Repetition makes an action more likely. */
 const WHAT = [
-  ...(['call', 'call', 'call', 'callWrongly', 'giveUp', 'send', 'send', 'send'] as const),
+  ...(['call', 'call', 'call', 'callInvalid', 'cancel', 'send', 'send', 'send'] as const),
   ...(['reply', 'reply', 'reply', 'reply', 'reply', 'replyToLast', 'fail', 'failNext', 'reconnect'] as const),
 ];
 const PATHS = ['/a', '/b', '/c'];
 
 interface Step {
   readonly what: keyof typeof GAPS;
-  /** So many calls, or requests that the server takes. */
+  /** The number of calls to make, or of requests that the socket accepts. */
   readonly count: number;
   readonly err: ErrorCode;
   readonly isCut: boolean;
-  /** Whether the reply tells of a change. */
+  /** Whether the reply carries a zxid. */
   readonly hasChange: boolean;
-  /** An event has come in the same turn. */
+  /** Whether a watch event arrived earlier in the same event loop turn. */
   readonly isBehindEvent: boolean;
 }
 
@@ -60,10 +60,10 @@ export const REQUESTS_GAME: ComparisonSpec<RequestsModule, Table, Step> = {
     }
   },
   observe: ({ loop }) => ({
-    'what was sent': loop.takeSent(),
-    'what the program was told': loop.takeTold(),
+    'the requests sent': loop.takeSent(),
+    'the results delivered': loop.takeTold(),
     hasUnsent: loop.requests.hasUnsent,
-    awaitsReply: loop.requests.hasInFlight,
+    hasInFlight: loop.requests.hasInFlight,
     lastZxidSeen: loop.requests.lastZxidSeen,
   }),
   simplify: simplifyToward<Step>({ count: 1, err: ErrorCode.OK, isCut: false, hasChange: true, isBehindEvent: false }),
@@ -75,11 +75,11 @@ function play(table: Table, { what, count, err, isCut, hasChange }: Step): unkno
     case 'call':
       loop.call(...Array.from({ length: count }, () => `call ${++table.calls}`));
       return;
-    case 'callWrongly':
+    case 'callInvalid':
       loop.callWrongly(`call ${++table.calls}`);
       return;
-    case 'giveUp':
-      // One of the latest.
+    case 'cancel':
+      // Cancel one of the most recent calls.
       if (table.calls >= count) loop.giveUp(`call ${table.calls - count + 1}`);
       return;
     case 'send':
@@ -93,12 +93,12 @@ function play(table: Table, { what, count, err, isCut, hasChange }: Step): unkno
       loop.fail();
       return;
     case 'failNext':
-      // The connection is given up then.
+      // The real client always closes the connection after failNext.
       loop.failNext();
       loop.fail();
       return;
     case 'reconnect':
-      // Some programs watch nothing before they have lost a connection.
+      // Some runs have no watches until after their first connection loss.
       if (count > 1 && !table.hasWatches) {
         loop.watch(...PATHS);
         table.hasWatches = true;

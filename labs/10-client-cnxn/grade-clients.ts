@@ -1,4 +1,4 @@
-/** Programs whose client has the learner's loop in it, a server, and connections that break. */
+/** The simulated checks of lab 10: a full client with the learner's code, a server, and connection losses. */
 import { Buffer } from 'node:buffer';
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -8,13 +8,13 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const CLIENT = 'w1';
 const SERVER = 'server';
-/** A client that has lost its server comes back soon, so that much happens in a run. */
+/** A short backoff fits many reconnects into one run. */
 const OPTIONS = { retryDelayMs: 20 };
-/** Long enough for everybody to be connected again, and to hear of everything. */
+/** Long enough for every client to reconnect and receive all pending events. */
 const QUIET_MS = 5000;
 const REFUSE_CHANCE = 0.3;
 
-/** A program reads many nodes at once, some of which are not there, and has no patience with some. */
+/** Pipelines reads of existing and missing nodes, some with a short timeout, and checks each result. */
 export async function answersFindTheirCallers(attempt: SimulatedAttempt): Promise<void> {
   const { zoo, w1 } = await begin(attempt);
   const { random } = attempt;
@@ -25,7 +25,7 @@ export async function answersFindTheirCallers(attempt: SimulatedAttempt): Promis
     const asked = Array.from({ length: 1 + random.integer(8) }, () => random.integer(names.length)).map(
       (index) => names[index] as string,
     );
-    attempt.record(`w1 reads ${asked.join(', ')}, without waiting`);
+    attempt.record(`w1 pipelines reads of ${asked.join(', ')}`);
     const answers = asked.map((path) => readText(w1, path, random.withProbability(0.2) ? 1 : undefined));
     const breaks = random.withProbability(0.25);
     if (breaks) await breakAfter(attempt, random.integer(4));
@@ -33,14 +33,14 @@ export async function answersFindTheirCallers(attempt: SimulatedAttempt): Promis
     for (const [index, path] of asked.entries()) {
       const answer = await zoo.settle(answers[index] as Promise<string>);
       if (excuses.includes(answer)) continue;
-      attempt.equal(answer, existing.includes(path) ? path : 'NoNode', `the answer to getData('${path}')`);
+      attempt.equal(answer, existing.includes(path) ? path : 'NoNode', `the result of getData('${path}')`);
     }
-    // Answers that nobody waits for may still come; and a client has to notice that its connection is gone.
+    // Allow time for replies to timed-out requests to arrive, and for the client to notice a connection loss.
     await zoo.simulation.runFor(breaks ? 10 : random.integer(3));
   }
 }
 
-/** A program adds orders to a payout, and writes down what it was told of each. */
+/** Creates orders during connection losses, and checks each reported outcome against the server's nodes. */
 export async function whatIsToldIsTrue(attempt: SimulatedAttempt): Promise<void> {
   const { zoo, w1 } = await begin(attempt);
   const { random } = attempt;
@@ -51,7 +51,7 @@ export async function whatIsToldIsTrue(attempt: SimulatedAttempt): Promise<void>
     for (let count = 1 + random.integer(5); count > 0; count--) {
       told.push(outcomeOf(w1.create(`/payout/order-${told.length}-`, '', { mode: CreateMode.persistentSequential })));
     }
-    attempt.record(`w1 adds the orders ${first} to ${told.length - 1}`);
+    attempt.record(`w1 creates orders ${first} to ${told.length - 1}`);
     await breakAfter(attempt, random.integer(5));
     await zoo.simulation.runFor(random.integer(40));
   }
@@ -62,7 +62,8 @@ export async function whatIsToldIsTrue(attempt: SimulatedAttempt): Promise<void>
   for (const [order, outcome] of outcomes.entries()) {
     const times = paths.filter((path) => path.startsWith(`/payout/order-${order}-`)).length;
     const { text, isTrue } = MEANING[outcome] ?? attempt.fail('done, notDone or unknown', outcome, `order ${order}`);
-    if (!isTrue(times)) attempt.fail(text, `${times} times`, `how often order ${order} is there, told "${outcome}"`);
+    if (!isTrue(times))
+      attempt.fail(text, `${times} times`, `how many times order ${order} was created, given the outcome "${outcome}"`);
   }
 }
 
@@ -72,7 +73,7 @@ const MEANING: Readonly<Record<string, { readonly text: string; readonly isTrue:
   unknown: { text: 'once or never', isTrue: (times) => times <= 1 },
 };
 
-/** A program reads some nodes with a watch, and reads them again when it is told that they have changed. */
+/** Rereads nodes whenever their watches fire, and checks that the client ends up with the latest data. */
 export async function nothingIsMissed(attempt: SimulatedAttempt): Promise<void> {
   const { zoo, w1 } = await begin(attempt);
   const { random } = attempt;
@@ -84,19 +85,19 @@ export async function nothingIsMissed(attempt: SimulatedAttempt): Promise<void> 
   for (let change = 1; change <= 15; change++) {
     const path = paths[random.integer(paths.length)] as string;
     if (random.withProbability(0.4)) await breakAfter(attempt, random.integer(4));
-    attempt.record(`alice writes ${change} into ${path}`);
+    attempt.record(`alice writes ${change} to ${path}`);
     await zoo.settle(alice.setData(path, `${change}`));
     await zoo.simulation.runFor(random.integer(20));
   }
-  attempt.record('nothing happens for a while');
+  attempt.record('the writes and faults stop');
   await zoo.simulation.runFor(QUIET_MS);
   for (const path of paths) {
     const { data } = await zoo.settle(alice.getData(path));
-    attempt.equal(copies.get(path), textOf(data), `what w1 believes to be in ${path}`);
+    attempt.equal(copies.get(path), textOf(data), `the data that w1 last read from ${path}`);
   }
 }
 
-// ---------------------------------------------------------------------------------------------------- helpers
+// --------------------------------------------------------------------------------------------------- helpers
 
 async function begin(attempt: SimulatedAttempt): Promise<{ zoo: SimulatedAttempt['zoo']; w1: ZooKeeper }> {
   const zoo = attempt.server();
@@ -111,7 +112,7 @@ async function breakAfter({ zoo }: SimulatedAttempt, delayMs: number): Promise<v
   zoo.simulation.network.breakConnections(CLIENT, SERVER);
 }
 
-/** Keeps a copy of a node. */
+/** Keeps a copy of a node's data up to date with a one-shot watch. */
 async function follow(client: ZooKeeper, path: string, copies: Map<string, string>): Promise<void> {
   const watch = ({ type }: { readonly type: string }): void => {
     if (type !== 'None') void follow(client, path, copies);
@@ -122,7 +123,7 @@ async function follow(client: ZooKeeper, path: string, copies: Map<string, strin
       copies.set(path, textOf(data));
       return;
     } catch (error) {
-      // To read twice does no harm.
+      // Reads are idempotent, so retry.
       if (!(error instanceof OperationError)) throw error;
     }
   }

@@ -1,6 +1,6 @@
 /**
- * The last picture of lab 10: a client with the learner's file in it, and a server of Apache ZooKeeper, where it is installed,
- * else one of ours. Between them is somebody who listens, and breaks the connection at the worst moments.
+ * The closing demo of lab 10: a client with the learner's code talks to a real server (Apache ZooKeeper if it is
+ * installed, otherwise Zoowalk). A proxy records the traffic and drops the connection at the worst moments.
  */
 import { Buffer } from 'node:buffer';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
@@ -16,17 +16,17 @@ import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.no
 
 const isApaches = peers.apacheServer.isInstalled();
 const YOURS = 'your client';
-const SERVER = isApaches ? "Apache's server" : 'our server';
-/** Connections break here, and nobody needs to be warned of it. */
+const SERVER = isApaches ? 'Apache server' : 'Zoowalk server';
+/** The connection losses are deliberate, so their warnings are suppressed. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 
-console.log(`\nA client with your file in it, and ${SERVER} …`);
+console.log(`\nRunning a client with your code against the ${SERVER} …`);
 const picture = new LiveDiagram();
 await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
 await using overheard = new RecordingProxy();
 const { entries } = new Transcript(overheard, RECORDED_PORT);
 let drawn = 0;
-/** Which packet does not arrive, and ends the connection. */
+/** Selects the packet to drop. Dropping it also closes the connection. */
 let isLost = (_packet: PacketEntry): boolean => false;
 overheard.onEvent(() => {
   const news = entries.slice(drawn);
@@ -45,7 +45,7 @@ const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 1
 const somebody = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 await somebody.create('/payout', '3');
 
-/** Creates a node, hears that nobody knows, and looks. */
+/** Creates a node while a packet is dropped, and then checks whether the node exists. */
 async function order(path: string, lost: typeof isLost): Promise<void> {
   isLost = lost;
   const told = await client.create(path).then(
@@ -53,17 +53,17 @@ async function order(path: string, lost: typeof isLost): Promise<void> {
     (error: unknown) => (error instanceof OperationError ? error.outcome : String(error)),
   );
   isLost = () => false;
-  picture.event(YOURS, `tells its program: ${told}`);
+  picture.event(YOURS, `reports the outcome: ${told}`);
   await client.until('connected');
-  picture.event(YOURS, `has looked: it is ${(await client.exists(path)) ? '' : 'not '}there`);
+  picture.event(YOURS, `checks: the node ${(await client.exists(path)) ? 'exists' : 'does not exist'}`);
 }
 
-picture.section('The connection breaks before the server has heard of order 17');
+picture.section('The connection drops before the server receives order 17');
 await order('/payout/order-17', ({ to, text }) => to === SERVER && text.startsWith('create'));
-picture.section('It breaks before your client has heard of order 18');
+picture.section('The connection drops before your client receives the reply for order 18');
 await order('/payout/order-18', ({ from }) => from === SERVER);
 
-picture.section('It breaks, and does not come back until somebody has changed what your client watches');
+picture.section('The connection stays down while another client changes a watched node');
 const changed = new Promise<void>((resolve) => {
   const watch = ({ type }: { readonly type: string }): void => {
     if (type === 'NodeDataChanged') resolve();
@@ -72,12 +72,12 @@ const changed = new Promise<void>((resolve) => {
     isLost = () => true;
     overheard.closeConnections();
     await somebody.setData('/payout', '4');
-    picture.event(SERVER, 'somebody writes 4 into /payout');
+    picture.event(SERVER, 'another client writes 4 to /payout');
     isLost = () => false;
   });
 });
 await changed;
 const { data } = await client.getData('/payout');
-picture.event(YOURS, `has been told, and reads ${Buffer.from(data ?? []).toString()}`);
+picture.event(YOURS, `gets the watch event and reads ${Buffer.from(data ?? []).toString()}`);
 console.log(['', ...picture.lines(), ''].join('\n'));
 process.exit(0);

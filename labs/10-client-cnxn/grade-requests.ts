@@ -1,4 +1,4 @@
-/** The learner's loop between a program that asks and a server that answers, all of it in words. */
+/** The test harness of lab 10. It drives the learner's `OutstandingRequests` and records its behavior as strings. */
 import { Buffer } from 'node:buffer';
 import type { Clock } from '#00-introduction/world.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -16,18 +16,18 @@ import type { Attempt } from '../runner/checks/attempt.js';
 export type RequestsModule = typeof import('#10-client-cnxn/outstanding-requests.js');
 
 const MAX_FRAME_BYTES = 1024 * 1024;
-/** With a path as long as this, each watch needs a request of its own to be set again. */
+/** With paths this long, each watch needs its own SetWatches request. */
 const LONG_PATH_BYTES = 70_000;
-/** What a request that sets watches again is called begins with this. */
-const WATCH = 'watch ';
+/** The prefix of the name of a SetWatches request. */
+const WATCH = 'setWatches ';
 const NOTHING = { name: 'a request that was never sent', xid: 1 };
 const SILENT_LOG = { info: () => {}, warn: () => {}, error: () => {} };
 
 export interface Reply {
-  /** The zxid of the header. */
+  /** The zxid in the reply header. */
   readonly zxid?: number;
   readonly err?: ErrorCode;
-  /** It ends too early. */
+  /** Whether the body is truncated. */
   readonly isCut?: boolean;
 }
 
@@ -37,7 +37,7 @@ export class LoopUnderTest {
   private readonly watches = new ClientWatchRegistry(null);
   private readonly deliveries: DeliveryQueue;
   private readonly packets = new Map<string, Packet>();
-  /** Those that the server has, and has not answered, by what they are called. */
+  /** The requests that the server has received but not answered. */
   private readonly atServer: { readonly name: string; readonly xid: number }[] = [];
   private atEndOfTurn: (() => void)[] = [];
   private left: string[] = [];
@@ -55,40 +55,40 @@ export class LoopUnderTest {
     this.requests = new OutstandingRequests(this.watches, this.deliveries);
   }
 
-  // ------------------------------------------------------------------------------------ the program
+  // ----------------------------------------------------------------------------------------- the application
 
-  /** The program makes calls. */
+  /** Queues one request per name. */
   call(...names: readonly string[]): void {
     for (const name of names) {
-      this.attempt.record(`the program calls ${name}`);
+      this.attempt.record(`the application calls ${name}`);
       this.add(name, (archive) => archive.writeInt(0));
     }
   }
 
-  /** One with an argument that can't be written. */
+  /** Queues a request that throws when it is serialized. */
   callWrongly(name: string): void {
-    this.attempt.record(`the program calls ${name}, with an argument that no request can be made of`);
+    this.attempt.record(`the application calls ${name} with an argument that cannot be serialized`);
     this.add(name, () => {
-      throw new RangeError('no such number');
+      throw new RangeError('invalid number');
     });
   }
 
   giveUp(name: string): void {
-    this.attempt.record(`the program gives ${name} up`);
-    this.packets.get(name)?.cancel(new Error('given up'));
+    this.attempt.record(`the application cancels ${name}`);
+    this.packets.get(name)?.cancel(new Error('canceled'));
   }
 
-  /** Watches are set, on a connection that answers well. */
+  /** Registers watches as if the server had confirmed them. */
   watch(...paths: readonly string[]): void {
     for (const path of paths) {
-      this.attempt.record(`the program watches ${path}`);
+      this.attempt.record(`the application watches ${path}`);
       this.watches.register('data', path.padEnd(LONG_PATH_BYTES, '.'), () => {});
     }
   }
 
-  // ------------------------------------------------------------------------------- the connection
+  // ------------------------------------------------------------------------------------------ the connection
 
-  /** @param takes so many requests, and then it is congested */
+  /** @param takes the number of requests that the socket accepts before it is congested */
   send(takes = Number.POSITIVE_INFINITY): void {
     this.attempt.record(
       `send(a socket${takes === Number.POSITIVE_INFINITY ? '' : ` that is congested after ${takes}`})`,
@@ -102,8 +102,8 @@ export class LoopUnderTest {
   }
 
   /**
-   * The server answers the first of the requests that wait. It refuses nobody who sets watches again.
-   * @returns what the learner's code takes it for
+   * Replies to the oldest in-flight request. SetWatches requests never get an error code.
+   * @returns the name of the request that the learner's code matched the reply to
    */
   reply(reply: Reply = {}): string {
     const { xid, name: asked } = this.atServer[0] ?? NOTHING;
@@ -112,7 +112,7 @@ export class LoopUnderTest {
     return name;
   }
 
-  /** The server answers the last of them first. */
+  /** Replies to the newest in-flight request, which is out of order if there are several. */
   replyToLast(): string {
     const { xid, name } = this.atServer.at(-1) ?? NOTHING;
     return this.receive(xid, name, {});
@@ -125,48 +125,48 @@ export class LoopUnderTest {
   }
 
   failNext(): void {
-    this.attempt.record("failNext(ConnectionLoss, 'its answer is too long')");
+    this.attempt.record("failNext(ConnectionLoss, 'the reply is too large')");
     this.atServer.shift();
-    this.requests.failNext(ErrorCode.ConnectionLoss, 'its answer is too long');
+    this.requests.failNext(ErrorCode.ConnectionLoss, 'the reply is too large');
   }
 
-  /** An event comes, of which the program hears at the end of the turn. */
+  /** Queues a watch event, which is delivered at the end of the turn. */
   event(): void {
-    this.attempt.record('an event comes');
+    this.attempt.record('a watch event arrives');
     const event = { type: 'NodeDataChanged', state: 'SyncConnected', path: '/' } as const;
-    this.deliveries.queueEvent(event, new Set([() => this.told.push('the event')]));
+    this.deliveries.queueEvent(event, new Set([() => this.told.push('watch event')]));
   }
 
   endTurn(): void {
     while (this.atEndOfTurn.length > 0) for (const run of this.atEndOfTurn.splice(0)) run();
   }
 
-  // ------------------------------------------------------------------------------------ what is seen
+  // -------------------------------------------------------------------------------------------- observations
 
-  /** What was sent since the last time. */
+  /** Returns the requests sent since the previous call. */
   takeSent(): string[] {
     return this.left.splice(0);
   }
 
-  /** What the program was told since the last time. */
+  /** Returns the results and events delivered to the application since the previous call. */
   takeTold(): string[] {
     return this.told.splice(0);
   }
 
   expectSent(...expected: readonly string[]): void {
-    this.attempt.equal(this.takeSent(), expected, 'what was sent');
+    this.attempt.equal(this.takeSent(), expected, 'the requests sent');
   }
 
   expectTold(...expected: readonly string[]): void {
-    this.attempt.equal(this.takeTold(), expected, 'what the program was told');
+    this.attempt.equal(this.takeTold(), expected, 'the results delivered');
   }
 
-  /** The numbers of the requests that wait for their replies. */
+  /** The xids of the in-flight requests. */
   get numbers(): number[] {
     return this.atServer.map(({ xid }) => xid);
   }
 
-  // ----------------------------------------------------------------------------------------- helpers
+  // ------------------------------------------------------------------------------------------------- helpers
 
   private add(name: string, writeBody: (archive: BinaryOutputArchive) => void): void {
     const request = { type: OpCode.getData, operation: name, writeBody, readReply: readInt };
@@ -197,7 +197,9 @@ export class LoopUnderTest {
   }
 
   private receive(xid: number, name: string, { zxid: at = 0, err = ErrorCode.OK, isCut = false }: Reply): string {
-    const what = [err === ErrorCode.OK ? '' : errorCodeName(err), isCut ? 'cut off' : '', `zxid ${at}`].filter(Boolean);
+    const what = [err === ErrorCode.OK ? '' : errorCodeName(err), isCut ? 'truncated' : '', `zxid ${at}`].filter(
+      Boolean,
+    );
     this.attempt.record(`receive(the reply to ${name}: ${what.join(', ')})`);
     const body = Buffer.alloc(isCut ? 0 : 4);
     const archive = new BinaryInputArchive(body, 0, body.length, MAX_FRAME_BYTES);
@@ -212,11 +214,11 @@ function errorText(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
 }
 
-/** The name of a call; of a request that sets watches, which and since when. */
+/** Names a request by its operation or, for SetWatches, by its paths and relative zxid. */
 function frameText(operation: string, frame: Uint8Array): string {
   const archive = new BinaryInputArchive(Buffer.from(frame), 0, frame.length, MAX_FRAME_BYTES);
   if (RequestHeader.read(archive).type !== OpCode.setWatches) return operation;
   const { relativeZxid, dataWatches } = SetWatches.read(archive);
   const paths = (dataWatches ?? []).map((path) => path?.replace(/\.+$/, ''));
-  return `${WATCH}${paths.join(' ')} again, since ${relativeZxid}`;
+  return `${WATCH}${paths.join(' ')} since zxid ${relativeZxid}`;
 }

@@ -1,4 +1,4 @@
-/** The checks of lab 10, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 10, in the order of the handout. Each unit check needs only the gaps up to its own. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
 import * as learners from '#10-client-cnxn/outstanding-requests.js';
@@ -8,28 +8,29 @@ import { REQUESTS_GAME } from './grade-calls.js';
 import { answersFindTheirCallers, nothingIsMissed, whatIsToldIsTrue } from './grade-clients.js';
 import { LoopUnderTest } from './grade-requests.js';
 
-const IN_ORDER = 'Requests leave in the order of the calls, and none waits for the reply to another one.';
-const TO_ITS_CALLER = 'Each call gets the reply to its own request.';
-const THE_TRUTH = 'What was sent may have been done, what was not sent has not, and nothing is sent twice.';
-const NO_CHANGE_LOST = 'No change falls between two connections without its watch being fired.';
-const AS_PROMISED = 'Each method does what the comment above it says.';
+const IN_ORDER = 'Requests are sent in call order, without waiting for earlier replies.';
+const TO_ITS_CALLER = 'Each call receives the reply to its own request.';
+const THE_TRUTH =
+  'A sent request has an unknown outcome, an unsent one did not take effect, and no request is sent twice.';
+const NO_CHANGE_LOST = 'A change made between two connections still fires its watch.';
+const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
 
 const loopOf = (attempt: Attempt): LoopUnderTest => new LoopUnderTest(attempt, learners);
 
-// ------------------------------------------------------------------------------------ 10.1 requests leave
+// ------------------------------------------------------------------------------------- 10.1 sending requests
 
-unit({ gap: '10.1', name: 'in the order of the calls, with numbers that go up', invariant: IN_ORDER }, (attempt) => {
+unit({ gap: '10.1', name: 'requests are sent in call order with increasing xids', invariant: IN_ORDER }, (attempt) => {
   const loop = loopOf(attempt);
   loop.call('a', 'b');
   loop.send();
   loop.call('c');
   loop.send();
   loop.expectSent('a', 'b', 'c');
-  attempt.equal(loop.numbers, [1, 2, 3], 'their numbers');
+  attempt.equal(loop.numbers, [1, 2, 3], 'the xids');
   attempt.equal(loop.requests.hasInFlight, true, 'hasInFlight');
 });
 
-unit({ gap: '10.1', name: 'what the server does not take waits', invariant: IN_ORDER }, (attempt) => {
+unit({ gap: '10.1', name: 'requests stay queued while the socket is congested', invariant: IN_ORDER }, (attempt) => {
   const loop = loopOf(attempt);
   loop.call('a', 'b');
   loop.send(0);
@@ -39,7 +40,7 @@ unit({ gap: '10.1', name: 'what the server does not take waits', invariant: IN_O
   loop.expectSent('a', 'b');
 });
 
-unit({ gap: '10.1', name: 'what nobody waits for is not sent', invariant: IN_ORDER }, (attempt) => {
+unit({ gap: '10.1', name: 'a canceled request is not sent', invariant: IN_ORDER }, (attempt) => {
   const loop = loopOf(attempt);
   loop.call('a', 'b', 'c');
   loop.giveUp('b');
@@ -47,18 +48,21 @@ unit({ gap: '10.1', name: 'what nobody waits for is not sent', invariant: IN_ORD
   loop.expectSent('a', 'c');
 });
 
-unit({ gap: '10.1', name: 'a call that can’t be written fails alone', invariant: IN_ORDER }, (attempt) => {
-  const loop = loopOf(attempt);
-  loop.callWrongly('a');
-  loop.call('b');
-  loop.send();
-  loop.expectTold('a: RangeError: no such number');
-  loop.expectSent('b');
-});
+unit(
+  { gap: '10.1', name: 'a request that cannot be serialized fails without affecting the others', invariant: IN_ORDER },
+  (attempt) => {
+    const loop = loopOf(attempt);
+    loop.callWrongly('a');
+    loop.call('b');
+    loop.send();
+    loop.expectTold('a: RangeError: invalid number');
+    loop.expectSent('b');
+  },
+);
 
-// ---------------------------------------------------------------------------- 10.2 each reply finds its request
+// ------------------------------------------------------------------------- 10.2 matching replies to requests
 
-unit({ gap: '10.2', name: 'the next reply is for the one that waits longest', invariant: TO_ITS_CALLER }, (attempt) => {
+unit({ gap: '10.2', name: 'a reply settles the oldest in-flight request', invariant: TO_ITS_CALLER }, (attempt) => {
   const loop = loopOf(attempt);
   loop.call('a', 'b');
   loop.send();
@@ -70,18 +74,21 @@ unit({ gap: '10.2', name: 'the next reply is for the one that waits longest', in
   attempt.equal(String(loop.requests.lastZxidSeen), '8', 'lastZxidSeen');
 });
 
-unit({ gap: '10.2', name: 'a reply that is not due is refused', invariant: TO_ITS_CALLER }, (attempt) => {
-  const loop = loopOf(attempt);
-  attempt.throws(() => loop.reply(), ProtocolError);
-  loop.call('a', 'b');
-  loop.send();
-  attempt.throws(() => loop.replyToLast(), ProtocolError);
-  loop.expectTold();
-});
+unit(
+  { gap: '10.2', name: 'an unsolicited or out-of-order reply throws a ProtocolError', invariant: TO_ITS_CALLER },
+  (attempt) => {
+    const loop = loopOf(attempt);
+    attempt.throws(() => loop.reply(), ProtocolError);
+    loop.call('a', 'b');
+    loop.send();
+    attempt.throws(() => loop.replyToLast(), ProtocolError);
+    loop.expectTold();
+  },
+);
 
-// ------------------------------------------------------------------------------------ 10.3 the connection breaks
+// ----------------------------------------------------------------------------- 10.3 handling connection loss
 
-unit({ gap: '10.3', name: 'what was not sent is not done', invariant: THE_TRUTH }, (attempt) => {
+unit({ gap: '10.3', name: 'unsent requests fail with the outcome notDone', invariant: THE_TRUTH }, (attempt) => {
   const loop = loopOf(attempt);
   loop.call('a', 'b');
   loop.fail();
@@ -89,19 +96,19 @@ unit({ gap: '10.3', name: 'what was not sent is not done', invariant: THE_TRUTH 
   attempt.equal(loop.requests.hasUnsent, false, 'hasUnsent');
 });
 
-unit({ gap: '10.3', name: 'one of them has a reason of its own', invariant: THE_TRUTH }, (attempt) => {
+unit({ gap: '10.3', name: 'failNext fails only the oldest in-flight request', invariant: THE_TRUTH }, (attempt) => {
   const loop = loopOf(attempt);
   loop.failNext();
   loop.call('a', 'b');
   loop.send();
   loop.failNext();
-  loop.expectTold('a: ConnectionLoss: its answer is too long, unknown');
+  loop.expectTold('a: ConnectionLoss: the reply is too large, unknown');
   attempt.equal(loop.requests.hasInFlight, true, 'hasInFlight');
 });
 
-// ---------------------------------------------------------------------------------------- 10.4 no watch is lost
+// ------------------------------------------------------------------------------------ 10.4 restoring watches
 
-unit({ gap: '10.4', name: 'watches are set again from where they were', invariant: NO_CHANGE_LOST }, (attempt) => {
+unit({ gap: '10.4', name: 'watches are restored from the last zxid seen', invariant: NO_CHANGE_LOST }, (attempt) => {
   const loop = loopOf(attempt);
   loop.call('a');
   loop.send();
@@ -109,20 +116,26 @@ unit({ gap: '10.4', name: 'watches are set again from where they were', invarian
   loop.watch('/payout');
   loop.takeSent();
   loop.restoreWatches();
-  loop.expectSent('watch /payout again, since 5');
+  loop.expectSent('setWatches /payout since zxid 5');
 });
 
-// ------------------------------------------------------------------------------------------ a server, simulated
+// ------------------------------------------------------------------------------------------ simulated server
 
 simulated(
-  { gap: '10.2', name: 'many calls at once, each gets its answer', invariant: TO_ITS_CALLER, points: 3, seeds: 10 },
+  {
+    gap: '10.2',
+    name: 'each of many pipelined calls receives its own reply',
+    invariant: TO_ITS_CALLER,
+    points: 3,
+    seeds: 10,
+  },
   answersFindTheirCallers,
 );
 
 simulated(
   {
     gap: '10.3',
-    name: 'what a program is told of its orders is true',
+    name: "reported outcomes match the server's state after connection losses",
     invariant: THE_TRUTH,
     points: 4,
     seeds: 20,
@@ -133,7 +146,7 @@ simulated(
 simulated(
   {
     gap: '10.4',
-    name: 'who watches knows everything in the end',
+    name: 'a watcher sees the latest data despite connection losses',
     invariant: NO_CHANGE_LOST,
     points: 4,
     seeds: 20,
@@ -141,4 +154,7 @@ simulated(
   nothingIsMissed,
 );
 
-compared({ gap: '10.4', name: 'whatever comes, in whatever order', invariant: AS_PROMISED, points: 3 }, REQUESTS_GAME);
+compared(
+  { gap: '10.4', name: 'random call sequences match the reference solution', invariant: AS_PROMISED, points: 3 },
+  REQUESTS_GAME,
+);

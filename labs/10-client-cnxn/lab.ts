@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: "The client's loop",
-  goal: 'Send requests without waiting, give each reply to its caller, and say the truth when the connection breaks.',
+  title: "The client's request pipeline",
+  goal: 'Pipeline requests, match each reply to its caller, and report accurate outcomes when the connection is lost.',
   file: 'outstanding-requests.ts',
   effortMinutes: [45, 90],
   after: [],
@@ -11,38 +11,38 @@ export default defineLab({
   gaps: [
     {
       id: '10.1',
-      title: 'Requests leave',
+      title: 'Sending requests',
       hints: [
-        'Two queues: a packet is taken out of `unsent`, goes through `transmit`, and is in `sent` until its reply comes.',
-        'Look at `isCongested` before each packet, not once: the server may have had enough after any of them.',
-        'A packet belongs into `sent` only when the socket has taken it. Of one that it has not taken no reply comes, and the next reply would be given to the wrong caller.',
+        'There are two queues. A packet leaves `unsent`, goes through `transmit`, and stays in `sent` until its reply arrives.',
+        'Check `isCongested` before each packet, not just once: any packet can fill the send buffer.',
+        'Add a packet to `sent` only after the socket has accepted it. A packet that was never sent gets no reply, so the next reply would be matched against the wrong request.',
       ],
     },
     {
       id: '10.2',
-      title: 'Each reply finds its request',
+      title: 'Matching replies to requests',
       hints: [
-        'The server answers in the order of the requests. So there is only one whose reply can come next, and nobody has to search.',
-        '`packet.receive` may throw. What must not have happened by then?',
-        '`packet.settle()` would tell the caller at once, before an event that came earlier. `deliveries.settle(packet)` keeps the order.',
+        'The server replies in request order. Only one request can be next, so there is no need to search.',
+        '`packet.receive` can throw. Which state must still be unchanged at that point?',
+        '`packet.settle()` would notify the caller immediately, ahead of an event that arrived earlier. `deliveries.settle(packet)` preserves the order.',
       ],
     },
     {
       id: '10.3',
-      title: 'The connection breaks',
+      title: 'Handling connection loss',
       hints: [
-        '`packet.fail(code)` finds out by itself whether the request was sent. Then somebody has to be told.',
-        'What was sent was asked for before what was not. Which of the two queues comes first?',
-        'A program may ask again as soon as it is told. What is left in a queue would be sent on the next connection, behind its back.',
+        '`packet.fail(code)` works out whether the request was sent, but it only records the error. The caller still has to be notified.',
+        'Every in-flight request was made before every unsent one. Which queue should fail first?',
+        'An application may retry as soon as its call fails. Anything left in a queue would be sent on the next connection without its knowledge.',
       ],
     },
     {
       id: '10.4',
-      title: 'No watch is lost',
+      title: 'Restoring watches',
       hints: [
-        '`setWatchesBatches(this.watches, relativeZxid)` gives requests without the fields of a caller: `operation` and `readReply` are missing. `noop` is there for what nobody wants to know.',
-        'Each reply to one of these requests moves `lastZxidSeen` on. If the connection breaks after the first of three, what have the watches in the third one heard of?',
-        'A field has to remember the zxid until all are answered. Replies come in order: the last one says that all are. The second argument of `new Packet` is called when it has come.',
+        'The requests from `setWatchesBatches(this.watches, relativeZxid)` lack two fields: `operation` and `readReply`. Use `noop` for callbacks that you do not need.',
+        'Each reply to one of these requests advances `lastZxidSeen`. If the connection is lost after the first of three replies, up to which zxid are the watches in the third request current?',
+        'Keep the zxid in a field until every batch has its reply. Replies arrive in order, so the last one covers them all. The second argument of `new Packet` is called when a request succeeds.',
       ],
     },
   ],

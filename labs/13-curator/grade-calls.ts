@@ -1,10 +1,11 @@
-/** A server that changes, a connection that comes and goes, and a copy that catches up, in any order. */
+/** The differential check of lab 13: random sequences of writes, disconnects and refreshes. */
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { PaperServer, ROOT, type TreeModule } from './grade-paper-server.js';
 
 /**
- * Until there is a connection nobody hears what happens on the server. What an event has marked shows only when it is read. So
- * that belongs to 13.3 when nothing else is in the way.
+ * The gap that each action exercises. No events are delivered before the first connection, so writes alone do not
+ * involve `onEvent`. The paths that an event marks dirty become visible only through a refresh, so such steps count
+ * toward 13.3 if nothing else fails.
  */
 const GAPS = {
   create: '13.1',
@@ -13,17 +14,17 @@ const GAPS = {
   delete: '13.2',
   remove: '13.2',
   connect: '13.3',
-  breaks: '13.3',
+  disconnect: '13.3',
   oldServer: '13.3',
   refresh: '13.4',
-  connectInPart: '13.4',
+  connectWithoutListing: '13.4',
 } as const;
 
-/** What happens most stands there more than once. */
+/** The actions to choose from. Repetition makes an action more likely. */
 const WHAT = [
   ...(['create', 'create', 'write', 'write', 'write', 'put', 'put', 'put', 'put'] as const),
-  ...(['delete', 'delete', 'remove', 'connect', 'connect', 'breaks', 'oldServer'] as const),
-  ...(['refresh', 'refresh', 'refresh', 'connectInPart'] as const),
+  ...(['delete', 'delete', 'remove', 'connect', 'connect', 'disconnect', 'oldServer'] as const),
+  ...(['refresh', 'refresh', 'refresh', 'connectWithoutListing'] as const),
 ];
 const PATHS = [ROOT, `${ROOT}/w1`, `${ROOT}/w10`, `${ROOT}/w1/order-17`];
 
@@ -43,10 +44,10 @@ export const TREE_GAME: ComparisonSpec<TreeModule, PaperServer, Step> = {
   gapOf: ({ what }) => GAPS[what],
   apply: async (server, step) => {
     const result = await play(server, step);
-    // Who is told of two branches may be told of either first.
-    return { result, told: server.takeTold().sort() };
+    // Changes in different branches may be emitted in either order.
+    return { result, emitted: server.takeTold().sort() };
   },
-  observe: (server) => ({ 'what the copy has': server.copy() }),
+  observe: (server) => ({ 'the cache contents': server.copy() }),
   simplify: simplifyToward<Step>({ path: ROOT, text: '0' }),
 };
 
@@ -65,20 +66,20 @@ async function play(server: PaperServer, { what, path, text }: Step): Promise<un
       server.delete(path);
       return;
     case 'remove':
-      // As when an answer says that there is none.
+      // As after a read that finds no node.
       if (!server.nodeAt(path)) server.tree.remove(path);
       return;
     case 'connect':
       server.connect();
       return server.tree.refresh();
-    case 'breaks':
+    case 'disconnect':
       server.disconnect();
       return;
     case 'oldServer':
       server.createByOldServer(path);
       return server.tree.refresh();
-    case 'connectInPart':
-      server.attempt.record('nobody answers who asks for children');
+    case 'connectWithoutListing':
+      server.attempt.record('readChildren gets no reply');
       server.hasLists = false;
       server.connect();
       await server.tree.refresh();
@@ -86,6 +87,6 @@ async function play(server: PaperServer, { what, path, text }: Step): Promise<un
       return;
     case 'refresh':
       await server.tree.refresh();
-      return server.tree.hasDirtyPaths ? 'something is still to be read' : 'nothing is left to be read';
+      return server.tree.hasDirtyPaths ? 'some paths are dirty' : 'no path is dirty';
   }
 }

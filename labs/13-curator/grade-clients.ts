@@ -1,27 +1,28 @@
-/** A client whose cache has the learner's file in it, somebody who changes what is there, and a connection that breaks. */
+/** The simulated checks of lab 13: a cache with the learner's code, a concurrent writer, and connection losses. */
 import { Buffer } from 'node:buffer';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import type { CacheChange } from '#13-curator/cache-changes.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import type { NodeView } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { Follower } from './grade-follower.js';
 
 const ROOT = '/payout';
-/** Few, so that nodes go and come again. */
+/** Few names, so that nodes are often deleted and recreated. */
 const NAMES = ['a', 'b', 'c'];
 const ROUNDS = 25;
-/** Long enough for everybody to be connected again, and to hear of everything. */
+/** Long enough for every client to reconnect and receive all pending events. */
 const QUIET_MS = 3000;
 
 export interface Course {
-  /** How often the connection breaks, and stays away for a while. */
+  /** The probability, per round, that the cache's client is disconnected for a while. */
   readonly breakChance: number;
-  /** Whether branches are deleted and created again at once. */
+  /** Whether subtrees are deleted and immediately recreated. */
   readonly withNewBranches: boolean;
 }
 
-/** Others change the tree; in the end the cache has to be equal to it, and whoever applies its changes as well. */
+/** Makes random writes, then checks that both the cache and a subscriber that applies its changes match the server. */
 export async function followsTheTree(attempt: SimulatedAttempt, course: Course): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
@@ -43,24 +44,24 @@ export async function followsTheTree(attempt: SimulatedAttempt, course: Course):
     await zoo.simulation.runFor(attempt.random.integer(4));
     if (isAway) zoo.simulation.network.heal();
     await zoo.simulation.runFor(attempt.random.integer(isAway ? 60 : 4));
-    for (const problem of follower.problems) attempt.fail('changes that fit', problem, 'what w1 is told');
+    for (const problem of follower.problems) attempt.fail('consistent changes', problem, 'the changes emitted to w1');
   }
-  attempt.record('nothing happens for a while');
+  attempt.record('the writes and faults stop');
   await zoo.simulation.runFor(QUIET_MS);
   const nodes = zoo.nodes().filter(({ path }) => path.startsWith(ROOT));
   const expected = linesOf(nodes.map((node) => [node.path, node]));
-  attempt.equal(linesOf(cache), expected, 'what the cache has');
-  for (const problem of follower.problems) attempt.fail('changes that fit', problem, 'what w1 is told');
-  attempt.equal(linesOf(follower.copy()), expected, 'what somebody has who applies the changes');
+  attempt.equal(linesOf(cache), expected, 'the cache contents');
+  for (const problem of follower.problems) attempt.fail('consistent changes', problem, 'the changes emitted to w1');
+  attempt.equal(linesOf(follower.copy()), expected, 'the result of applying the emitted changes');
   cache.close();
   await zoo.settle(following);
 }
 
-async function follow(changes: AsyncIterable<Parameters<Follower['take']>[0]>, follower: Follower): Promise<void> {
+async function follow(changes: AsyncIterable<CacheChange>, follower: Follower): Promise<void> {
   for await (const change of changes) follower.take(change);
 }
 
-/** Does not wait: several changes are under way at once. */
+/** Starts a random write without waiting for it, so that several are in flight at once. */
 function change(attempt: SimulatedAttempt, alice: ZooKeeper, { withNewBranches }: Course): void {
   const { random } = attempt;
   const depth = 1 + random.integer(3);
@@ -73,12 +74,12 @@ function change(attempt: SimulatedAttempt, alice: ZooKeeper, { withNewBranches }
     });
   };
   const kind = random.integer(withNewBranches ? 5 : 3);
-  if (kind === 0) does(`creates ${path}, and what leads to it`, alice.ensurePath(path));
-  else if (kind === 1) does(`writes ${text} into ${path}`, alice.setData(path, text));
-  else if (kind === 2) does(`deletes ${path} and all below it`, alice.deleteRecursive(path));
+  if (kind === 0) does(`creates ${path} and its missing ancestors`, alice.ensurePath(path));
+  else if (kind === 1) does(`writes ${text} to ${path}`, alice.setData(path, text));
+  else if (kind === 2) does(`deletes ${path} recursively`, alice.deleteRecursive(path));
   else {
     const branch = path.slice(0, ROOT.length + 2);
-    does(`deletes ${branch} and all below it, and creates ${branch}/a again`, anew(alice, branch));
+    does(`deletes ${branch} recursively and recreates ${branch}/a`, anew(alice, branch));
   }
 }
 

@@ -1,25 +1,26 @@
-/** Somebody who applies each change that he is told, and finds those that don't fit. */
+/** A subscriber that applies each emitted change and detects those that are inconsistent with earlier ones. */
 import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 
 export class Follower {
-  /** `added /payout/w1`, and behind it what is wrong with that, if something is. */
+  /** The changes received, such as `added /payout/w1`, each followed by its problem if it has one. */
   readonly told: string[] = [];
   readonly problems: string[] = [];
   private readonly root: string;
   private readonly nodes = new Map<string, CachedNode>();
-  /** A node is known by the transaction that has created it. */
+  /** Every node seen so far, identified by its path and czxid. */
   private readonly seen = new Set<string>();
 
   constructor(root: string) {
     this.root = root;
   }
 
-  /** @param copy what the cache has, if it can be looked at in the moment in which it tells */
+  /** @param copy the cache's contents, if they can be inspected at the moment of the emit */
   take(change: CacheChange, copy?: ReadonlyMap<string, CachedNode>): void {
     if (change.type === 'initialized') return;
     const { type, path } = change;
     const what = `${type} ${path}`;
-    const problem = this.problemOf(change) ?? (copy && isLate(change, copy) ? 'but it is not so in nodes yet' : null);
+    const problem =
+      this.problemOf(change) ?? (copy && isLate(change, copy) ? 'but it was emitted before nodes was updated' : null);
     this.told.push(problem === null ? what : `${what}: ${problem}`);
     if (problem !== null) this.problems.push(`${what}: ${problem}`);
     if (type === 'removed') this.nodes.delete(path);
@@ -29,7 +30,7 @@ export class Follower {
     }
   }
 
-  /** What he believes to be there. */
+  /** The contents that result from the changes received. */
   copy(): [string, CachedNode][] {
     return [...this.nodes];
   }
@@ -38,19 +39,19 @@ export class Follower {
     const { type, path } = change;
     const known = this.nodes.get(path);
     if (type === 'removed') {
-      if (!known) return 'but it was not there';
+      if (!known) return 'but it was not cached';
       const child = [...this.nodes.keys()].find((other) => other.startsWith(`${path}/`));
-      return child === undefined ? null : `but ${child} is still there`;
+      return child === undefined ? null : `but its descendant ${child} is still cached`;
     }
     if (path !== this.root && !this.nodes.has(path.slice(0, path.lastIndexOf('/'))))
-      return 'but its parent is not there';
+      return 'but its parent is not cached';
     if (type === 'added') {
-      if (known) return 'but there was one already';
-      return this.seen.has(nameOf(path, change.node)) ? 'but this very node was told before, and then removed' : null;
+      if (known) return 'but it was already cached';
+      return this.seen.has(nameOf(path, change.node)) ? 'but the same node was already added and removed' : null;
     }
-    if (!known) return 'but it was not there';
-    if (known.stat.czxid !== change.node.stat.czxid) return 'but it is another node, created later';
-    return known.stat.mzxid < change.node.stat.mzxid ? null : 'but nobody has written it since';
+    if (!known) return 'but it was not cached';
+    if (known.stat.czxid !== change.node.stat.czxid) return 'but it is a different node with a later czxid';
+    return known.stat.mzxid < change.node.stat.mzxid ? null : 'but its mzxid has not increased';
   }
 }
 

@@ -1,4 +1,6 @@
-/** The learner's copy between a server that is one object, and somebody who applies what he is told. */
+/**
+ * The test harness of lab 13: an in-memory fake server that drives the learner's `CachedTree` and records its changes.
+ */
 import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import type { EventTypeName } from '#06-network-protocol/event-types.js';
@@ -21,15 +23,15 @@ interface PaperNode {
 
 export class PaperServer implements TreeSource {
   readonly tree: CachedTree;
-  /** What was read, in this order. */
+  /** The paths passed to `readNode`, in order. */
   readonly asked: string[] = [];
-  /** Whose children were asked for. */
+  /** The paths passed to `readChildren`, in order. */
   readonly listed: string[] = [];
-  /** Whether it answers, and tells of what happens. */
+  /** Whether the server answers reads and delivers events. */
   isConnected = false;
-  /** Whether it answers who asks for children. */
+  /** Whether the server answers `readChildren`. */
   hasLists = true;
-  /** So many reads were waiting for their answers at once. */
+  /** The largest number of reads that were in flight at once. */
   mostUnderWay = 0;
   private underWay = 0;
   readonly attempt: Attempt;
@@ -41,20 +43,20 @@ export class PaperServer implements TreeSource {
     this.attempt = attempt;
     const source = withDisplayName(this, '<source>');
     const tell = (change: CacheChange): void => this.follower.take(change, this.tree.nodes);
-    this.tree = attempt.construct('tree', CachedTree, ROOT, source, withDisplayName(tell, '<tell>'));
+    this.tree = attempt.construct('tree', CachedTree, ROOT, source, withDisplayName(tell, '<emit>'));
   }
 
-  // -------------------------------------------------------------------------------- what happens there
+  // ---------------------------------------------------------------------------------- writes and connections
 
   create(path: string, text = ''): void {
     if (this.nodes.has(path) || (path !== ROOT && !this.nodes.has(parentOf(path)))) return;
-    this.attempt.record(`somebody creates ${path}`);
+    this.attempt.record(`another client creates ${path}`);
     this.zxid++;
     this.nodes.set(path, { czxid: this.zxid, mzxid: this.zxid, text });
     this.notify('NodeCreated', path);
   }
 
-  /** As servers before 3.6 tell of it. */
+  /** Creates a node and reports it as servers before 3.6 do, with NodeChildrenChanged on the parent. */
   createByOldServer(path: string): void {
     const { isConnected } = this;
     this.isConnected = false;
@@ -66,29 +68,29 @@ export class PaperServer implements TreeSource {
   set(path: string, text: string): void {
     const node = this.nodes.get(path);
     if (!node) return;
-    this.attempt.record(`somebody writes ${text} into ${path}`);
+    this.attempt.record(`another client writes ${text} to ${path}`);
     this.nodes.set(path, { ...node, mzxid: ++this.zxid, text });
     this.notify('NodeDataChanged', path);
   }
 
-  /** With all below it, as a program has to. */
+  /** Deletes a subtree, children first, as a real client must. */
   delete(path: string): void {
     if (!this.nodes.has(path)) return;
     for (const child of this.childrenOf(path)) this.delete(child);
-    this.attempt.record(`somebody deletes ${path}`);
+    this.attempt.record(`another client deletes ${path}`);
     this.zxid++;
     this.nodes.delete(path);
     this.notify('NodeDeleted', path);
   }
 
-  /** There is a connection, for the first time or again. */
+  /** Simulates the first connection or a reconnect. */
   connect(): void {
     this.isConnected = true;
     this.notify('None', null);
   }
 
   disconnect(): void {
-    this.attempt.record('the connection breaks');
+    this.attempt.record('the connection is lost');
     this.isConnected = false;
   }
 
@@ -98,16 +100,16 @@ export class PaperServer implements TreeSource {
     this.tree.onEvent(withDisplayName({ type, state: 'SyncConnected', path }, words));
   }
 
-  // ------------------------------------------------------------------------------------ what it answers
+  // --------------------------------------------------------------------------------------------------- reads
 
-  /** As an answer has it now; null when there is none. */
+  /** The node as a read would return it now, or null if it does not exist. */
   nodeAt(path: string): CachedNode | null {
     const node = this.nodes.get(path);
     if (!node) return null;
     const { czxid, mzxid, text } = node;
     const numChildren = this.childrenOf(path).length;
     const stat = { ...STAT, czxid: zxid(BigInt(czxid)), mzxid: zxid(BigInt(mzxid)), numChildren };
-    const words = `<a node with the data "${text}", czxid ${czxid}, mzxid ${mzxid}>`;
+    const words = `<node with data "${text}", czxid ${czxid}, mzxid ${mzxid}>`;
     return withDisplayName({ data: Buffer.from(text), stat: { ...stat, dataLength: text.length } }, words);
   }
 
@@ -125,30 +127,30 @@ export class PaperServer implements TreeSource {
     return this.isConnected && this.hasLists ? this.childrenOf(path) : undefined;
   }
 
-  /** Takes the answer for a path, as it would come now, and gives it to `put`. */
+  /** Passes the current state of a path to the tree's `put`. */
   put(path: string): void {
     const node = this.nodeAt(path);
     if (node) this.tree.put(path, node);
   }
 
-  // --------------------------------------------------------------------------------------- what is seen
+  // -------------------------------------------------------------------------------------------- observations
 
-  /** What was told since the last time. */
+  /** Returns the changes emitted since the previous call. */
   takeTold(): string[] {
     return this.follower.told.splice(0);
   }
 
-  /** What the copy has: `/payout=7`. */
+  /** The cache's contents, as sorted strings such as `/payout=7`. */
   copy(): string[] {
     return Array.from(this.tree.nodes, ([path, { data }]) => `${path}=${data}`).sort();
   }
 
   expectTold(...expected: readonly string[]): void {
-    this.attempt.equal(this.takeTold(), [...expected], 'what was told');
+    this.attempt.equal(this.takeTold(), [...expected], 'the emitted changes');
   }
 
   expectCopy(...expected: readonly string[]): void {
-    this.attempt.equal(this.copy(), [...expected], 'what the copy has');
+    this.attempt.equal(this.copy(), [...expected], 'the cache contents');
   }
 
   private childrenOf(path: string): string[] {

@@ -1,6 +1,6 @@
 /**
- * The last picture of lab 13: a cache with the learner's file in it, and a server of Apache ZooKeeper, where it is installed,
- * else one of ours. The connection between them breaks, and somebody changes the tree meanwhile.
+ * The closing demo of lab 13: a cache with the learner's code follows a real server (Apache ZooKeeper if it is
+ * installed, otherwise Zoowalk). The connection drops, and another client changes the tree in the meantime.
  */
 
 import { connect } from '#10-client-cnxn/connect.js';
@@ -16,17 +16,17 @@ import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.no
 
 const isApaches = peers.apacheServer.isInstalled();
 const YOURS = 'your cache';
-const SERVER = isApaches ? "Apache's server" : 'our server';
-/** Connections break here, and nobody needs to be warned of it. */
+const SERVER = isApaches ? 'Apache server' : 'Zoowalk server';
+/** The connection losses are deliberate, so their warnings are suppressed. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 
-console.log(`\nA cache with your file in it, and ${SERVER} …`);
+console.log(`\nRunning a cache with your code against the ${SERVER} …`);
 const picture = new LiveDiagram();
 await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
 await using overheard = new RecordingProxy();
 const { entries } = new Transcript(overheard, RECORDED_PORT);
 let drawn = 0;
-/** Nothing gets through then, and each try ends the connection. */
+/** While true, the proxy closes the connection on any packet. */
 let isAway = false;
 overheard.onEvent(() => {
   const news = entries.slice(drawn).filter((entry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry));
@@ -44,31 +44,31 @@ const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 1
 const cache = await openCache(client, '/payout');
 const changes = cache.changes();
 
-/** Draws what is told, until all of this was. */
+/** Adds the cache's changes to the diagram until all of the given ones have been emitted. */
 async function untilTold(...texts: readonly string[]): Promise<void> {
   const awaited = new Set(texts);
   while (awaited.size > 0) {
     const { value: change } = await changes.next();
-    if (!change) throw new Error(`the cache has ended, and has not told "${[...awaited].join('", "')}"`);
+    if (!change) throw new Error(`the cache stopped before emitting "${[...awaited].join('", "')}"`);
     const text = change.type === 'initialized' ? change.type : `${change.type} ${change.path}`;
-    picture.event(YOURS, `tells: ${text}`);
+    picture.event(YOURS, `emits: ${text}`);
     awaited.delete(text);
   }
 }
 await untilTold('initialized');
 
-picture.section('Somebody writes into /payout/w1');
+picture.section('Another client writes to /payout/w1');
 await somebody.setData('/payout/w1', 'order-17');
 await untilTold('changed /payout/w1');
 
-picture.section('The connection breaks, and does not come back until w2 has been replaced, and w1 has an order');
+picture.section('The connection stays down while w2 is recreated and w1 gets an order');
 isAway = true;
 overheard.closeConnections();
 await client.until('suspended');
 await somebody.delete('/payout/w2');
 await somebody.create('/payout/w2');
 await somebody.create('/payout/w1/order-18');
-picture.event(SERVER, 'has another /payout/w2, and /payout/w1/order-18');
+picture.event(SERVER, 'has a new /payout/w2 and /payout/w1/order-18');
 isAway = false;
 await untilTold('added /payout/w2', 'added /payout/w1/order-18');
 console.log(['', ...picture.lines(), ''].join('\n'));

@@ -1,4 +1,4 @@
-/** The checks of lab 13, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 13, in the order of the handout. Each unit check needs only the gaps up to its own. */
 import * as learners from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
@@ -6,16 +6,16 @@ import { TREE_GAME } from './grade-calls.js';
 import { followsTheTree } from './grade-clients.js';
 import { PaperServer } from './grade-paper-server.js';
 
-const ONCE = 'Each change is told once, and whoever applies the changes has what the cache has.';
-const EQUAL = 'When nothing is left to be read, the copy is what the server has.';
-const AFTER_A_BREAK = 'What happens while nobody tells is found when there is a connection again.';
-const AS_PROMISED = 'Each method does what the comment above it says.';
+const ONCE = 'Each change is emitted once, and applying the changes in order reproduces the cache.';
+const EQUAL = 'When no path is dirty, the cache matches the server.';
+const AFTER_A_BREAK = 'Changes made during a disconnect are found after the reconnect.';
+const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
 
 const serverOf = (attempt: Attempt): PaperServer => new PaperServer(attempt, learners);
 
-// ----------------------------------------------------------------------------------- 13.1 what is there now
+// -------------------------------------------------------------------------------------- 13.1 applying a read
 
-unit({ gap: '13.1', name: 'a new node is added, with its parent there', invariant: ONCE }, (attempt) => {
+unit({ gap: '13.1', name: 'a new node is added only if its parent is cached', invariant: ONCE }, (attempt) => {
   const server = serverOf(attempt);
   server.create('/payout', '7');
   server.create('/payout/w1');
@@ -27,21 +27,24 @@ unit({ gap: '13.1', name: 'a new node is added, with its parent there', invarian
   server.expectCopy('/payout/w1=', '/payout=7');
 });
 
-unit({ gap: '13.1', name: 'other data are a change, the same are none', invariant: ONCE }, (attempt) => {
-  const server = serverOf(attempt);
-  server.create('/payout', '7');
-  server.put('/payout');
-  server.put('/payout');
-  server.expectTold('added /payout');
-  server.set('/payout', '8');
-  server.put('/payout');
-  server.expectTold('changed /payout');
-  server.expectCopy('/payout=8');
-});
+unit(
+  { gap: '13.1', name: 'a write emits a change, and rereading an unchanged node does not', invariant: ONCE },
+  (attempt) => {
+    const server = serverOf(attempt);
+    server.create('/payout', '7');
+    server.put('/payout');
+    server.put('/payout');
+    server.expectTold('added /payout');
+    server.set('/payout', '8');
+    server.put('/payout');
+    server.expectTold('changed /payout');
+    server.expectCopy('/payout=8');
+  },
+);
 
-// ------------------------------------------------------------------------------------------ 13.2 what is gone
+// ----------------------------------------------------------------------------------- 13.2 removing a subtree
 
-unit({ gap: '13.2', name: 'what lies below a node goes before it', invariant: ONCE }, (attempt) => {
+unit({ gap: '13.2', name: 'descendants are removed before their parent', invariant: ONCE }, (attempt) => {
   const server = serverOf(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17']) {
     server.create(path);
@@ -55,9 +58,9 @@ unit({ gap: '13.2', name: 'what lies below a node goes before it', invariant: ON
   server.expectCopy('/payout=');
 });
 
-// ------------------------------------------------------------------------------------- 13.3 what an event means
+// -------------------------------------------------------------------------------- 13.3 handling watch events
 
-unit({ gap: '13.3', name: 'something is to be read after an event', invariant: EQUAL }, (attempt) => {
+unit({ gap: '13.3', name: 'a new connection or a watch event marks a path dirty', invariant: EQUAL }, (attempt) => {
   const server = serverOf(attempt);
   attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
   server.connect();
@@ -68,7 +71,7 @@ unit({ gap: '13.3', name: 'something is to be read after an event', invariant: E
   attempt.equal(another.tree.hasDirtyPaths, true, 'hasDirtyPaths');
 });
 
-unit({ gap: '13.3', name: 'what was deleted is gone at once', invariant: EQUAL }, (attempt) => {
+unit({ gap: '13.3', name: 'a NodeDeleted event removes the node immediately', invariant: EQUAL }, (attempt) => {
   const server = serverOf(attempt);
   server.create('/payout');
   server.put('/payout');
@@ -77,9 +80,9 @@ unit({ gap: '13.3', name: 'what was deleted is gone at once', invariant: EQUAL }
   server.expectTold('added /payout', 'removed /payout');
 });
 
-// -------------------------------------------------------------------------------------------- 13.4 catching up
+// ------------------------------------------------------------------------------- 13.4 refreshing dirty paths
 
-unit({ gap: '13.4', name: 'all that is there is found from the root', invariant: EQUAL }, async (attempt) => {
+unit({ gap: '13.4', name: 'refresh discovers the whole subtree from the root', invariant: EQUAL }, async (attempt) => {
   const server = serverOf(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17', '/payout/w2']) server.create(path);
   server.connect();
@@ -88,7 +91,7 @@ unit({ gap: '13.4', name: 'all that is there is found from the root', invariant:
   attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
 });
 
-unit({ gap: '13.4', name: 'parents are asked for first', invariant: ONCE }, async (attempt) => {
+unit({ gap: '13.4', name: 'parents are read before their children', invariant: ONCE }, async (attempt) => {
   const server = serverOf(attempt);
   server.create('/payout');
   server.put('/payout');
@@ -97,10 +100,10 @@ unit({ gap: '13.4', name: 'parents are asked for first', invariant: ONCE }, asyn
   server.set('/payout/w1', '17');
   server.set('/payout', '8');
   await server.tree.refresh();
-  attempt.equal(server.asked.slice(0, 2), ['/payout', '/payout/w1'], 'what was asked for first');
+  attempt.equal(server.asked.slice(0, 2), ['/payout', '/payout/w1'], 'the first two reads');
 });
 
-unit({ gap: '13.4', name: 'after a break no node is read twice', invariant: EQUAL }, async (attempt) => {
+unit({ gap: '13.4', name: 'no node is read twice after a reconnect', invariant: EQUAL }, async (attempt) => {
   const server = serverOf(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w2']) server.create(path);
   server.connect();
@@ -109,32 +112,35 @@ unit({ gap: '13.4', name: 'after a break no node is read twice', invariant: EQUA
   server.connect();
   await server.tree.refresh();
   const twice = server.asked.filter((path, index) => server.asked.indexOf(path) !== index);
-  attempt.equal(twice, [], 'what was asked for twice');
+  attempt.equal(twice, [], 'the paths read twice');
 });
 
-unit({ gap: '13.4', name: 'other data are no reason to list the children', invariant: EQUAL }, async (attempt) => {
-  const server = serverOf(attempt);
-  server.create('/payout');
-  server.create('/payout/w1');
-  server.connect();
-  await server.tree.refresh();
-  server.listed.length = 0;
-  server.set('/payout', '8');
-  await server.tree.refresh();
-  server.expectCopy('/payout/w1=', '/payout=8');
-  attempt.equal(server.listed, [], 'whose children were asked for');
-});
+unit(
+  { gap: '13.4', name: 'a data change does not cause the children to be listed', invariant: EQUAL },
+  async (attempt) => {
+    const server = serverOf(attempt);
+    server.create('/payout');
+    server.create('/payout/w1');
+    server.connect();
+    await server.tree.refresh();
+    server.listed.length = 0;
+    server.set('/payout', '8');
+    await server.tree.refresh();
+    server.expectCopy('/payout/w1=', '/payout=8');
+    attempt.equal(server.listed, [], 'the paths whose children were listed');
+  },
+);
 
-unit({ gap: '13.4', name: 'no read waits for the answer to another', invariant: EQUAL }, async (attempt) => {
+unit({ gap: '13.4', name: 'siblings are read concurrently', invariant: EQUAL }, async (attempt) => {
   const server = serverOf(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w2', '/payout/w3']) server.create(path);
   server.connect();
   await server.tree.refresh();
-  attempt.equal(server.mostUnderWay, 3, 'how many reads were under way at once');
+  attempt.equal(server.mostUnderWay, 3, 'the most reads in flight at once');
 });
 
 unit(
-  { gap: '13.4', name: 'no answer is not the answer "there is none"', invariant: AFTER_A_BREAK },
+  { gap: '13.4', name: 'a failed read is not treated as a missing node', invariant: AFTER_A_BREAK },
   async (attempt) => {
     const server = serverOf(attempt);
     server.create('/payout');
@@ -148,21 +154,36 @@ unit(
   },
 );
 
-// ------------------------------------------------------------------------------------------ a server, simulated
+// ------------------------------------------------------------------------------------------ simulated server
 
 simulated(
-  { gap: '13.4', name: 'a cache follows quick changes', invariant: EQUAL, points: 3, seeds: 10 },
+  { gap: '13.4', name: 'the cache converges under rapid writes', invariant: EQUAL, points: 3, seeds: 10 },
   async (attempt) => followsTheTree(attempt, { breakChance: 0, withNewBranches: false }),
 );
 
 simulated(
-  { gap: '13.3', name: 'a cache finds what happened without it', invariant: AFTER_A_BREAK, points: 5, seeds: 15 },
+  {
+    gap: '13.3',
+    name: 'the cache finds changes made during a disconnect',
+    invariant: AFTER_A_BREAK,
+    points: 5,
+    seeds: 15,
+  },
   async (attempt) => followsTheTree(attempt, { breakChance: 0.3, withNewBranches: false }),
 );
 
 simulated(
-  { gap: '13.1', name: 'whole branches are made anew', invariant: ONCE, points: 5, seeds: 20 },
+  {
+    gap: '13.1',
+    name: 'the cache handles subtrees that are deleted and recreated',
+    invariant: ONCE,
+    points: 5,
+    seeds: 20,
+  },
   async (attempt) => followsTheTree(attempt, { breakChance: 0.15, withNewBranches: true }),
 );
 
-compared({ gap: '13.4', name: 'whatever happens, in whatever order', invariant: AS_PROMISED, points: 3 }, TREE_GAME);
+compared(
+  { gap: '13.4', name: 'random call sequences match the reference solution', invariant: AS_PROMISED, points: 3 },
+  TREE_GAME,
+);

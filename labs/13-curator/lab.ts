@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'A cache that misses nothing',
-  goal: 'Keep a copy of a tree that others change, though events say little, and nobody tells what happens while a connection is lost.',
+  title: 'An eventually consistent tree cache',
+  goal: 'Keep a copy of a subtree in sync with the server, although watch events carry no data and are lost during a disconnect.',
   file: 'cached-tree.ts',
   effortMinutes: [45, 90],
   after: [],
@@ -11,38 +11,38 @@ export default defineLab({
   gaps: [
     {
       id: '13.1',
-      title: 'What is there now',
+      title: 'Applying a read',
       hints: [
-        'There are four cases: the parent is not here; the node is new; it is the same one with other data; it is the same, and nothing is told.',
-        'A node that was deleted and created again has the same path, and may have the same data. Only `czxid` tells the two apart.',
-        'When it is another node, what lay below the old one is gone with it. `remove` does that, and `insert` puts the new one there.',
+        'There are four cases: the parent is not cached; the node is new; it is the same node and has been written; or it is unchanged, and nothing is emitted.',
+        'A node that was deleted and recreated has the same path and may have the same data. Only `czxid` distinguishes the two.',
+        'If it is a different node, the descendants of the old one are gone too. `remove` takes care of that, and `insert` adds the new node.',
       ],
     },
     {
       id: '13.2',
-      title: 'What is gone',
+      title: 'Removing a subtree',
       hints: [
-        'ZooKeeper deletes no node that has children. In which order can a whole branch have gone?',
-        'Who is told "removed" looks into `nodes`. What must be true by then?',
+        'ZooKeeper never deletes a node that has children. In what order can a subtree have been deleted?',
+        'A subscriber that receives "removed" may inspect `nodes`. What must be true by then?',
       ],
     },
     {
       id: '13.3',
-      title: 'What an event means',
+      title: 'Handling watch events',
       hints: [
-        'An event does not say what is there now. So there is nothing to take in, only something to be read: `dirty`.',
-        'After a break, which nodes may have changed? And which may have children that you have never heard of? That is what `needsListing` is for.',
-        'The root may have been created while nobody told you. It is marked even if it is not in `nodes`.',
+        "An event does not carry the node's data, so there is nothing to apply yet. Record the path in `dirty` so that it is reread.",
+        'After a reconnect, which nodes may have changed? And which may have children that you have never seen? That is what `needsListing` is for.',
+        'The root may have been created during the disconnect. Mark it dirty even if it is not in `nodes`.',
       ],
     },
     {
       id: '13.4',
-      title: 'Catching up',
+      title: 'Refreshing dirty paths',
       hints: [
-        'An event may come while you read. If you empty `dirty` when the answers are there, its mark is lost, and so is the change.',
-        '`undefined` is not `null`. One means that nobody has answered, the other that there is no node.',
-        'A child that you find in a list may have children, too: `refreshPath` can call itself.',
-        'Paths in the order of the alphabet have each parent before its children.',
+        'An event can arrive while reads are in flight. If you clear `dirty` after the replies arrive, you lose that mark, and with it the change.',
+        '`undefined` and `null` differ: the first means that there was no reply, the second that the node does not exist.',
+        'A newly listed child may have children of its own. `refreshPath` can call itself.',
+        'Sorting paths lexicographically puts every parent before its children.',
       ],
     },
   ],

@@ -1,4 +1,4 @@
-/** Calls that are given up, by a signal or when their time is over. */
+/** Tests of canceling calls with a signal or a timeout. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -6,8 +6,8 @@ import { AbortError } from '#10-client-cnxn/client-errors.js';
 import { connect } from '#10-client-cnxn/connect.js';
 import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 
-describe('a signal', () => {
-  test('that is aborted already: nothing is sent', async () => {
+describe('an abort signal', () => {
+  test('that is already aborted prevents the request from being sent', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const reason = new Error('the user has gone');
@@ -19,7 +19,7 @@ describe('a signal', () => {
     expect(server.last.requests).toEqual([]);
   });
 
-  test('takes back what waits for a connection', async () => {
+  test('drops a request that is waiting for a connection', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -37,7 +37,7 @@ describe('a signal', () => {
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.getData]);
   });
 
-  test('gives up what was sent: its reply finds nobody, and the next one its request', async () => {
+  test('cancels an in-flight request, whose reply is discarded without affecting the next one', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const controller = new AbortController();
@@ -53,7 +53,7 @@ describe('a signal', () => {
     expect(stage.observed).toEqual(['SyncConnected', 'a aborted, unknown', 'b ok']);
   });
 
-  test('is let go when the answer is there', async () => {
+  test('has its listener removed when the reply arrives', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -69,13 +69,13 @@ describe('a signal', () => {
   });
 });
 
-describe('a time limit', () => {
-  test('ends a call, and leaves the connection alone', async () => {
+describe('a request timeout', () => {
+  test('fails the call without closing the connection', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const startMs = stage.simulation.nowMs;
     const read = stage.simulation.settle(zk.getChildren('/a', { timeoutMs: 700 }));
-    await expect(read).rejects.toThrow('RequestTimeout for /a: no answer to getChildren within 700 ms');
+    await expect(read).rejects.toThrow('RequestTimeout for /a: no reply to getChildren within 700 ms');
     await expect(read).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'unknown' });
     expect(stage.simulation.nowMs - startMs).toBe(700);
     await stage.runFor(60_000);
@@ -83,7 +83,7 @@ describe('a time limit', () => {
     expect(server.connections).toHaveLength(1);
   });
 
-  test('for all calls is given to connect; one call may have another', async () => {
+  test('can be set in connect and overridden per call', async () => {
     const stage = new ClientFixture();
     await stage.server();
     const zk = await stage.connect('server', { requestTimeoutMs: 1000 });
@@ -95,7 +95,7 @@ describe('a time limit', () => {
     expect(stage.observed.at(-1)).toBe('one RequestTimeout for /, unknown');
   });
 
-  test('is over with the answer', async () => {
+  test('has its timer canceled when the reply arrives', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -109,7 +109,7 @@ describe('a time limit', () => {
 });
 
 describe('connect', () => {
-  test.each([[0], [500]])('is given up by its signal, after %i ms, and so is its session', async (delayMs) => {
+  test.each([[0], [500]])('is canceled by its signal after %i ms, and leaves no connection open', async (delayMs) => {
     const stage = new ClientFixture();
     const server = await stage.server({ onConnect: () => {} });
     const controller = new AbortController();
@@ -123,7 +123,7 @@ describe('connect', () => {
     expect(server.connections.every(({ isOpen }) => !isOpen)).toBe(true);
   });
 
-  test('lets its signal go when it is connected', async () => {
+  test('ignores its signal once connected', async () => {
     const stage = new ClientFixture();
     await stage.server();
     const controller = new AbortController();

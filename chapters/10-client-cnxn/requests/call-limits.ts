@@ -1,26 +1,29 @@
-/** How long a caller waits for an operation: until a time is over, or until it changes its mind. */
+/** Timeouts and cancellation for individual operations. */
 
 import type { Clock } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
-/** What every operation takes, as its last argument. */
+/** Options that every operation accepts in its last argument. */
 export interface CallOptions {
   /**
-   * Gives the operation up when it is aborted. What was not sent yet never will be; what was sent may be done all the same,
-   * and the `AbortError` says which it is.
+   * Cancels the operation with an `AbortError`. A request that has not been sent is dropped. One that has been sent may
+   * still take effect; the error's `outcome` says which case applies.
    */
   readonly signal?: AbortSignal | undefined;
-  /** Gives it up, with `RequestTimeout`, when there is no answer by then. Default: `requestTimeoutMs` of `connect`. */
+  /**
+   * Fails the operation with `RequestTimeout` if no reply arrives within this time. A request that has been sent may
+   * still take effect. Default: the `requestTimeoutMs` option of `connect`.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
-/** The longest that a timer can wait. */
+/** The longest delay that a timer supports. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export function milliseconds(minMs: number): OptionValidator {
-  return { ...integerInRange(minMs, MAX_TIMER_MS), expected: `a whole number of milliseconds from ${minMs} on` };
+  return { ...integerInRange(minMs, MAX_TIMER_MS), expected: `an integer number of milliseconds, at least ${minMs}` };
 }
 
 export const CALL_OPTIONS: OptionSchema<CallOptions> = {
@@ -28,22 +31,22 @@ export const CALL_OPTIONS: OptionSchema<CallOptions> = {
   timeoutMs: milliseconds(1),
 };
 
-/** A test runner may have an AbortSignal of its own, so it is known by what it can do. */
+/** Uses duck typing, because a test runner may provide its own AbortSignal class. */
 function isSignal(value: unknown): value is AbortSignal {
   const signal = value as AbortSignal | null;
   return typeof signal?.aborted === 'boolean' && typeof signal.addEventListener === 'function';
 }
 
-/** What can be given up. */
+/** A call that a timeout or a signal can cancel. */
 export interface CancelableCall {
-  /** What is known of it now. */
+  /** What would be known about the outcome if the call failed now. */
   readonly status: FailedOperation;
-  /** Ends what watches over it. */
+  /** Removes the call's timer and abort listener. */
   cleanup: (() => void) | null;
   cancel(error: Error): void;
 }
 
-/** Watches over a call until it is settled. */
+/** Cancels the call when the signal is aborted or the timeout elapses, unless `call.cleanup` runs first. */
 export function applyCallLimits(call: CancelableCall, { signal, timeoutMs }: CallOptions, clock: Clock): void {
   const abort = (): void => call.cancel(new AbortError(call.status, signal?.reason));
   if (signal?.aborted) {
@@ -51,7 +54,7 @@ export function applyCallLimits(call: CancelableCall, { signal, timeoutMs }: Cal
     return;
   }
   const expire = (): void => {
-    const reason = `no answer to ${call.status.operation} within ${timeoutMs} ms`;
+    const reason = `no reply to ${call.status.operation} within ${timeoutMs} ms`;
     call.cancel(new OperationError(ErrorCode.RequestTimeout, call.status, reason));
   };
   const timer = timeoutMs === undefined ? null : clock.schedule(timeoutMs, expire);

@@ -10,23 +10,26 @@ describe('a chroot', () => {
     ['/', '/app/x'],
     ['/a', '/app/x/a'],
     ['/a/b', '/app/x/a/b'],
-  ])('%s of the client is %s of the server, and back', (client, server) => {
+  ])('maps client path %s to server path %s and back', (client, server) => {
     expect(chroot.toServer(client)).toBe(server);
     expect(chroot.toClient(server)).toBe(client);
     proves('CL-04');
   });
 
-  test.each(['/zookeeper/config', '/app', '/app/xy', '/'])('%s of the server does not lie below it', (path) => {
-    expect(chroot.toClient(path)).toBe(path);
-  });
+  test.each(['/zookeeper/config', '/app', '/app/xy', '/'])(
+    'leaves %s unchanged because it is outside the chroot',
+    (path) => {
+      expect(chroot.toClient(path)).toBe(path);
+    },
+  );
 
-  test('/ with a number behind it is below it', () => {
+  test('places a sequential create of / inside the chroot', () => {
     expect(chroot.toServerForCreate('/', CreateMode.persistentSequential)).toBe('/app/x/');
     expect(chroot.toServerForCreate('/', CreateMode.persistent)).toBe('/app/x');
     expect(chroot.toServerForCreate('/n-', CreateMode.ephemeralSequential)).toBe('/app/x/n-');
   });
 
-  test('none changes nothing', () => {
+  test('leaves paths unchanged when it is empty', () => {
     const none = new Chroot('');
     for (const path of ['/', '/a', '/a/b']) expect([none.toServer(path), none.toClient(path)]).toEqual([path, path]);
   });

@@ -1,13 +1,13 @@
 /**
- * A client may live in a part of the tree as if that were all of it. Paths get the chroot in front on their way to the
- * server, and lose it on their way back. The chroot's own node is the root of such a client.
+ * Path translation for a client that is confined to a subtree. The chroot is prepended to paths in requests and
+ * stripped from paths in replies and events, so the client sees the chroot node as `/`.
  */
 import { type CreateMode, isSequential } from '#06-network-protocol/znode/create-mode.js';
 
 export class Chroot {
   readonly prefix: string;
 
-  /** @param prefix a path, or '' for a client that sees the whole tree */
+  /** @param prefix the chroot path, or '' for none */
   constructor(prefix: string) {
     this.prefix = prefix;
   }
@@ -17,12 +17,12 @@ export class Chroot {
     return path === '/' ? this.prefix : this.prefix + path;
   }
 
-  /** Of a node to be created: when it gets a number, that stands behind the slash of `/`. */
+  /** Like `toServer`, but a sequential create of `/` keeps its slash, because the sequence number follows it. */
   toServerForCreate(path: string, mode: CreateMode): string {
     return isSequential(mode) ? this.prefix + path : this.toServer(path);
   }
 
-  /** What does not lie below the chroot stays as it is: events of `/zookeeper/config` come to every client. */
+  /** Paths outside the chroot are returned unchanged: any client can receive events for `/zookeeper/config`. */
   toClient(path: string): string {
     if (this.prefix === '' || !path.startsWith(this.prefix)) return path;
     if (path.length === this.prefix.length) return '/';

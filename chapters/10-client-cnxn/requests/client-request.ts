@@ -1,6 +1,6 @@
 /**
- * A request on its way: from the call, through the queue of those that wait to be sent and the queue of those that
- * wait for their reply, to the promise of the caller.
+ * A client request and its `Packet`, which tracks it through the unsent and in-flight queues until the caller's promise
+ * is settled.
  *
  * @apache ClientCnxn.Packet
  */
@@ -16,32 +16,32 @@ import type { CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import type { ClientWatchRegistry, WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
-/** What a caller wants. */
+/** Describes an operation: how to serialize it and how to deserialize its reply. */
 export interface ClientRequest<T> {
   readonly type: OpCode;
-  /** The method that was called, for errors. */
+  /** The name of the client method, for error messages. */
   readonly operation: string;
-  /** The path as the caller knows it, for errors. */
+  /** The client-side path, for error messages. */
   readonly path?: string | undefined;
-  /** Writes what follows the header; nothing does when this is missing. */
+  /** Serializes the request body. Omitted if the request has no body. */
   readonly writeBody?: (archive: BinaryOutputArchive) => void;
-  /** Reads what follows the header of a good reply. */
+  /** Deserializes the body of a successful reply. */
   readonly readReply: (archive: BinaryInputArchive) => T;
-  /** The result when the node is not there, for requests to which that is no error. */
+  /** If present, a NoNode reply resolves to this value instead of failing. */
   readonly whenNoNode?: T;
-  /** Whether it makes nodes that go with the session. */
+  /** Whether the request creates an ephemeral node. */
   readonly createsEphemeral?: boolean;
-  /** With the path as the server knows it. */
+  /** The watch to register on success. Its path is the server-side path. */
   readonly watch?: { readonly kind: WatchKind; readonly path: string; readonly watcher: Watcher } | undefined;
 }
 
 export class Packet<T = unknown> implements CancelableCall {
-  /** The number that the reply will have; 0 until the request is sent. */
+  /** The request ID, which the reply echoes. 0 until the request is sent. */
   xid = 0;
-  /** The caller has its error already, and takes no reply any more. */
+  /** Whether the call was canceled. The caller has already received an error, so any reply is discarded. */
   isCanceled = false;
   cleanup: (() => void) | null = null;
-  /** Tells the registry that its watch is set by now, or never will be. */
+  /** Tells the watch registry that this request's watch is no longer pending: it is registered, or never will be. */
   onWatchSettled: (() => void) | null = null;
   readonly request: ClientRequest<T>;
   private readonly resolve: (value: T) => void;
@@ -56,14 +56,14 @@ export class Packet<T = unknown> implements CancelableCall {
     this.reject = reject;
   }
 
-  /** What is known of it as long as there is no reply. */
+  /** What is known about the outcome while there is no reply. */
   get status(): FailedOperation {
     const { operation, path } = this.request;
     const isSent = this.xid !== 0;
     return { operation, path, isSent, outcome: isSent ? 'unknown' : 'notDone' };
   }
 
-  /** A whole frame but for its length. */
+  /** Writes the frame, without its length prefix. */
   writeFrame(archive: BinaryOutputArchive): void {
     const start = archive.position;
     archive.writeInt(this.xid);
@@ -73,9 +73,9 @@ export class Packet<T = unknown> implements CancelableCall {
   }
 
   /**
-   * Takes the reply in, and notes the watch that it sets. The caller hears of it at `settle`.
-   * @param err of the header
-   * @throws {ArchiveError} when the bytes are not what such a reply has; nothing is noted then
+   * Deserializes the reply and registers the request's watch. The caller is not notified until `settle`.
+   * @param err the error code from the reply header
+   * @throws {ArchiveError} if the body is malformed, in which case no state changes
    */
   receive(err: number, archive: BinaryInputArchive, watches: ClientWatchRegistry): void {
     const { request } = this;
@@ -89,20 +89,20 @@ export class Packet<T = unknown> implements CancelableCall {
   }
 
   /**
-   * There will be no reply.
-   * @param detail that its answer is too long, if the client knows that
+   * Records that no reply will arrive. The caller is not notified until `settle`.
+   * @param detail the explanation if the reply is known to be too large; it also sets the error's `isTooLong`
    */
   fail(code: ErrorCode, detail = this.describeOversizedRequest(code)): void {
     const failed = { ...this.status, isTooLong: detail !== undefined };
     this.error = new OperationError(code, failed, detail ?? this.describeMissingReply(code));
   }
 
-  /** The caller gave something that no request can be made of. */
+  /** Records a serialization error caused by the caller's arguments. The caller is not notified until `settle`. */
   failWith(error: Error): void {
     this.error = error;
   }
 
-  /** Tells the caller. */
+  /** Resolves or rejects the caller's promise. */
   settle(): void {
     this.cleanup?.();
     this.onWatchSettled?.();
@@ -110,7 +110,7 @@ export class Packet<T = unknown> implements CancelableCall {
     else this.resolve(this.result as T);
   }
 
-  /** Tells the caller now, and lets the reply come when it will. */
+  /** Rejects the caller's promise immediately. If the request was sent, its reply still arrives and is discarded. */
   cancel(error: Error): void {
     this.isCanceled = true;
     this.cleanup?.();
@@ -118,15 +118,15 @@ export class Packet<T = unknown> implements CancelableCall {
     this.reject(error);
   }
 
-  /** No server says so: it closes the connection. */
+  /** A server closes the connection on an oversized request without replying, so the client has to infer the cause. */
   private describeOversizedRequest(code: ErrorCode): string | undefined {
     if (code !== Code.ConnectionLoss || this.frameBytes <= DEFAULT_MAX_BUFFER_BYTES) return undefined;
-    return `the request has ${this.frameBytes} bytes, and a server takes ${DEFAULT_MAX_BUFFER_BYTES} unless its jute.maxbuffer is larger`;
+    return `the request is ${this.frameBytes} bytes, but a server accepts at most ${DEFAULT_MAX_BUFFER_BYTES} unless its jute.maxbuffer is raised`;
   }
 
   private describeMissingReply(code: ErrorCode): string | undefined {
     const { operation, isSent } = this.status;
-    if (isSent) return `${operation} was sent, and no answer came`;
+    if (isSent) return `${operation} was sent, but no reply arrived`;
     return code === Code.ConnectionLoss ? `${operation} was not sent` : undefined;
   }
 }

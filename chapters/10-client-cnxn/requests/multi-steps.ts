@@ -1,5 +1,6 @@
 /**
- * A multi as a program writes it: an array of steps, each a plain object, and an array of results of the right types.
+ * The steps and results of `multi`, and their conversion to and from wire records. Steps are plain objects, and each
+ * result's type follows from its step:
  *
  *     const [created, , counter] = await zooKeeper.multi([
  *       { op: 'create', path: '/jobs/j-', mode: CreateMode.persistentSequential },
@@ -8,7 +9,7 @@
  *     ]);
  *     created.path; counter.stat.version;
  *
- * Either all of it is done or nothing. Steps that only read go by themselves; each of them may fail alone.
+ * A multi of writes is atomic. Reads cannot be mixed with writes, and each read succeeds or fails independently.
  *
  * @apache Op, OpResult
  */
@@ -34,22 +35,27 @@ import {
 } from '#10-client-cnxn/requests/request-arguments.js';
 import { anything, type OptionSchema, required } from '#runtime/option-validation.js';
 
+/** Creates a node, like `ZooKeeper.create`. */
 export type CreateStep = { readonly op: 'create'; readonly path: string; readonly data?: Data } & CreateOptions;
+/** Deletes a node, like `ZooKeeper.delete`. */
 export type DeleteStep = { readonly op: 'delete'; readonly path: string; readonly version?: number };
+/** Replaces a node's data, like `ZooKeeper.setData`. */
 export type SetDataStep = {
   readonly op: 'setData';
   readonly path: string;
   readonly data: Data;
   readonly version?: number;
 };
+/** Fails the transaction unless the node exists and has this data version. */
 export type CheckStep = { readonly op: 'check'; readonly path: string; readonly version: number };
 export type GetDataStep = { readonly op: 'getData'; readonly path: string };
 export type GetChildrenStep = { readonly op: 'getChildren'; readonly path: string };
 
+/** One operation of a `multi`. */
 export type Step = CreateStep | DeleteStep | SetDataStep | CheckStep | GetDataStep | GetChildrenStep;
 
 interface ResultOfOp {
-  /** The server sends a stat with containers and nodes that have a time to live. */
+  /** The server returns a `stat` only for container and TTL nodes. */
   create: { readonly op: 'create'; readonly path: string; readonly stat?: Stat };
   delete: { readonly op: 'delete' };
   setData: { readonly op: 'setData'; readonly stat: Stat };
@@ -58,7 +64,7 @@ interface ResultOfOp {
   getChildren: { readonly op: 'getChildren'; readonly children: string[] } | StepError;
 }
 
-/** What a step may have. Its path and data are looked at where its request is made. */
+/** The fields that each kind of step accepts. Paths and data are validated when the request is built. */
 const STEP_SCHEMAS: { readonly [Op in Step['op']]: OptionSchema<Extract<Step, { op: Op }>> } = {
   create: { op: anything, path: anything, data: anything, ...CREATE_OPTIONS },
   delete: { op: anything, path: anything, version: VERSION_OPTION },
@@ -68,38 +74,42 @@ const STEP_SCHEMAS: { readonly [Op in Step['op']]: OptionSchema<Extract<Step, { 
   getChildren: { op: anything, path: anything },
 };
 
+/** The result of one `multi` step. Its `op` is that of the step, or `error` for a failed read. */
 export type StepResult = ResultOfOp[Step['op']];
+/** The results of a `multi`: a tuple with the matching result type for each step. */
 export type StepResults<S extends readonly Step[]> = { -readonly [I in keyof S]: ResultOfOp[S[I]['op']] };
 
-/** Whether the steps only read; these go as a request of their own kind. */
+/** Whether all steps are reads, which are sent with the multiRead opcode. */
 export function isMultiRead(steps: readonly Step[]): boolean {
   return steps.length > 0 && steps.every(isRead);
 }
 
-/** Whether one of the steps makes a node that goes with the session. */
+/** Whether any step creates an ephemeral node. */
 export function createsEphemeral(steps: readonly Step[]): boolean {
   return steps.some((step) => step.op === 'create' && step.mode !== undefined && isEphemeral(step.mode));
 }
 
-/** @throws {InvalidArgumentError} when a step can't be right; the message says which */
+/** @throws {InvalidArgumentError} if a step is invalid; the message gives its index */
 export function toMultiSteps(steps: readonly Step[], chroot: Chroot): MultiStep[] {
   steps.forEach(checkStep);
   if (steps.some(isRead) && !steps.every(isRead)) {
-    throw new InvalidArgumentError('the steps of a multi all read (getData, getChildren) or none does: make two of it');
+    throw new InvalidArgumentError(
+      'a multi cannot mix reads (getData, getChildren) with writes; use two separate calls',
+    );
   }
   return steps.map((step, index) => {
     try {
       return toMultiStep(step, chroot);
     } catch (error) {
       if (!(error instanceof InvalidArgumentError)) throw error;
-      throw new InvalidArgumentError(`step ${index} of a multi: ${error.message}`);
+      throw new InvalidArgumentError(`multi step ${index}: ${error.message}`);
     }
   });
 }
 
 /**
- * @param results as many as there were steps
- * @throws {MultiException} when a step was wrong and so nothing was done
+ * @param results one per step
+ * @throws {MultiException} if a write step failed and the transaction was rolled back
  */
 export function toStepResults(steps: readonly Step[], results: readonly MultiResult[], chroot: Chroot): StepResult[] {
   if (!isMultiRead(steps)) throwFirstError(steps, results);
@@ -109,7 +119,7 @@ export function toStepResults(steps: readonly Step[], results: readonly MultiRes
 const isRead = (step: Step): boolean => step.op === 'getData' || step.op === 'getChildren';
 
 function checkStep(step: Step, index: number): void {
-  const context = `step ${index} of a multi`;
+  const context = `multi step ${index}`;
   if (!Object.hasOwn(STEP_SCHEMAS, step?.op)) {
     throw new InvalidArgumentError(`${context}: op must be one of ${Object.keys(STEP_SCHEMAS).join(', ')}`);
   }

@@ -1,7 +1,4 @@
-/**
- * The requests that change nothing, made of what the program gave. Each of these functions throws an
- * `InvalidArgumentError` when that can't be right.
- */
+/** Builders for read requests. Each throws an `InvalidArgumentError` if its arguments are invalid. */
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL, ClientInfo, Stat } from '#05-jute/records/data.js';
 import {
@@ -26,7 +23,7 @@ import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
-/** The ensemble's own node, which no chroot hides. */
+/** The ensemble's configuration node. The chroot does not apply to it. */
 const CONFIG_PATH = '/zookeeper/config';
 
 export function existsRequest(chroot: Chroot, path: string, watcher: Watcher | undefined): ClientRequest<Stat | null> {

@@ -1,6 +1,7 @@
 /**
- * Several nodes at once: a path with all that leads to it, a node with all that lies below it. A server has no request for
- * that. So others can see it half done, and may change the same nodes meanwhile; what was asked for is there in the end.
+ * The recursive operations `ensurePath` and `deleteRecursive`. The protocol has no such requests, so each is a series
+ * of ordinary ones. They are not atomic: other clients can see intermediate states and modify the same nodes, and both
+ * functions tolerate that.
  *
  * @apache ZKUtil
  */
@@ -12,29 +13,29 @@ import { existsRequest, getChildrenRequest } from '#10-client-cnxn/requests/read
 import { type CreateOptions, checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import { createRequest, deleteRequest } from '#10-client-cnxn/requests/write-requests.js';
 
-/** So many requests are under way at once. */
+/** The maximum number of requests in flight. */
 const BATCH_SIZE = 1000;
 
 export async function ensurePath(cnxn: ClientCnxn, path: string, options: CreateOptions & CallOptions): Promise<void> {
   if (await cnxn.submit(existsRequest(cnxn.chroot, path, undefined), options)) return;
   const names = path.split('/').slice(1);
   const prefixes = names.map((_, last) => `/${names.slice(0, last + 1).join('/')}`);
-  // In one burst: the server creates them in this order.
+  // The creates can be pipelined, because the server executes them in order.
   const results = await Promise.allSettled(
     prefixes.map((prefix) => cnxn.submit(createRequest(cnxn.chroot, prefix, undefined, options), options)),
   );
   const errors = results.map((result) => (result.status === 'rejected' ? result.reason : null));
   const pathExists = errors.at(-1) === null || hasErrorCode(errors.at(-1), ErrorCode.NodeExists);
-  // The first one has the reason of the others.
+  // The first error is the cause of the later ones.
   if (!pathExists) throw errors.find((error) => error !== null && !hasErrorCode(error, ErrorCode.NodeExists));
 }
 
 export async function deleteRecursive(cnxn: ClientCnxn, path: string, limits?: CallOptions): Promise<void> {
-  if (cnxn.chroot.toServer(checkedPath(path)) === '/') throw new InvalidArgumentError('the root can not be deleted');
+  if (cnxn.chroot.toServer(checkedPath(path)) === '/') throw new InvalidArgumentError('cannot delete the root node');
   const paths = await listSubtree(cnxn, path, limits);
   let hasNewChildren = false;
   while (paths.length > 0) {
-    // From the end on, where the deepest are. The server deletes them in this order.
+    // Start from the end of the list, so that children are deleted before their parents.
     const batch = paths.splice(-BATCH_SIZE).reverse();
     const deletions = batch.map((nodePath) => cnxn.submit(deleteRequest(cnxn.chroot, nodePath, -1), limits));
     for (const result of await Promise.allSettled(deletions)) {
@@ -46,7 +47,7 @@ export async function deleteRecursive(cnxn: ClientCnxn, path: string, limits?: C
   if (hasNewChildren) await deleteRecursive(cnxn, path, limits).catch(ignoreNoNode);
 }
 
-/** A node and all below it, each behind its parent. */
+/** Lists a subtree in breadth-first order. */
 async function listSubtree(cnxn: ClientCnxn, path: string, limits: CallOptions | undefined): Promise<string[]> {
   const listChildPaths = async (parent: string): Promise<string[]> => {
     const { children } = await cnxn.submit(getChildrenRequest(cnxn.chroot, parent, undefined), limits);
@@ -66,7 +67,7 @@ async function listSubtree(cnxn: ClientCnxn, path: string, limits: CallOptions |
 const hasErrorCode = (error: unknown, code: ErrorCode): boolean =>
   error instanceof KeeperException && error.code === code;
 
-/** Somebody else was quicker. */
+/** NoNode means that another client deleted the node first. */
 function ignoreNoNode(error: unknown): undefined {
   if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
 }

@@ -1,7 +1,4 @@
-/**
- * The requests that change something, made of what the program gave. Each of these functions throws an
- * `InvalidArgumentError` when that can't be right.
- */
+/** Builders for write requests. Each throws an `InvalidArgumentError` if its arguments are invalid. */
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL, Stat } from '#05-jute/records/data.js';
 import {
@@ -41,7 +38,7 @@ import {
 } from '#10-client-cnxn/requests/request-arguments.js';
 
 export function createRequest(chroot: Chroot, path: string, data: Data | undefined, options: CreateOptions) {
-  // Where the server answers with a Stat too, the path stands before it.
+  // This also reads container and TTL replies, in which a Stat follows the path.
   const readReply = (archive: BinaryInputArchive): string => chroot.toClient(CreateResponse.read(archive).path ?? '');
   return buildCreateRequest(chroot, path, data, options, { type: OpCode.create, operation: 'create', readReply });
 }
@@ -65,7 +62,7 @@ function buildCreateRequest<T>(
   options: CreateOptions,
   base: ClientRequest<T>,
 ): ClientRequest<T> {
-  checkOptions('the options of create', options, CREATE_CALL_OPTIONS);
+  checkOptions('create options', options, CREATE_CALL_OPTIONS);
   const mode = checkCreate(path, options);
   const serverPath = chroot.toServerForCreate(path, mode);
   if (isTtl(mode)) {
@@ -130,7 +127,7 @@ export function multiRequest(chroot: Chroot, steps: readonly Step[]): ClientRequ
 }
 
 export function reconfigureRequest(change: Reconfiguration): ClientRequest<GetDataResponse> {
-  checkOptions('the options of reconfigure', change, RECONFIGURE_OPTIONS);
+  checkOptions('reconfigure options', change, RECONFIGURE_OPTIONS);
   const { joining = [], leaving = [], members = [], version = -1n } = change;
   const record: ReconfigRequest = {
     joiningServers: joining.join(',') || null,

@@ -1,4 +1,4 @@
-/** An answer is lost, and a program that asks again pays twice. */
+/** Scenario: a reply is lost, and an application that retries blindly pays an order twice. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
@@ -7,9 +7,9 @@ const ORDER_PREFIX = '/payout/order-17-';
 export const paidTwice: Scenario = {
   title: 'Paid twice',
   description:
-    'w1 adds order 17 to the payout, as a node with a number behind its name. A moment later its connection breaks. What does its program do then?',
+    'w1 adds order 17 to the payout as a sequential node, and loses its connection a moment later. What should the application do?',
   clients: ['w1'],
-  choices: { 'the program': ['asks again', 'looks first'], 'breaks after': ['1 ms', '0 ms', '2 ms'] },
+  choices: { application: ['retries blindly', 'checks first'], 'connection lost after': ['1 ms', '0 ms', '2 ms'] },
   tailMs: 50,
   async run({ zoo, choice, connect, wait, narrate }) {
     await zoo.start();
@@ -24,13 +24,13 @@ export const paidTwice: Scenario = {
         },
       );
     const added = add();
-    await wait(Number.parseInt(choice('breaks after'), 10));
+    await wait(Number.parseInt(choice('connection lost after'), 10));
     zoo.simulation.network.breakConnections('w1', 'server');
     const isOrder = (name: string): boolean => name.includes('order-17-');
     if (!(await added)) {
-      const checksFirst = choice('the program') === 'looks first';
+      const checksFirst = choice('application') === 'checks first';
       if (checksFirst && (await w1.getChildren('/payout')).children.some(isOrder))
-        narrate('w1', 'it is there: nothing more to do');
+        narrate('w1', 'the order already exists, so there is no need to retry');
       else await add();
     }
     const count = zoo.nodes().filter(({ path }) => isOrder(path)).length;

@@ -1,4 +1,4 @@
-/** What a `ClientCnxn` is told at its start. */
+/** The options of a `ClientCnxn`. */
 import type { Buffer } from 'node:buffer';
 import type { Address } from '#00-introduction/world.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
@@ -6,41 +6,43 @@ import type { SessionId } from '#06-network-protocol/ids.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';
 
-/** What it takes to go on with a session in another client. */
+/** The credentials that another client needs to resume a session. */
 export interface SessionHandover {
+  /** The `sessionId` of the client that created the session. */
   readonly id: SessionId;
-  /** 16 bytes. */
+  /** That client's `sessionPassword`: 16 bytes. */
   readonly password: Buffer;
 }
 
+/** Credentials for one authentication scheme. */
 export interface AuthInfo {
-  /** `digest` and so on. */
+  /** The authentication scheme, such as `digest`. */
   readonly scheme: string;
-  /** The proof, in the scheme's own form. */
+  /** The credentials in the scheme's format, such as `user:password` for `digest`. */
   readonly auth: Uint8Array | string;
 }
 
 export interface ClientCnxnOptions {
   readonly addresses: readonly Address[];
-  /** '' when there is none. */
+  /** The chroot path, or '' for none. */
   readonly chroot: string;
-  /** What the client asks for; the server decides. */
+  /** The requested session timeout. The server may grant a different one. */
   readonly sessionTimeoutMs: number;
-  /** The pause after a round of all servers, and the longest random pause before any attempt but the first. */
+  /** The delay after a full round of servers, and the maximum jitter before each reconnect attempt. */
   readonly retryDelayMs: number;
-  /** The longest frame that is taken from a server. */
+  /** The largest frame to accept from a server. */
   readonly maxFrameBytes: number;
   readonly defaultWatcher: Watcher | null;
   readonly session: SessionHandover | null;
   readonly authInfos: readonly AuthInfo[];
-  /** As whom to log in by SASL. Default: it does not. */
+  /** The SASL credentials. Default: no SASL authentication. */
   readonly sasl?: Credentials | undefined;
-  /** How long an operation may take that says nothing else. Default: as long as it does. */
+  /** The timeout for operations that do not set their own. Default: no timeout. */
   readonly requestTimeoutMs?: number | undefined;
-  /** Whether it takes a server that is cut off from its ensemble, and that can only be read from. */
+  /** Whether to accept a read-only server, which is one that is partitioned from the quorum. */
   readonly canBeReadOnly: boolean;
-  /** Whether nobody will start the server there again. */
+  /** Whether the server at an address has shut down and will never restart. */
   readonly isPermanentlyClosed: (address: Address) => boolean;
-  /** Is called at once when the state changes; watches hear of it later, in their order. */
+  /** Called synchronously on a state change. Watchers are notified later, through the delivery queue. */
   readonly onStateChange?: (state: KeeperStateName) => void;
 }

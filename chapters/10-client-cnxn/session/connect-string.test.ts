@@ -18,28 +18,28 @@ describe('a connect string', () => {
     ['zk1:2181,', [at('zk1')], ''],
     [',zk1,, zk2 , /app', [at('zk1'), at('zk2')], '/app'],
     ['zk1:,zk2', [at('zk1'), at('zk2')], ''],
-  ])('%j', (text, addresses, chroot) => {
+  ])('parses %j', (text, addresses, chroot) => {
     expect(parseConnectString(text)).toEqual({ addresses, chroot });
     proves('CL-03');
   });
 
   test.each([
-    ['', 'the name of a server is missing'],
-    [' , ', 'the name of a server is missing'],
-    ['/app', 'the name of a server is missing'],
-    [':2181', 'the name of a server is missing'],
-    ['zk1:0', '"0" in "zk1:0" is no port'],
-    ['zk1:65536', 'is no port'],
-    ['zk1:2181x', 'is no port'],
-    ['zk1:-1', 'is no port'],
-    ['::1', 'an IPv6 address stands in brackets: [::1]:2181'],
-    ['[::1', 'the brackets of "[::1" don\'t match'],
-    ['[::1]2181', "don't match"],
-    ['[::1]:x', 'is no port'],
-    ['zk 1', '"zk 1" is no name of a server'],
-    ['zk1//a', 'the chroot "//a" is no path: the name at 1 is empty'],
+    ['', 'a host name is missing'],
+    [' , ', 'a host name is missing'],
+    ['/app', 'a host name is missing'],
+    [':2181', 'a host name is missing'],
+    ['zk1:0', '"0" in "zk1:0" is not a port'],
+    ['zk1:65536', 'is not a port'],
+    ['zk1:2181x', 'is not a port'],
+    ['zk1:-1', 'is not a port'],
+    ['::1', 'an IPv6 address must be in brackets: [::1]:2181'],
+    ['[::1', '"[::1" has mismatched brackets'],
+    ['[::1]2181', 'mismatched brackets'],
+    ['[::1]:x', 'is not a port'],
+    ['zk 1', '"zk 1" is not a valid host name'],
+    ['zk1//a', 'the chroot "//a" is not a valid path: the name at 1 is empty'],
     ['zk1/a/', 'it ends with /'],
-  ])('%j is wrong: %s', (text, message) => {
+  ])('rejects %j: %s', (text, message) => {
     const parse = () => parseConnectString(text);
     expect(parse).toThrow(InvalidArgumentError);
     expect(parse).toThrow(message);

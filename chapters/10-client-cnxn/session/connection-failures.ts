@@ -1,4 +1,4 @@
-/** Why connections, and attempts at them, came to their end: in words that help, and in the log once each. */
+/** Turns connection failures into helpful messages, and logs each distinct message once per outage. */
 
 import { type Address, type Log, NetworkError } from '#00-introduction/world.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
@@ -11,42 +11,42 @@ import { formatAddress } from '#runtime/network-error.js';
 const REPLY_HEADER_BYTES = 16;
 
 /**
- * Looks whether a server has answered the ConnectRequest as if it were a request like others. Apache's do so that are cut off
- * from their ensemble and may not give new sessions.
- * @throws {ProtocolError}
+ * Detects a server that answered the ConnectRequest with an ordinary reply header. A read-only Apache server does this
+ * when it cannot create sessions.
+ * @throws {ProtocolError} if the frame is such a rejection
  */
 export function throwIfSessionRejected(archive: BinaryInputArchive): void {
   if (archive.remainingBytes !== REPLY_HEADER_BYTES) return;
   const { err } = ReplyHeader.read(archive);
   const isReadOnly = err === ErrorCode.NotReadOnly;
   const detail = isReadOnly
-    ? ': it can only be read from, and gives sessions then if it has localSessionsEnabled=true'
+    ? ': it is read-only, and a read-only server needs localSessionsEnabled=true to create sessions'
     : '';
-  throw new ProtocolError(`the server gives no session, ${errorCodeName(err)}${detail}`);
+  throw new ProtocolError(`the server refused the session with ${errorCodeName(err)}${detail}`);
 }
 
 export class ConnectionFailures {
   last: Error | null = null;
   private readonly log: Log;
-  /** Those that the log has since a server last answered. */
+  /** The messages logged since the last successful connection. */
   private readonly logged = new Set<string>();
 
   constructor(log: Log) {
     this.log = log;
   }
 
-  /** @param isFirstResponse whether the server had not said anything before */
+  /** @param isFirstResponse whether the failure occurred while waiting for the server's first frame */
   record(address: Address, reason: Error, isFirstResponse: boolean): void {
-    // The first answer of a server is short: this is the beginning of HTTP, say, or of TLS.
+    // A ConnectResponse is short, so an invalid frame length here means another protocol, such as HTTP or TLS.
     const isWrongProtocol = isFirstResponse && reason instanceof FrameLengthError;
     const detail = isWrongProtocol
-      ? 'what answers there is no ZooKeeper without TLS; is the port right?'
+      ? 'the peer is not a plaintext ZooKeeper server; check the port and the TLS settings'
       : reason.message;
-    // The network's errors name the server already.
+    // Network errors already include the address.
     this.last = reason instanceof NetworkError ? reason : new Error(`${formatAddress(address)}: ${detail}`);
   }
 
-  /** @param session as the log names it */
+  /** @param session the session's name, used as the log prefix */
   logLast(session: string): void {
     const message = this.last?.message ?? '';
     if (this.logged.has(message)) return;
@@ -54,7 +54,7 @@ export class ConnectionFailures {
     this.log.warn(`${session}: ${message}`);
   }
 
-  /** A server has answered: from now on, each is news again. */
+  /** Called after a successful connection, so that the next outage is logged again. */
   reset(): void {
     this.logged.clear();
   }

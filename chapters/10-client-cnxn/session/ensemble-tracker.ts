@@ -1,5 +1,5 @@
 /**
- * Keeps a client's list of servers as the ensemble has it, which shows in `/zookeeper/config` who is in it:
+ * Keeps a client's server list in sync with the ensemble membership in `/zookeeper/config`:
  *
  *     server.1=zoo1:2888:3888:participant;0.0.0.0:2181        clients connect to zoo1:2181
  */
@@ -14,7 +14,7 @@ import { waitForStatus } from '#10-client-cnxn/session/session-status.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { isWildcard } from '#runtime/network-error.js';
 
-/** @returns a function that ends it; it also ends with the session */
+/** @returns a function that stops tracking; tracking also stops when the session ends */
 export function trackEnsemble(cnxn: ClientCnxn): () => void {
   let isStopped = false;
   const onConfigChange = ({ type }: WatchedEvent): void => {
@@ -30,7 +30,7 @@ export function trackEnsemble(cnxn: ClientCnxn): () => void {
       } catch (error) {
         const code = error instanceof OperationError ? error.code : null;
         isStopped ||= code !== ErrorCode.ConnectionLoss && code !== ErrorCode.RequestTimeout;
-        // It fails when the session is over; then the next request says so.
+        // This rejects if the session has ended. The next request then fails too and ends the loop.
         await waitForStatus(cnxn, 'connected', {}).catch(() => {});
       }
     }
@@ -41,7 +41,7 @@ export function trackEnsemble(cnxn: ClientCnxn): () => void {
   };
 }
 
-/** @returns none when a server does not say where its clients connect: a list without it would be wrong */
+/** @returns an empty list if any server has no client address, because a partial list would be wrong */
 export function parseClientAddresses(config: string): Address[] {
   const servers = config.match(/^server\.\d+=.*$/gm) ?? [];
   const addresses = servers.map((line) => {

@@ -1,4 +1,4 @@
-/** Logging in by SASL with our client and our shell, at our server and at Apache's. */
+/** Tests of SASL authentication by the client and the shell, against Zoowalk and Apache servers. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,10 +34,10 @@ const until = async (holds: () => boolean): Promise<void> => {
   while (!holds()) await new Promise((resolve) => setImmediate(resolve));
 };
 
-describeServers('a client that logs in by SASL', (server) => {
+describeServers('a client that authenticates with SASL', (server) => {
   const running = useSharedServer(server, { config: SCHEME, properties: { 'java.security.auth.login.config': FILE } });
 
-  test('is a user, whose nodes are his own', async () => {
+  test('gets a sasl identity that protects its nodes', async () => {
     const address = `127.0.0.1:${running.port}`;
     const [w1, other] = await Promise.all([connect(address, { sasl: W1 }), connect(address)]);
     await w1.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
@@ -47,18 +47,18 @@ describeServers('a client that logs in by SASL', (server) => {
     proves('AL-10');
   });
 
-  test('is told at once that the password is wrong', async () => {
+  test('fails immediately with a wrong password', async () => {
     const failure = connect(`127.0.0.1:${running.port}`, {
       sasl: { ...W1, password: 'Secret' },
       sessionTimeoutMs: 3_600_000,
     });
     await expect(failure).rejects.toMatchObject({
       code: ErrorCode.AuthFailed,
-      message: `AuthFailed: 127.0.0.1:${running.port}: the server does not know the user, or the password is another one`,
+      message: `AuthFailed: 127.0.0.1:${running.port}: unknown user or wrong password`,
     });
   });
 
-  test('may be the shell, which reads who he is in a file for Java', async () => {
+  test('can be the shell, which reads its credentials from a JAAS file', async () => {
     const shell = (...args: string[]) =>
       runProgram(process.execPath, [
         ...programArguments(),
@@ -71,13 +71,13 @@ describeServers('a client that logs in by SASL', (server) => {
     const { stdout } = await shell(`-Djava.security.auth.login.config=${FILE}`);
     expect(stdout).toMatch(/^sasl: w1$/m);
     const wrong = await shell(`-Djava.security.auth.login.config=${jaasFile('wrong.conf', 'Secret')}`);
-    expect(wrong).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/the password is another one$/m) });
+    expect(wrong).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/unknown user or wrong password$/m) });
     expect(wrong.stderr).not.toContain('Secret');
   });
 });
 
-describe('a log-in', () => {
-  test('is done again on each new connection', async () => {
+describe('SASL authentication', () => {
+  test('is repeated on each new connection', async () => {
     await using server = await startServer({ quiet: true, config: configOf(FILE) });
     const w1 = await connect(server.connectString, { sasl: W1, retryDelayMs: 0 });
     await w1.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
@@ -87,7 +87,7 @@ describe('a log-in', () => {
     await w1.close();
   });
 
-  test('counts in the whole ensemble, whose servers log in to each other by the same file', async () => {
+  test('works on every member of an ensemble that uses the same JAAS file for quorum authentication', async () => {
     const quorum = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].map((key) => [`quorum.auth.${key}`, true]);
     await using zoo = await startEnsemble(3, { config: { ...configOf(FILE), ...Object.fromEntries(quorum) } });
     const clients = await Promise.all(zoo.members.map(({ connectString }) => connect(connectString, { sasl: W1 })));
@@ -101,7 +101,7 @@ describe('a log-in', () => {
     await Promise.all([stranger, ...clients].map((client) => client.close()));
   });
 
-  test('ends the client when another server refuses it', async () => {
+  test('puts the client in AuthFailed when a server rejects it after a reconnect', async () => {
     const log = { info() {}, warn: (message: string) => said.push(message), error() {} };
     const said: string[] = [];
     const first = await startServer({ quiet: true, dataDir: join(folder, 'data'), config: configOf(FILE) });
@@ -111,12 +111,12 @@ describe('a log-in', () => {
     await using _ = await startServer({ quiet: true, dataDir: first.dataDir, port: first.port, config });
     await until(() => w1.state === 'AuthFailed');
     await expect(w1.getData('/')).rejects.toMatchObject({ code: ErrorCode.AuthFailed });
-    expect(said.at(-1)).toMatch(/the server does not know the user, or the password is another one$/);
+    expect(said.at(-1)).toMatch(/unknown user or wrong password$/);
     expect(said.join()).not.toContain('secret');
     await w1.close();
   });
 
-  test('ends sessions too where nobody may do anything without it', async () => {
+  test('is also performed to close a session on a server that requires it', async () => {
     await using server = await startServer({
       quiet: true,
       config: { ...configOf(FILE), sessionRequireClientSASLAuth: true, '4lw.commands.whitelist': '*' },
@@ -130,28 +130,31 @@ describe('a log-in', () => {
     await watcher.close();
   });
 
-  test('is refused where there is no SASL, with what would mend it', async () => {
+  test('fails with a configuration hint on a server without SASL', async () => {
     await using server = await startServer({ quiet: true });
     await expect(connect(server.connectString, { sasl: W1 })).rejects.toThrow(
-      /^AuthFailed: .*: nobody can log in by DIGEST-MD5 there; the server needs a JAAS file with users/,
+      /^AuthFailed: .*: the server does not offer SASL DIGEST-MD5; it needs a JAAS file that defines users/,
     );
   });
 
-  test('that the server ends by hanging up is told when the time is over', async () => {
+  test('is mentioned in the connect timeout if the server closes the connection during it', async () => {
     const stage = new ClientFixture();
     await stage.server({
       onRequest: (connection, { type }) => type === OpCode.sasl && connection.connection.destroy(),
     });
     await expect(stage.connect('server', { sasl: W1 })).rejects.toThrow(
-      /within 30000 ms; .* during the log-in by SASL; some do when the password is wrong$/,
+      /within 30000 ms; .* during SASL authentication; some servers do this when the password is wrong$/,
     );
   });
 
   test.each([
-    [{ mechanism: 'GSSAPI', ...W1 }, /^sasl: mechanism must be "DIGEST-MD5" \(there is no Kerberos, GSSAPI; .*: tls\)/],
-    [{ username: 'w1' }, /^sasl: password must be a text/],
-    ['w1:secret', /^sasl: an object is needed, not a string$/],
-  ])('with %j is refused before anybody is asked', async (sasl, message) => {
+    [
+      { mechanism: 'GSSAPI', ...W1 },
+      /^sasl: mechanism must be "DIGEST-MD5" \(Kerberos\/GSSAPI is not supported; .* tls option\)/,
+    ],
+    [{ username: 'w1' }, /^sasl: password must be a string/],
+    ['w1:secret', /^sasl: expected an object, not a string$/],
+  ])('with %j is rejected before connecting', async (sasl, message) => {
     await expect(connect('127.0.0.1:1', { sasl: sasl as never })).rejects.toThrow(message);
   });
 });

@@ -1,5 +1,5 @@
 /**
- * A client logs in by SASL on a new connection, before anything else is asked there.
+ * The client side of SASL authentication, which runs on each new connection before any request is sent.
  *
  * @apache client.ZooKeeperSaslClient
  */
@@ -16,7 +16,7 @@ import { CLIENT_SERVICE, type Credentials, DigestMd5Client, SaslError } from '#s
 export class SaslClientLogin {
   private readonly saslClient: DigestMd5Client;
   private readonly socket: { send(frame: FrameWriter): void };
-  /** The number of the step that was sent last. */
+  /** The xid of the most recent SASL request. */
   private xid = 0;
 
   constructor(socket: { send(frame: FrameWriter): void }, credentials: Credentials, random: Random) {
@@ -26,13 +26,14 @@ export class SaslClientLogin {
   }
 
   /**
-   * @returns whether it is done: server and client have shown each other that they know the password
-   * @throws {SaslError} it is over, and would end so again
+   * Handles the server's reply to one step.
+   * @returns whether authentication is complete, with both sides having proved that they know the password
+   * @throws {SaslError} if authentication failed and a retry would fail too
    */
   receive(archive: BinaryInputArchive): boolean {
     const { xid, err } = ReplyHeader.read(archive);
     if (xid !== this.xid)
-      throw new ProtocolError(`a reply with the number ${xid} came to step ${this.xid} of the log-in`);
+      throw new ProtocolError(`received a reply with xid ${xid} during step ${this.xid} of SASL authentication`);
     const token = err === ErrorCode.OK ? SetSASLResponse.read(archive).token : null;
     if (token === null) throw new SaslError(this.xid === 1 ? MECHANISM_UNAVAILABLE_MESSAGE : BAD_CREDENTIALS_MESSAGE);
     const response = this.saslClient.next(token);
@@ -52,5 +53,5 @@ export class SaslClientLogin {
 }
 
 const MECHANISM_UNAVAILABLE_MESSAGE =
-  'nobody can log in by DIGEST-MD5 there; the server needs a JAAS file with users and, if it is Apache ZooKeeper 3.9, fips-mode=false';
-const BAD_CREDENTIALS_MESSAGE = 'the server does not know the user, or the password is another one';
+  'the server does not offer SASL DIGEST-MD5; it needs a JAAS file that defines users and, on Apache ZooKeeper 3.9, fips-mode=false';
+const BAD_CREDENTIALS_MESSAGE = 'unknown user or wrong password';

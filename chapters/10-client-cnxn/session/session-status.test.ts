@@ -1,11 +1,11 @@
-/** How a program learns what has become of its session. */
+/** Tests of the session status API: `status`, `onStatus`, `until` and `lost`. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 import { proves } from '#testing/harness/proves.js';
 
-describe('the status', () => {
-  test('is suspended with the connection, and connected again with the next', async () => {
+describe('status', () => {
+  test('is suspended on connection loss, and connected again after the reconnect', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -25,7 +25,7 @@ describe('the status', () => {
     expect(stage.observed.slice(5)).toEqual(['Disconnected', 'SyncConnected']);
   });
 
-  test('is lost a third of the time-out after the session, without any server', async () => {
+  test('is lost after 4/3 of the session timeout without a server', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair();
     const heardMs = stage.simulation.nowMs;
@@ -40,14 +40,14 @@ describe('the status', () => {
     proves('CL-09');
   });
 
-  test('is not connected for a program that was stopped for longer than its session lasts', async () => {
+  test('is suspended as soon as a process pause exceeds the session timeout', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     await stage.runFor(1000);
     stage.simulation.machine('client').freeze(35_000);
     await stage.runFor(28_000);
     expect(zk.status).toBe('connected');
-    // No timer of it has run yet.
+    // The process is still paused, so none of its timers has fired.
     await stage.runFor(6000);
     expect([zk.status, zk.state]).toEqual(['suspended', 'Disconnected']);
     expect(server.connections).toHaveLength(1);
@@ -57,7 +57,7 @@ describe('the status', () => {
 });
 
 describe('until', () => {
-  test('waits for what is not yet so', async () => {
+  test('resolves immediately for the current status, and waits for any other', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     await stage.runFor(10);
@@ -73,19 +73,21 @@ describe('until', () => {
     expect(stage.observed.slice(2)).toEqual(['Disconnected', 'suspended ok', 'SyncConnected', 'again ok']);
   });
 
-  test('fails when the session is lost, now and later', async () => {
+  test('rejects pending and later calls once the session is lost', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair();
     stage.simulation.machine('server').kill();
     await stage.until(() => zk.status === 'suspended');
-    const waiting = expect(zk.until('connected')).rejects.toThrow("SessionExpired: it can't be connected any more");
+    const waiting = expect(zk.until('connected')).rejects.toThrow(
+      'SessionExpired: the session has ended and cannot become connected',
+    );
     const lost = zk.until('lost');
     await stage.simulation.settle(Promise.all([waiting, lost]));
     await expect(zk.until('connected')).rejects.toMatchObject({ code: ErrorCode.SessionExpired, operation: 'until' });
     await zk.until('lost');
   });
 
-  test('can be given up', async () => {
+  test('can be canceled by a timeout or a signal', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair();
     const controller = new AbortController();
@@ -102,8 +104,8 @@ describe('until', () => {
   });
 });
 
-describe('the signal of the end', () => {
-  test('comes when the session is lost, and is the same for all who ask', async () => {
+describe('the lost signal', () => {
+  test('is aborted when the session is lost, and is the same object on every access', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair();
     const { lost } = zk;
@@ -121,7 +123,7 @@ describe('the signal of the end', () => {
     expect(zk.lost).toBe(lost);
   });
 
-  test('is there for who asks after close', async () => {
+  test('is already aborted when first accessed after close', async () => {
     const stage = new ClientFixture();
     const { zk } = await stage.connectedPair({ onRequest: (connection, { xid }) => connection.reply(xid, 5) });
     await stage.simulation.settle(zk.close());

@@ -1,12 +1,4 @@
-/**
- * How far a program may rely on its session, in the three words that Curator and kazoo have for it:
- *
- *     connected ⇄ suspended → lost
- *
- * What only one may do at a time (who has a lock, who leads) is done while `connected`. From `suspended` on, the server may
- * give the session up, and somebody else may take over: so the program stops, and waits. It comes back to `connected` with
- * its session and all its nodes, or it hears that the session is lost, and has to begin anew with another client.
- */
+/** The session status, which reduces the connection state to the three values that Curator and kazoo use. */
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
@@ -16,6 +8,16 @@ import { applyCallLimits, type CallOptions, type CancelableCall } from '#10-clie
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { OptionValidator } from '#runtime/option-validation.js';
 
+/**
+ * Whether an application can rely on its session.
+ *
+ *     connected ⇄ suspended → lost
+ *
+ * - `connected`: the session is alive. Act as a lock holder or leader only in this state.
+ * - `suspended`: the client is disconnected, or connected to a read-only server. The session may expire and another
+ *   client may take over, so pause and wait. On a return to `connected`, the session and its nodes are intact.
+ * - `lost`: the session expired, was closed, or failed to authenticate. Create a new client to continue.
+ */
 export type SessionStatus = 'connected' | 'suspended' | 'lost';
 
 export const STATUS_OPTION: OptionValidator = {
@@ -25,11 +27,11 @@ export const STATUS_OPTION: OptionValidator = {
 
 export function statusOf(state: KeeperStateName): SessionStatus {
   if (state === 'SyncConnected') return 'connected';
-  // A server that can only be read from does not know either whether the others have given the session up.
+  // A read-only server cannot know whether the quorum has expired the session.
   return state === 'Disconnected' || state === 'ConnectedReadOnly' ? 'suspended' : 'lost';
 }
 
-/** @returns a function that ends it */
+/** @returns a function that removes the listener */
 export function onStatus(cnxn: ClientCnxn, listener: (status: SessionStatus) => void): () => void {
   const { sessionWatchers } = cnxn.watches;
   let lastStatus = statusOf(cnxn.keeperState);
@@ -58,7 +60,9 @@ export function waitForStatus(cnxn: ClientCnxn, target: SessionStatus, limits: C
     const check = (status: SessionStatus): void => {
       if (status === target) settle(resolve);
       else if (status === 'lost')
-        call.cancel(new OperationError(terminalErrorCode(cnxn), call.status, `it can't be ${target} any more`));
+        call.cancel(
+          new OperationError(terminalErrorCode(cnxn), call.status, `the session has ended and cannot become ${target}`),
+        );
     };
     const unsubscribe = onStatus(cnxn, check);
     applyCallLimits(call, limits, cnxn.world.clock);
@@ -77,6 +81,6 @@ export function createLostSignal(cnxn: ClientCnxn): AbortSignal {
   return controller.signal;
 }
 
-/** Why all fails that is asked for after the end. */
+/** The error code of every request made after the session has ended. */
 export const terminalErrorCode = (cnxn: ClientCnxn): ErrorCode =>
   cnxn.keeperState === 'AuthFailed' ? ErrorCode.AuthFailed : ErrorCode.SessionExpired;

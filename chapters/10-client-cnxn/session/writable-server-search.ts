@@ -1,6 +1,6 @@
 /**
- * For a client on a server that can only be read from: asks the other servers in turn whether one of them can write again,
- * with the four-letter word `isro`, at first often and then once a minute.
+ * The search for a writable server while the client is connected to a read-only one. It probes the servers in turn with
+ * the four-letter word `isro`, backing off exponentially to one probe per minute.
  *
  * @apache ClientCnxn.SendThread#pingRwServer
  */
@@ -9,7 +9,7 @@ import type { Address, Connection, Timer, World } from '#00-introduction/world.j
 
 const INITIAL_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 60_000;
-/** So long a server has for its answer. */
+/** The minimum time that a server gets to respond to a probe. */
 const PROBE_TIMEOUT_MS = 1000;
 
 export class WritableServerSearch implements Timer {
@@ -21,8 +21,8 @@ export class WritableServerSearch implements Timer {
   private connection: Connection | null = null;
 
   /**
-   * @param nextAddress whom to ask
-   * @param onFound is called once, and ends the search
+   * @param nextAddress returns the next server to probe
+   * @param onFound called once, when the search ends with a writable server
    */
   constructor(world: World, nextAddress: () => Address, onFound: (address: Address) => void) {
     this.world = world;

@@ -10,7 +10,7 @@ import { type SetWatchesBatch, setWatchesBatches } from '#10-client-cnxn/watches
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** A registry with one watcher of each kind at a path, called by its kind. */
+/** Creates a registry with one watcher of each kind on a path, and a map from each watcher to its kind. */
 function withAllKinds(path: string): { watches: ClientWatchRegistry; named: Map<Watcher, string> } {
   const watches = new ClientWatchRegistry(null);
   const named = new Map<Watcher, string>();
@@ -30,7 +30,7 @@ describe('an event', () => {
     ['NodeDataChanged', ['data', 'exist', 'persistent', 'persistentRecursive']],
     ['NodeDeleted', ['data', 'exist', 'child', 'persistent', 'persistentRecursive']],
     ['NodeChildrenChanged', ['child', 'persistent']],
-  ])('%s is for %j, and takes the one-shot ones away', (type, expected) => {
+  ])('%s triggers %j and removes the one-shot watches', (type, expected) => {
     const { watches, named } = withAllKinds('/a');
     expect(kindsOf(watches.materialize(type, '/b'), named)).toEqual([]);
     expect(kindsOf(watches.materialize(type, '/a'), named)).toEqual(expected);
@@ -39,7 +39,7 @@ describe('an event', () => {
     proves('CL-12');
   });
 
-  test('below a recursive watch is for it, however deep; beside it is not', () => {
+  test('triggers a recursive watch on any ancestor, but not on a path that is only a string prefix', () => {
     const watches = new ClientWatchRegistry(null);
     const [root, a] = [() => {}, () => {}];
     watches.register('persistentRecursive', '/', root);
@@ -50,7 +50,7 @@ describe('an event', () => {
     proves('CL-12');
   });
 
-  test('names a function once, however often it is there', () => {
+  test('triggers a watcher once, however many times it is registered', () => {
     const watches = new ClientWatchRegistry(null);
     const watcher = () => {};
     for (const kind of watchKinds) watches.register(kind, '/a', watcher);
@@ -59,7 +59,7 @@ describe('an event', () => {
     proves('CL-13');
   });
 
-  test('of the connection is for everybody', () => {
+  test('about the session goes to all watchers', () => {
     const { watches, named } = withAllKinds('/a');
     const byDefault = () => {};
     watches.defaultWatcher = byDefault;
@@ -68,18 +68,18 @@ describe('an event', () => {
   });
 });
 
-describe('setting watches again', () => {
+describe('setWatchesBatches', () => {
   const bytesOf = (batch: SetWatchesBatch): Buffer => {
     const archive = new BinaryOutputArchive();
     batch.writeBody(archive);
     return Buffer.from(archive.bytes());
   };
 
-  test('without any needs no request', () => {
+  test('yields no request if there are no watches', () => {
     expect([...setWatchesBatches(new ClientWatchRegistry(null), zxid(1n))]).toEqual([]);
   });
 
-  test('names all kinds in one request', () => {
+  test('puts all kinds of watch in one request', () => {
     const { watches } = withAllKinds('/a');
     const batches = [...setWatchesBatches(watches, zxid(9n))];
     expect(batches.map(({ type }) => type)).toEqual([OpCode.setWatches2]);
@@ -93,7 +93,7 @@ describe('setting watches again', () => {
     });
   });
 
-  test('of many goes in batches of at most 128 KiB, each path once', () => {
+  test('splits many watches into batches of at most 128 KiB, with each path in exactly one', () => {
     const watches = new ClientWatchRegistry(null);
     const expected: string[] = [];
     for (let i = 0; i < 4000; i++) {

@@ -1,25 +1,27 @@
 /**
- * Who has to be called when the server sends an event. The server only knows that this connection watches a path; which
- * functions wait for it is known here. Paths are those of the server.
+ * The client's table of watchers. The server knows only that this connection watches a path; the registry maps the path
+ * to the functions to call. All paths are server-side paths.
  *
- * Invariants: a watch is noted only when the server has said that it is set; a function is called once for an event,
- * however often it is noted; a one-shot watch is gone when it has fired, here as on the server.
+ * Invariants:
+ * - A watch is registered only after the server has confirmed it.
+ * - A watcher is called once per event, however many times it is registered.
+ * - A one-shot watch is removed when it fires, as it is on the server.
  *
  * @apache ZKWatchManager
  */
 import type { EventTypeName } from '#06-network-protocol/event-types.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
-/** `exist` waits for a node that is not there yet. The last two stay when they fire. */
+/** An `exist` watch is set on a node that does not exist yet. The two persistent kinds stay registered after firing. */
 export const watchKinds = ['data', 'exist', 'child', 'persistent', 'persistentRecursive'] as const;
 export type WatchKind = (typeof watchKinds)[number];
 
 type WatchTable = Map<string, Set<Watcher>>;
 
 export class ClientWatchRegistry {
-  /** Is called with all session events, and for watches that name no function. */
+  /** Receives all session events, and the events of watches set with `watch: true`. */
   defaultWatcher: Watcher | null;
-  /** Are called with session events, and with nothing else. */
+  /** These receive only session events. */
   readonly sessionWatchers = new Set<Watcher>();
   private readonly tables: Readonly<Record<WatchKind, WatchTable>> = {
     data: new Map(),
@@ -28,7 +30,7 @@ export class ClientWatchRegistry {
     persistent: new Map(),
     persistentRecursive: new Map(),
   };
-  /** For each path, the requests for a watch that have no reply yet. */
+  /** The watch requests that are still awaiting a reply, by path. */
   private readonly pendingRegistrations = new Map<string, Set<unknown>>();
 
   constructor(defaultWatcher: Watcher | null) {
@@ -36,8 +38,8 @@ export class ClientWatchRegistry {
   }
 
   /**
-   * A request for a watch is on its way.
-   * @returns what is to be called, once or more often, when no reply is awaited any more
+   * Records a pending watch request.
+   * @returns an idempotent function to call when the request is no longer pending
    */
   trackPending(path: string): () => void {
     const { pendingRegistrations } = this;
@@ -56,7 +58,7 @@ export class ClientWatchRegistry {
     else table.set(path, new Set([watcher]));
   }
 
-  /** The paths that are watched, for setting the watches again on another connection. */
+  /** The watched paths, for restoring the watches after a reconnect. */
   paths(kind: WatchKind): Iterable<string> {
     return this.tables[kind].keys();
   }
@@ -65,7 +67,7 @@ export class ClientWatchRegistry {
     return this.defaultWatcher !== null || this.sessionWatchers.size > 0;
   }
 
-  /** Everybody: a change of the connection concerns every watch. */
+  /** All watchers. Every one of them receives session events. */
   all(): Set<Watcher> {
     const result = new Set<Watcher>(this.defaultWatcher ? [this.defaultWatcher] : []);
     addAll(this.sessionWatchers, result);
@@ -75,7 +77,7 @@ export class ClientWatchRegistry {
     return result;
   }
 
-  /** Those who wait for what happened at a path. One-shot watches are taken away. */
+  /** Returns the watchers that an event triggers, and removes the one-shot watches among them. */
   materialize(type: EventTypeName, path: string): Set<Watcher> {
     const result = new Set<Watcher>();
     for (const kind of KINDS_TRIGGERED_BY[type] ?? []) {
@@ -83,12 +85,12 @@ export class ClientWatchRegistry {
       this.tables[kind].delete(path);
     }
     addAll(this.tables.persistent.get(path), result);
-    // The server does not send a recursive watch the changes of lists of children: this one is for another watch.
+    // Recursive watches never get NodeChildrenChanged, so such an event is meant for some other watch.
     if (type !== 'NodeChildrenChanged') this.addRecursive(path, result);
     return result;
   }
 
-  /** Whether a function, or anybody, has set such a watch. */
+  /** Whether `watcher`, or any watcher if it is omitted, has one of these kinds of watch on the path. */
   has(kinds: readonly WatchKind[], path: string, watcher?: Watcher): boolean {
     return kinds.some((kind) => {
       const watchers = this.tables[kind].get(path);
@@ -96,13 +98,13 @@ export class ClientWatchRegistry {
     });
   }
 
-  /** Whether anybody else has, or may have by the time that the server reads the next request. */
+  /** Whether another watcher has such a watch, or may have one by the time the server processes the next request. */
   hasOther(kinds: readonly WatchKind[], path: string, watcher: Watcher): boolean {
     if (this.pendingRegistrations.has(path)) return true;
     return kinds.some((kind) => [...(this.tables[kind].get(path) ?? [])].some((other) => other !== watcher));
   }
 
-  /** @returns who had them, by the event that tells of it */
+  /** @returns the removed watchers, grouped by the removal event that they should receive */
   remove(kinds: readonly WatchKind[], path: string, watcher?: Watcher): Map<EventTypeName, Set<Watcher>> {
     const removed = new Map<EventTypeName, Set<Watcher>>();
     for (const kind of kinds) {
@@ -126,7 +128,7 @@ export class ClientWatchRegistry {
   }
 }
 
-/** Which one-shot watches an event fires. */
+/** The kinds of one-shot watch that each event type triggers. */
 const KINDS_TRIGGERED_BY: Partial<Record<EventTypeName, readonly WatchKind[]>> = {
   NodeCreated: ['data', 'exist'],
   NodeDataChanged: ['data', 'exist'],
@@ -134,7 +136,7 @@ const KINDS_TRIGGERED_BY: Partial<Record<EventTypeName, readonly WatchKind[]>> =
   NodeDeleted: ['data', 'exist', 'child'],
 };
 
-/** The event for a watch that was taken away. */
+/** The event that reports the removal of each kind of watch. */
 const REMOVAL_EVENTS: Readonly<Record<WatchKind, EventTypeName>> = {
   data: 'DataWatchRemoved',
   exist: 'DataWatchRemoved',

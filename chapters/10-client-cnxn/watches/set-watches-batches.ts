@@ -1,6 +1,7 @@
 /**
- * The requests that set all watches of a client again, on a new connection. The server fires at once what has changed
- * since `relativeZxid`. There may be many paths and a frame has a limit, so they go in several requests.
+ * Builds the SetWatches requests that restore a client's watches on a new connection. The server immediately fires the
+ * watches on nodes that changed after `relativeZxid`. The paths are split into batches to stay within the frame size
+ * limit.
  *
  * @apache ClientCnxn.SendThread#primeConnection
  */
@@ -11,15 +12,15 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { type ClientWatchRegistry, type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
 
-/** An eighth of what a server accepts in a frame; only a single longer path makes a longer request. */
+/** One eighth of the server's default frame limit. A batch is larger only if a single path is. */
 const MAX_BATCH_BYTES = 128 * 1024;
 
-/** A string's length, and the bytes around the vectors, counted generously. */
+/** The length prefix of a string, and a generous estimate of a request's fixed fields. */
 const STRING_OVERHEAD_BYTES = 4;
 const BATCH_OVERHEAD_BYTES = 64;
 
 export interface SetWatchesBatch {
-  /** SetWatches, unless there are watches that only its successor has: an older server does not know that one. */
+  /** SetWatches2 is used only for a batch with persistent watches, because older servers do not support it. */
   readonly type: typeof OpCode.setWatches | typeof OpCode.setWatches2;
   writeBody(archive: BinaryOutputArchive): void;
 }

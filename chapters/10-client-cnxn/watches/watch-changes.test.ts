@@ -1,4 +1,4 @@
-/** The loop over what happens to a node, while connections come and go. */
+/** Tests of the `changes` iterator, including across connection losses. */
 import { describe, expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -14,11 +14,11 @@ function answer(connection: ScriptedConnection, { xid, type }: ReceivedRequest):
   });
 }
 
-/** Runs a loop that notes what it gets, and takes a while for each. */
+/** Runs a slow consumer that records each event and then takes 100 ms. */
 async function loop(stage: ClientFixture, zk: ZooKeeper, signal?: AbortSignal): Promise<void> {
   const options = signal ? { signal } : {};
   for await (const { type, path } of zk.changes('/a', options)) {
-    stage.observed.push(type === 'None' ? 'look' : `${type} ${path}`);
+    stage.observed.push(type === 'None' ? 'resync' : `${type} ${path}`);
     if (type === 'NodeDeleted') return;
     await new Promise<void>((resolve) => stage.world.clock.schedule(100, resolve));
   }
@@ -27,19 +27,19 @@ async function loop(stage: ClientFixture, zk: ZooKeeper, signal?: AbortSignal): 
 const told = ({ observed }: ClientFixture): string[] =>
   observed.filter((text) => !/Connected$|^Disconnected$/.test(text));
 
-describe('the loop', () => {
-  test('keeps what happens while it is busy, and takes its watch away at the end', async () => {
+describe('the changes loop', () => {
+  test('buffers events while the consumer is busy, and removes its watch on exit', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({ onRequest: answer });
     stage.recordOutcome('loop', loop(stage, zk));
     await stage.runFor(10);
     for (const type of ['NodeCreated', 'NodeDataChanged', 'NodeDeleted'] as const) server.last.sendEvent(type, '/a');
     await stage.runFor(1000);
-    expect(told(stage)).toEqual(['look', 'NodeCreated /a', 'NodeDataChanged /a', 'NodeDeleted /a', 'loop ok']);
+    expect(told(stage)).toEqual(['resync', 'NodeCreated /a', 'NodeDataChanged /a', 'NodeDeleted /a', 'loop ok']);
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.addWatch, OpCode.removeWatches]);
   });
 
-  test('leaves the watch on the server for another that has just asked for it', async () => {
+  test('keeps the server-side watch if another loop has just requested it', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({ onRequest: answer });
     const ending = new AbortController();
@@ -54,17 +54,17 @@ describe('the loop', () => {
     expect(server.last.requests.map(({ type }) => type)).toEqual([addWatch, addWatch, checkWatches, removeWatches]);
   });
 
-  test('is told to look itself after a new connection', async () => {
+  test('yields a resync event after a reconnect', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({ onRequest: answer });
     stage.recordOutcome('loop', loop(stage, zk));
     await stage.runFor(500);
     server.last.connection.destroy();
     await stage.until(() => told(stage).length === 2);
-    expect(told(stage)).toEqual(['look', 'look']);
+    expect(told(stage)).toEqual(['resync', 'resync']);
   });
 
-  test('is told so, too, when more has happened than is kept', async () => {
+  test('replaces the backlog with a resync event when the buffer overflows', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({ onRequest: answer });
     stage.recordOutcome('loop', loop(stage, zk));
@@ -72,10 +72,10 @@ describe('the loop', () => {
     for (let i = 0; i < 1001; i++) server.last.sendEvent('NodeDataChanged', '/a');
     server.last.sendEvent('NodeCreated', '/a');
     await stage.runFor(1000);
-    expect(told(stage)).toEqual(['look', 'look', 'NodeCreated /a']);
+    expect(told(stage)).toEqual(['resync', 'resync', 'NodeCreated /a']);
   });
 
-  test('begins though the connection breaks while the watch is set', async () => {
+  test('retries addWatch after a connection loss', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({
       onRequest: (connection, request) => {
@@ -85,10 +85,10 @@ describe('the loop', () => {
     });
     stage.recordOutcome('loop', loop(stage, zk));
     await stage.until(() => told(stage).length > 0);
-    expect(told(stage)).toEqual(['look']);
+    expect(told(stage)).toEqual(['resync']);
   });
 
-  test('begins though the server takes longer than a request may', async () => {
+  test('retries addWatch after a request timeout', async () => {
     const stage = new ClientFixture();
     await stage.server({
       onRequest: (connection, request) => {
@@ -102,10 +102,10 @@ describe('the loop', () => {
     await stage.runFor(500);
     expect(told(stage)).toEqual([]);
     await stage.runFor(1000);
-    expect(told(stage)).toEqual(['look']);
+    expect(told(stage)).toEqual(['resync']);
   });
 
-  test('ends with its signal, with the session, and with the client', async () => {
+  test('ends when its signal is aborted, the client is closed, or the session expires', async () => {
     const stage = new ClientFixture();
     const { zk, server } = await stage.connectedPair({ onRequest: answer });
     const other = await stage.connect();

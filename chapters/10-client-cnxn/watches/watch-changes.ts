@@ -1,9 +1,11 @@
 /**
- * A watch as something to loop over. Its events come one by one, however long the program takes for each.
+ * The async iterator behind `ZooKeeper.changes`. It buffers the events of a persistent watch, so the application can
+ * consume them at its own pace.
  *
- * What happens while the client has no connection is told by no server to a watch that stays. So after each new connection
- * comes an event that says: look yourself. It also comes first, and in the place of events that have piled up, for nothing
- * that a server can send may grow without a limit. Whoever reads what is there at each event misses nothing.
+ * A server does not report changes that a persistent watch missed while the client was disconnected. The iterator
+ * therefore yields a resync event, which tells the application to reread: at the start, after every reconnect, and in
+ * place of a backlog that exceeds the buffer's bound. An application that rereads on every event always sees the latest
+ * state.
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -16,16 +18,17 @@ import { addWatchRequest, removeWatches } from '#10-client-cnxn/watches/watch-re
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
 
+/** Options for `changes`. */
 export interface ChangesOptions {
-  /** Whether it is about all nodes below, too. */
+  /** Whether to watch all descendants too. Default: false. */
   readonly recursive?: boolean;
-  /** Ends the loop, with an `AbortError`, when it is aborted. */
+  /** Ends the loop with an `AbortError` when aborted. */
   readonly signal?: AbortSignal;
 }
 
 const CHANGES_OPTIONS: OptionSchema<ChangesOptions> = { recursive: aBoolean, signal: CALL_OPTIONS.signal };
 
-/** More events than that are not kept. */
+/** A longer backlog is replaced by one resync event. */
 const MAX_BUFFERED_EVENTS = 1000;
 
 const RESYNC_EVENT: WatchedEvent = { type: 'None', state: 'SyncConnected', path: null };
@@ -35,7 +38,7 @@ export async function* watchChanges(
   path: string,
   options: ChangesOptions,
 ): AsyncGenerator<WatchedEvent, void, void> {
-  checkOptions('the options of changes', options, CHANGES_OPTIONS);
+  checkOptions('changes options', options, CHANGES_OPTIONS);
   const { recursive = false, signal } = options;
   const events = new EventBuffer(cnxn, {
     operation: 'changes',
@@ -54,12 +57,12 @@ export async function* watchChanges(
     }
   } finally {
     signal?.removeEventListener('abort', events.wake);
-    // Nobody waits for it: where it fails, the session is over, and the watch with it.
+    // Not awaited: a failure means that the session has ended, which removes the watch anyway.
     removeWatches(cnxn, path, { watch: events.onEvent, local: true }).catch(() => {});
   }
 }
 
-/** Tries again as long as there is a session: a watch that is set twice is one. */
+/** Retries for as long as the session lives. This is safe because addWatch is idempotent. */
 async function addWatchWithRetry(
   cnxn: ClientCnxn,
   path: string,
@@ -72,7 +75,7 @@ async function addWatchWithRetry(
       return;
     } catch (error) {
       const code = error instanceof OperationError ? error.code : null;
-      // `requestTimeoutMs` is for one request, and not for the loop.
+      // `requestTimeoutMs` limits one request, not the loop.
       if (code === ErrorCode.RequestTimeout) continue;
       if (code !== ErrorCode.ConnectionLoss) throw error;
       await waitForStatus(cnxn, 'connected', { signal });
@@ -80,7 +83,7 @@ async function addWatchWithRetry(
   }
 }
 
-/** The events that the loop has not taken yet. */
+/** The events that the loop has not consumed yet. */
 class EventBuffer {
   private readonly cnxn: ClientCnxn;
   private readonly failedOperation: FailedOperation;
@@ -105,8 +108,8 @@ class EventBuffer {
   };
 
   /**
-   * @returns null when the client was closed
-   * @throws {OperationError | AbortError} (as a rejection) when the session is lost, or the loop was ended
+   * @returns null if the client was closed
+   * @throws {OperationError | AbortError} (as a rejection) if the session is lost or the signal is aborted
    */
   async next(signal: AbortSignal | undefined): Promise<WatchedEvent | null> {
     for (;;) {

@@ -1,7 +1,7 @@
 /**
- * The requests that set a watch that stays, and that take watches away. A server knows one watch of this connection for
- * each path and kind, and the client knows the functions behind it. So while others wait for the same, the server is only
- * asked whether it has the watch, and a function is taken out here.
+ * The requests that add persistent watches and remove watches. The server keeps one watch per connection, path and
+ * kind, which several client-side watchers can share. While other watchers remain, removing one sends only checkWatches
+ * and updates the local registry.
  */
 
 import { AddWatchRequest, CheckWatchesRequest, ErrorResponse, RemoveWatchesRequest } from '#05-jute/records/proto.js';
@@ -21,7 +21,7 @@ import { type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { aBoolean, aFunction, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
-/** As watches are named when they are taken away, with the number of each on the wire. */
+/** The watch types that `removeWatches` accepts, with their wire codes and the registry kinds that they cover. */
 const WATCH_TYPES = {
   children: { code: 1, kinds: ['child'] },
   data: { code: 2, kinds: ['data', 'exist'] },
@@ -30,12 +30,13 @@ const WATCH_TYPES = {
   persistentRecursive: { code: 5, kinds: ['persistentRecursive'] },
 } as const satisfies Readonly<Record<string, { code: number; kinds: readonly WatchKind[] }>>;
 
+/** Options for `removeWatches`. */
 export interface RemoveWatchesOptions extends CallOptions {
-  /** Whose watches. Default: those of all functions. */
+  /** The watcher to remove. Default: all watchers on the path. */
   readonly watch?: Watcher;
-  /** Which of them. Default: any. The last two need a server of 3.9. */
+  /** The type of watch to remove. `persistent` and `persistentRecursive` need a 3.9 server. Default: `any`. */
   readonly type?: keyof typeof WATCH_TYPES;
-  /** Whether to forget them also when no server can be reached. */
+  /** Whether to remove the watches on the client even if no server is reachable. Default: false. */
   readonly local?: boolean;
 }
 
@@ -51,7 +52,7 @@ const REMOVE_WATCHES_OPTIONS: OptionSchema<RemoveWatchesOptions> = {
 };
 
 export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatchOptions): ClientRequest<void> {
-  checkOptions('the options of addWatch', options, ADD_WATCH_OPTIONS);
+  checkOptions('addWatch options', options, ADD_WATCH_OPTIONS);
   const { watch: watcher, recursive = false } = options;
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
   return {
@@ -64,9 +65,9 @@ export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatc
   };
 }
 
-/** @throws {OperationError} NoWatcher (as a rejection) when there is no such watch */
+/** @throws {OperationError} NoWatcher (as a rejection) if no watch matches */
 export async function removeWatches(cnxn: ClientCnxn, path: string, options: RemoveWatchesOptions): Promise<void> {
-  checkOptions('the options of removeWatches', options, REMOVE_WATCHES_OPTIONS);
+  checkOptions('removeWatches options', options, REMOVE_WATCHES_OPTIONS);
   const { watch: watcher, type = 'any', local = false } = options;
   const { code, kinds } = WATCH_TYPES[type];
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
@@ -82,7 +83,7 @@ export async function removeWatches(cnxn: ClientCnxn, path: string, options: Rem
         operation: failed.operation,
         path,
         writeBody: (archive) => (isLastWatcher ? RemoveWatchesRequest : CheckWatchesRequest).write(archive, request),
-        // Now, and not when the caller hears of it: the next reply may set the same watch again.
+        // Remove the watch when the reply is read, not when the call settles: the next reply may register it again.
         readReply: removeLocally,
       },
       options,

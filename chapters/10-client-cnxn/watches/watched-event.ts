@@ -1,19 +1,24 @@
-/** What a watch tells the program that set it. */
+/** The types of watch events and watchers. */
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
 
-/** @apache WatchedEvent */
+/**
+ * A change to a watched node, or to the state of the session.
+ *
+ * @apache WatchedEvent
+ */
 export interface WatchedEvent {
-  /** `None` when it is not about a node but about the connection. */
+  /** What happened to the node, such as `NodeDataChanged`. `None` for a session event. */
   readonly type: EventTypeName;
+  /** The connection state. For a session event, this is the new state. */
   readonly state: KeeperStateName;
-  /** The node, as the client sees it; null when `type` is `None`. */
+  /** The node's path, relative to the client's chroot. Null when `type` is `None`. */
   readonly path: string | null;
 }
 
 /**
- * Is called with events, in the order in which they happened, and after the results of the requests that were answered
- * before. One that throws is noted in the log, and so is the rejection of an async function; the others are called all the
- * same.
+ * A callback for watch events and session events. Events are delivered in the order in which they occurred, after the
+ * results of all requests that were answered before them. If a watcher throws, or an async watcher rejects, the error
+ * is logged and the other watchers are still called.
  *
  * @apache Watcher
  */

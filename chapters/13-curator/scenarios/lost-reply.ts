@@ -1,4 +1,4 @@
-/** A node is created, and its creator never hears of it. */
+/** Scenario: a node is created, but the reply never reaches the client. */
 
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
@@ -8,25 +8,25 @@ import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 const ORDER_PREFIX = '/payout/order-17-';
 const OPTIONS = { mode: CreateMode.persistentSequential };
 export const lostReply: EnsembleScenario = {
-  title: 'The answer is lost',
+  title: 'A lost reply',
   description:
-    'w1 adds order 17 to the payout, as a node with a number behind its name. Nothing that the server says reaches w1, until it gives the connection up.',
+    'w1 adds order 17 to the payout as a sequential node. A one-way partition drops everything that the server sends to w1, until w1 times out and disconnects.',
   clients: { w1: 1 },
   servers: 1,
-  choices: { w1: ['uses protectedCreate', 'asks again'] },
+  choices: { w1: ['uses protectedCreate', 'retries blindly'] },
   sessionTimeoutMs: 6000,
   async run({ zoo, choice, client, narrate }) {
     const { network } = zoo.simulation;
     const w1 = client('w1');
     network.partitionOneWay('zoo1', 'w1');
     const creation =
-      choice('w1') === 'asks again'
+      choice('w1') === 'retries blindly'
         ? retry(w1, () => w1.create(ORDER_PREFIX, '', OPTIONS), { isRepeatable: true })
         : protectedCreate(w1, ORDER_PREFIX, '', OPTIONS).then(({ path }) => path);
     await w1.until('suspended');
-    narrate('w1', 'has heard nothing for 4 s, and looks for another connection');
+    narrate('w1', 'has received nothing for 4 s and reconnects');
     network.heal();
-    narrate('w1', `is told: ${await creation}`);
+    narrate('w1', `gets the result: ${await creation}`);
     const { children } = await w1.getChildren('/payout');
     const orderCount = children.filter((name) => name.includes('order-17')).length;
     return `order 17 is paid ${orderCount === 1 ? 'once' : `${orderCount} times`}`;

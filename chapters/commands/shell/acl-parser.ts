@@ -1,19 +1,19 @@
-/** Access control lists as people type them: `world:anyone:r,digest:ann:hash=:cdrwa`. */
+/** The parser for the shell's ACL syntax: `world:anyone:r,digest:ann:hash=:cdrwa`. */
 import type { ACL } from '#05-jute/records/data.js';
 import { formatPerms, PERMISSION_LETTERS } from '#06-network-protocol/znode/acls.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 
 /**
- * @throws {CommandLineError} Apache's shell leaves out what it can't read, and sets the rest
+ * @throws {CommandLineError} if any entry is invalid. Apache's shell skips invalid entries and applies the rest.
  * @apache cli.AclParser
  */
 export function parseAcl(text: string): ACL[] {
   return text.split(',').map(parseAclEntry);
 }
 
-/** @throws {CommandLineError} */
+/** @throws {CommandLineError} if the entry is invalid */
 export function parseAclEntry(entry: string): ACL {
-  // There may be colons in the middle: a digest has one, an address of IPv6 many.
+  // The ID may contain colons: a digest has one, and an IPv6 address has several.
   const [, scheme, id, letters] = /^([^:]*):(.*):([^:]*)$/s.exec(entry) ?? [];
   const perms = [...(letters ?? '?')].map(
     (letter) => PERMISSION_LETTERS[letter as keyof typeof PERMISSION_LETTERS] ?? Number.NaN,
@@ -21,11 +21,11 @@ export function parseAclEntry(entry: string): ACL {
   const mask = perms.reduce((all, bit) => all | bit, 0);
   if (scheme === undefined || id === undefined || perms.some(Number.isNaN)) {
     throw new CommandLineError(
-      `${entry} is no entry of an ACL. One has the form scheme:id:permissions, with some of the letters cdrwa: world:anyone:r`,
+      `Invalid ACL entry: ${entry}. Use scheme:id:permissions, with permissions from the letters cdrwa, such as world:anyone:r`,
     );
   }
   return { perms: mask, id: { scheme, id } };
 }
 
-/** One that `parseAclEntry` reads. */
+/** The inverse of `parseAclEntry`. */
 export const formatAclEntry = ({ perms, id }: ACL): string => `${id.scheme}:${id.id}:${formatPerms(perms)}`;

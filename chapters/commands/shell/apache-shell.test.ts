@@ -1,4 +1,4 @@
-/** What is typed to Apache's shell is typed to ours, on servers that are alike: scripts read the same from both. */
+/** Differential test: runs the same commands in Apache's zkCli and in our shell, and compares the output. */
 import { expect, test } from 'vitest';
 import { describeServers, describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
@@ -10,7 +10,7 @@ import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 const runOurs = (port: number, words: readonly string[], stdin = ''): Promise<RunResult> =>
   runProgram(process.execPath, [...programArguments(), 'cli', '-server', `127.0.0.1:${port}`, ...words], { stdin });
 
-/** Each command of Apache's documentation, and the ways to be wrong with them. */
+/** The commands in Apache's documentation, including their error cases. */
 const SESSION = [
   'ls /',
   'create /zk_test my_data',
@@ -75,7 +75,7 @@ const SESSION = [
 
 describeWithPeers([peers.zkCli], "Apache's shell and ours", () => {
   describeServers('with', (server) => {
-    test('print the same answers', async () => {
+    test('print the same output', async () => {
       const answers: string[][] = [];
       const errors: string[][] = [];
       for (const run of [
@@ -89,7 +89,7 @@ describeWithPeers([peers.zkCli], "Apache's shell and ours", () => {
         errors.push(linesOf(stderr));
       }
       expect(answers[1]).toEqual(answers[0]);
-      // Apache's says why a quota is refused in other words.
+      // Our shell words its quota errors differently.
       const isSaidAlike = (line: string): boolean => !line.includes(' quota');
       expect(errors[1]?.filter(isSaidAlike)).toEqual(errors[0]?.filter(isSaidAlike));
       proves(
@@ -109,7 +109,7 @@ describeWithPeers([peers.zkCli], "Apache's shell and ours", () => {
       proves('CI-16', 'CI-17', 'CI-18', 'CI-19', 'CI-21', 'CI-22', 'CI-23', 'CI-24', 'CI-25', 'CI-27');
     });
 
-    test('end with the same exit codes', async () => {
+    test('exit with the same codes', async () => {
       await using running = await server.start();
       const { port } = running;
       for (const command of [['ls', '/'], ['get', '/nothing'], ['ls'], ['nonsense'], ['create', '/x', 'two words']]) {
@@ -117,13 +117,13 @@ describeWithPeers([peers.zkCli], "Apache's shell and ours", () => {
         if (command[0] === 'create') await runZkCliCommand({ port }, 'delete', '/x');
         expect([command, (await runOurs(port, command)).exitCode]).toEqual([command, theirs.exitCode]);
       }
-      // Only the answer, so that nothing has to be cut off it.
+      // A single command prints only its result, so scripts have nothing to strip.
       expect((await runOurs(port, ['get', '/x'])).stdout).toBe('two words\n');
     });
   });
 });
 
-/** Without what only says that there is a connection, and with times that are no other. */
+/** Splits output into lines, drops connection messages, and masks timestamps. */
 const linesOf = (text: string): string[] =>
   text.split('\n').flatMap((line) => {
     const isNoAnswer = /^(|Connecting to .*|WATCHER::|WatchedEvent .*|Welcome to .*|JLine support .*)$/.test(line);

@@ -1,4 +1,6 @@
-/** `zoowalk cli`: the shell in a terminal, for a script on its standard input, or for one command. */
+/**
+ * The `zoowalk cli` command: runs the shell interactively, on a script from standard input, or for a single command.
+ */
 import { createWriteStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline/promises';
@@ -19,31 +21,33 @@ const DEFAULT_TIMEOUT_MS = '30000';
 const CLEAR_LINE = '\r\u001b[K';
 
 const OPTIONS_HELP = `
-Options, as for zkCli.sh:
-  -server <host:port>  one server, or several with commas between them; a path
-                       at the end is put before all paths
+Options (as in zkCli.sh):
+  -server <host:port>  comma-separated list of servers, optionally followed by
+                       a chroot path
                        (default: ${DEFAULT_SERVER})
-  -timeout <ms>        of the session, and how long to wait for a server
+  -timeout <ms>        session timeout, also used as the connect timeout
                        (default: ${DEFAULT_TIMEOUT_MS})
-  -r                   a server will do that can only be read from
+  -r                   allow connecting to a read-only server
   -client-configuration <file>
-                       says how to use TLS: zookeeper.client.secure=true,
-                       zookeeper.ssl.trustStore.location and so on
-  -D<key>=<value>      one key of that file
+                       properties file with TLS settings, such as
+                       zookeeper.client.secure=true and
+                       zookeeper.ssl.trustStore.location
+  -D<key>=<value>      set one property, overriding that file
   -Djava.security.auth.login.config=<file>
-                       logs in by SASL, as the section Client of the file says
-  -waitforconnection   is what it does anyway
-  --json               a value in JSON for each command
+                       authenticate with SASL, using the Client section of
+                       this JAAS file
+  -waitforconnection   accepted for compatibility; the shell always waits
+  --json               print each command's result as JSON
 
-Without a command it reads them from the terminal, or from its standard input;
-"help" lists them. The exit code is 0, 1 when the last command failed, and 127
-when there is no such command.`;
+Without a command, the shell reads commands from the terminal or standard input;
+"help" lists them. The exit code is 0 on success, 1 if the last command failed,
+and 127 if it was not found.`;
 
-/** @param exit is told the exit code */
+/** @param exit receives the exit code */
 export function cliCommand(exit: (code: number) => void, version: string): Command {
   return new Command('cli')
-    .summary('look into a ZooKeeper, and change it')
-    .description('A shell for any ZooKeeper: the commands and options of zkCli.sh, and some more.')
+    .summary('browse and edit znodes in a shell')
+    .description('A shell for any ZooKeeper server, with the commands and options of zkCli.sh and a few extras.')
     .usage('[options] [command [arguments...]]')
     .argument('[words...]')
     .allowUnknownOption()
@@ -64,7 +68,7 @@ async function runCli(args: readonly string[], version: string): Promise<number>
   }
   const { server, timeoutMs, isReadOnly, connection, json, command } = cliOptions;
   const shell = new Shell({
-    // Whoever asks for one thing wants to read that only.
+    // A single command should print only its result.
     printWatches: command.length === 0,
 
     json,
@@ -104,7 +108,10 @@ interface CliOptions {
 
 const OPTIONS_WITH_VALUE = ['-server', '-timeout', '-client-configuration'];
 
-/** Options end where the command begins. @throws {CommandLineError} */
+/**
+ * Everything from the first non-option on is the command.
+ * @throws {CommandLineError} if an option is invalid
+ */
 function parseCliOptions(args: readonly string[]): CliOptions {
   let end = 0;
   while (args[end]?.startsWith('-')) end += OPTIONS_WITH_VALUE.includes(args[end] as string) ? 2 : 1;
@@ -119,7 +126,8 @@ function parseCliOptions(args: readonly string[]): CliOptions {
     'server: timeout: client-configuration: r waitforconnection json',
   );
   const timeout = flags.get('timeout') ?? DEFAULT_TIMEOUT_MS;
-  if (!/^[1-9]\d*$/.test(timeout)) throw new CommandLineError(`-timeout needs milliseconds, not ${timeout}.`);
+  if (!/^[1-9]\d*$/.test(timeout))
+    throw new CommandLineError(`-timeout must be a positive number of milliseconds, not ${timeout}.`);
   return {
     server: flags.get('server') ?? DEFAULT_SERVER,
     timeoutMs: Number(timeout),
@@ -143,7 +151,7 @@ async function runRepl(shell: Shell): Promise<void> {
     shell.interrupt();
     input.write(null, { ctrl: true, name: 'u' });
   });
-  if (isTerminal) process.stdout.write('Type "help" for the commands, Tab to complete, "quit" to leave.\n');
+  if (isTerminal) process.stdout.write('Type "help" to list commands and "quit" to exit. Press Tab to complete.\n');
   const displayPrompt = (): void => {
     if (!isTerminal) return;
     input.setPrompt(shell.prompt);
@@ -160,12 +168,12 @@ async function runRepl(shell: Shell): Promise<void> {
   input.close();
 }
 
-/** Shows again what is being typed, below a line that came in between. Null while nothing is. */
+/** Redraws the prompt and the current input after asynchronous output. Null while no prompt is shown. */
 let redrawPrompt: (() => void) | null = null;
 
 /**
- * What a node holds may have been written by anybody. In a terminal it is text, whatever it says: it moves no cursor, and
- * changes no title. A file or a program gets it as it is.
+ * Node data is untrusted, so control characters are escaped on a terminal, where they could move the cursor or change
+ * the window title. Output to a file or a pipe is left unchanged.
  */
 function createPrinter(stream: NodeJS.WriteStream, color: 'yellow' | null): (line: string) => void {
   if (!stream.isTTY) return (line) => void stream.write(`${line}\n`);

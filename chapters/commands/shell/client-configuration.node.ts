@@ -1,6 +1,6 @@
 /**
- * How the shell connects, as `zkCli.sh` is told it: by `-Dkey=value`, and by the Java properties file that it takes with
- * `-client-configuration`. They say whether and how the client uses TLS, and who logs in by SASL.
+ * Reads the shell's TLS and SASL settings from the same sources as `zkCli.sh`: `-Dkey=value` options and the Java
+ * properties file given with `-client-configuration`.
  *
  * @apache client.ZKClientConfig
  */
@@ -21,10 +21,10 @@ const SILENT_LOG = { info() {}, warn() {}, error() {} };
 type PropertyMap = ReadonlyMap<string, string>;
 
 /**
- * @param path null: there is no such file
- * @param overrides go before what stands in it
- * @returns what `connect` takes
- * @throws {CommandLineError} the file, or one that it names, can't be read
+ * @param path the properties file, or null if there is none
+ * @param overrides take precedence over the file
+ * @returns options for `connect`
+ * @throws {CommandLineError} if the file, or a file that it refers to, cannot be read
  */
 export function readClientConfiguration(
   path: string | null,
@@ -35,7 +35,7 @@ export function readClientConfiguration(
   return { tls: readTls(values), ...(sasl && { sasl }) };
 }
 
-/** @returns null when nobody is to log in */
+/** @returns null if SASL is not configured or is disabled */
 function readCredentials(values: PropertyMap): Credentials | null {
   const path = values.get('java.security.auth.login.config') ?? '';
   if (path === '' || values.get('zookeeper.sasl.client')?.toLowerCase() === 'false') return null;
@@ -43,7 +43,7 @@ function readCredentials(values: PropertyMap): Credentials | null {
   try {
     const contexts = parseJaasFile(readFileSync(path, 'utf8'), path, (name) => values.get(name));
     const modules = contexts.get(section);
-    if (modules === undefined) throw new JaasError(`${path} has no section ${section} that says who logs in`);
+    if (modules === undefined) throw new JaasError(`${path} has no ${section} section with the client's credentials`);
     return credentialsOf(modules);
   } catch (error) {
     if (error instanceof JaasError) throw new CommandLineError(error.message);
@@ -98,5 +98,5 @@ function readProperties(path: string): PropertyMap {
 
 function unreadableFileError(description: string, error: unknown): CommandLineError {
   const { code } = error as NodeJS.ErrnoException;
-  return new CommandLineError(`${description} can't be read${code ? ` (${code})` : ''}.`);
+  return new CommandLineError(`Cannot read ${description}${code ? ` (${code})` : ''}.`);
 }

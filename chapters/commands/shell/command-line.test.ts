@@ -5,7 +5,7 @@ import { parseAcl } from '#commands/shell/acl-parser.js';
 import { parseArgs, tokenize } from '#commands/shell/command-line.js';
 import { escapeControlCharacters } from '#runtime/printable.js';
 
-test('a line is split as in Apache’s shell', () => {
+test('a line is tokenized as in Apache’s shell', () => {
   expect(tokenize('  create /a  "two words" \'and "more"\' {"a":1} x"y ""')).toEqual([
     'create',
     '/a',
@@ -18,7 +18,7 @@ test('a line is split as in Apache’s shell', () => {
   expect(tokenize('   ')).toEqual([]);
 });
 
-test('options are found wherever they stand, together, and with their values', () => {
+test('options can appear anywhere, be combined, and take values', () => {
   const read = (line: string) => {
     const { flags, args } = parseArgs(tokenize(line), 's e w v: add:');
     return [Object.fromEntries(flags), args];
@@ -26,30 +26,30 @@ test('options are found wherever they stand, together, and with their values', (
   expect(read('/a -s x -v 3')).toEqual([{ s: '', v: '3' }, ['/a', 'x']]);
   expect(read('-se -v=4 --add server.1=a /a')).toEqual([{ s: '', e: '', v: '4', add: 'server.1=a' }, ['/a']]);
   expect(read('/a -5 -- -s')).toEqual([{}, ['/a', '-5', '-s']]);
-  expect(() => read('-x /a')).toThrow('There is no option -x.');
-  expect(() => read('-sx /a')).toThrow('There is no option -sx.');
-  expect(() => read('/a -v')).toThrow('The option -v needs a value.');
+  expect(() => read('-x /a')).toThrow('Unknown option -x.');
+  expect(() => read('-sx /a')).toThrow('Unknown option -sx.');
+  expect(() => read('/a -v')).toThrow('Option -v requires a value.');
 });
 
-test('an entry of an ACL is read, with colons in its middle, and what is none is refused', () => {
+test('ACL entries may have colons in the ID, and invalid entries are rejected', () => {
   expect(parseAcl('digest:ann:aGFzaA==:rw,ip:::1:a')).toEqual([
     { perms: 3, id: { scheme: 'digest', id: 'ann:aGFzaA==' } },
     { perms: 16, id: { scheme: 'ip', id: '::1' } },
   ]);
   expect(formatPerms(31)).toBe('cdrwa');
   for (const wrong of ['anyone', 'world:r', 'world:anyone:rx', 'world:anyone:r,x']) {
-    expect(() => parseAcl(wrong)).toThrow('is no entry of an ACL');
+    expect(() => parseAcl(wrong)).toThrow('Invalid ACL entry');
   }
 });
 
-test('a date is written as Java writes it', () => {
+test('dates are formatted as in Java', () => {
   const timeMs = Date.UTC(2026, 11, 2, 23, 5, 7);
   expect(formatJavaDate(timeMs, 'UTC')).toBe('Wed Dec 02 23:05:07 UTC 2026');
   expect(formatJavaDate(timeMs, 'Europe/Berlin')).toBe('Thu Dec 03 00:05:07 CET 2026');
   expect(formatJavaDate(timeMs, 'America/New_York')).toBe('Wed Dec 02 18:05:07 EST 2026');
 });
 
-test('what a node holds can not steer a terminal', () => {
+test('control characters in node data are escaped', () => {
   expect(escapeControlCharacters('a\tb\nc ü 漢')).toBe('a\tb\nc ü 漢');
   expect(escapeControlCharacters('\u001b]0;title\u0007 \u009b2J \r \u202e')).toBe(
     '\\u001b]0;title\\u0007 \\u009b2J \\u000d \\u202e',

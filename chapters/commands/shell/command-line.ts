@@ -1,10 +1,10 @@
-/** What was typed, as words and options: the same ones that Apache's shell finds. */
+/** Tokenizing and option parsing for shell commands, compatible with Apache's shell. */
 
 export class CommandLineError extends Error {
   override readonly name = 'CommandLineError';
 }
 
-/** Options by their names, without the dash; the value of one that has none is the empty text. */
+/** Option values by name, without the dash. An option that takes no value maps to the empty string. */
 export type Flags = ReadonlyMap<string, string>;
 
 export interface ParsedArgs {
@@ -13,7 +13,9 @@ export interface ParsedArgs {
 }
 
 /**
- * Words end at white space. One that begins with a quotation mark goes on to the next one like it, and loses both.
+ * Splits a line at whitespace. A token that starts with a quote extends to the matching quote, and both quotes are
+ * removed.
+ *
  * @apache ZooKeeperMain.MyCommandOptions#parseCommand
  */
 export function tokenize(line: string): string[] {
@@ -23,9 +25,9 @@ export function tokenize(line: string): string[] {
 }
 
 /**
- * Takes the options out, wherever they stand. Behind `--` everything is a word, and so is a negative number.
- * @param optionSpec names with blanks between them; a colon behind one says that it has a value: `s w v:`
- * @throws {CommandLineError} an option that there is not, or one without its value
+ * Separates options from positional arguments, in any order. Negative numbers and everything after `--` are positional.
+ * @param optionSpec space-separated option names; a trailing colon marks one that takes a value: `s w v:`
+ * @throws {CommandLineError} if an option is unknown or its value is missing
  */
 export function parseArgs(words: readonly string[], optionSpec: string): ParsedArgs {
   const takesValue = new Map(optionSpec.split(' ').map((name) => [name.replace(':', ''), name.endsWith(':')]));
@@ -45,16 +47,16 @@ export function parseArgs(words: readonly string[], optionSpec: string): ParsedA
   function readOption(token: string, remaining: string[]): void {
     const [, name = '', inlineValue] = /^--?([^=]*)(?:=(.*))?$/s.exec(token) ?? [];
     if (!takesValue.has(name)) {
-      // Several of one letter may stand together: -se.
+      // Single-letter flags can be combined, as in -se.
       const letters = [...name];
       if (letters.length < 2 || !letters.every((letter) => takesValue.get(letter) === false)) {
-        throw new CommandLineError(`There is no option ${token}.`);
+        throw new CommandLineError(`Unknown option ${token}.`);
       }
       for (const letter of letters) flags.set(letter, '');
       return;
     }
     const value = takesValue.get(name) ? (inlineValue ?? remaining.shift()) : '';
-    if (value === undefined) throw new CommandLineError(`The option ${token} needs a value.`);
+    if (value === undefined) throw new CommandLineError(`Option ${token} requires a value.`);
     flags.set(name, value);
   }
 }

@@ -1,10 +1,10 @@
-/** What a node holds, as text and as a value for JSON. */
+/** Formats node data as text, as JSON and as a hex dump. */
 import { Buffer, isUtf8 } from 'node:buffer';
 
-/** Apache's shell says null for a node without data, too. */
+/** Prints `null` for a node with null data, as Apache's shell does. */
 export const formatData = (data: Buffer | null): string => (data === null ? 'null' : data.toString());
 
-/** Text as it is; bytes that are no text in base64, which a reader can tell from text. */
+/** Valid UTF-8 is a string. Other data is base64, wrapped in an object so that the two cannot be confused. */
 export type JsonData = string | null | { readonly base64: string };
 
 export const dataToJson = (data: Buffer | null): JsonData =>
@@ -15,7 +15,7 @@ export const dataFromJson = (data: JsonData): Buffer | string | null =>
 
 const ROW_BYTES = 16;
 
-/** Offset, bytes and characters, 16 in a row. */
+/** Formats 16 bytes per row: the offset, the bytes in hex, and the printable characters. */
 export function hexDump(data: Buffer): string {
   const rows: string[] = [];
   for (let offset = 0; offset < data.length; offset += ROW_BYTES) {

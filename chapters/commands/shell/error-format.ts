@@ -1,4 +1,4 @@
-/** What went wrong, in the words of Apache's shell where it has any: scripts look for them. */
+/** Formats errors for the shell. Uses Apache's wording where there is one, because scripts match on it. */
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 
 /** @apache cli.CliWrapperException */
@@ -15,7 +15,10 @@ const MESSAGE_PREFIXES = new Map<ErrorCode, string>([
   [ErrorCode.QuotaExceeded, 'Quota has exceeded :'],
 ]);
 
-/** Those that Apache calls otherwise than we. @apache KeeperException#getCodeMessage */
+/**
+ * The error codes whose messages differ from their names in Apache.
+ * @apache KeeperException#getCodeMessage
+ */
 const APACHE_CODE_MESSAGES = new Map<ErrorCode, string>([
   [ErrorCode.ReconfigDisabled, 'Reconfig is disabled'],
   [ErrorCode.NoWatcher, 'No such watcher'],
@@ -32,7 +35,7 @@ export function formatShellError(error: unknown): string {
   return `KeeperErrorCode = ${error.message.replace(name, APACHE_CODE_MESSAGES.get(error.code) ?? name)}`;
 }
 
-/** The same for programs, with the name of the code where there is one. */
+/** The JSON form of an error, with the name of its error code if it has one. */
 export function errorToJson(error: unknown): { readonly error: string; readonly code?: string } {
   const code = error instanceof KeeperException ? errorCodeName(error.code) : undefined;
   return { error: formatShellError(error), ...(code !== undefined && { code }) };

@@ -1,4 +1,4 @@
-/** Commands that keep a node with all that is below it as a file, and have it back from one. */
+/** The `export` and `import` commands, which save a subtree to a file and restore it. */
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
@@ -11,21 +11,21 @@ import { formatShellError } from '#commands/shell/error-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
 import { childPath, getDataOrNull, walkSubtree } from '#commands/shell/subtree-walk.js';
 
-/** ZooKeeper's own nodes are not the user's to keep or to bring back. */
+/** ZooKeeper's internal nodes are not exported. */
 const SYSTEM_PATH_PREFIX = '/zookeeper/';
 const OPEN_ACL = 'world:anyone:cdrwa';
 const MASKED_DIGEST_MESSAGE =
-  'the hash of a password is hidden, and an import would lock its user out. Export as somebody with the permission a.';
+  'the password hash is masked, so an import would lock out its user. Export as a user with the admin (a) permission.';
 
-/** A line of the file: a node, as JSON. */
+/** One line of an export file. */
 interface ExportedNode {
   readonly path: string;
   readonly data: JsonData;
-  /** Left out when everybody may do everything. */
+  /** Omitted for the open ACL. */
   readonly acl?: readonly string[];
 }
 
-/** A node that is to be made. */
+/** A node to create, with its target path. */
 interface ImportNode {
   readonly path: string;
   readonly data: JsonData;
@@ -35,10 +35,10 @@ interface ImportNode {
 
 const exportNodes: ShellCommand = {
   usage: 'path file',
-  description: 'keeps a node and all below it as a file, a line of JSON for each; ephemeral ones are left out',
+  description: 'saves a subtree to a file, one line of JSON per node; skips ephemeral nodes',
   minArgs: 2,
   async run({ client, args: [path = '', file = ''], printStderr, files }) {
-    // The file may be the last good export: it is touched only when all has been read.
+    // The file may hold the last good export, so it is written only after every read has succeeded.
     const lines: string[] = [];
     for await (const { path: nodePath } of walkSubtree(client, path)) {
       if (`${nodePath}/`.startsWith(SYSTEM_PATH_PREFIX)) continue;
@@ -62,23 +62,28 @@ const exportNodes: ShellCommand = {
 
 const importNodes: ShellCommand = {
   usage: '[-f] file [path]',
-  description: 'makes the nodes of such a file, there or at another path; -f also where there are some already',
+  description:
+    'creates the nodes in an export file, at their original path or a new one; -f overwrites the data of existing nodes',
   options: 'f',
   minArgs: 1,
   async run({ client, flags, args: [file = '', target], printStderr, files }) {
     const nodes = parseExportFile(await files.read(file), file, target && checkedPath(target));
     const [root] = nodes;
-    if (root === undefined) throw new CommandLineError(`${file} has no nodes in it.`);
+    if (root === undefined) throw new CommandLineError(`${file} contains no nodes.`);
     const topLevelNodes = root.path === '/' ? root.children : [root];
-    // All or none, as far as one can see before.
+    // Check for conflicts first, to avoid a partial import where possible.
     for (const { path } of flags.has('f') ? [] : topLevelNodes) {
       if ((await client.exists(path)) === null) continue;
-      throw new CommandLineError(`There is a ${path} already. With -f its nodes get the data of the file.`);
+      throw new CommandLineError(
+        `${path} already exists. Use -f to overwrite existing nodes with the data in the file.`,
+      );
     }
     if (parentOf(root.path) !== '/') await client.ensurePath(parentOf(root.path));
     for (const node of topLevelNodes) await importSubtree(client, node);
     for (const { path } of nodes.filter(mayReuseSequenceNumbers)) {
-      printStderr(`${path} gives sequential numbers anew, and may give some that its children have.`);
+      printStderr(
+        `The sequence counter of ${path} was not preserved, so new sequential nodes may reuse the numbers of its children.`,
+      );
     }
     printStderr(`Imported ${nodes.length} nodes to ${root.path}`);
     return nodes.length;
@@ -88,9 +93,9 @@ const importNodes: ShellCommand = {
 export const importExportCommands = { export: exportNodes, import: importNodes } as const;
 
 /**
- * @param target where the first node is to be
- * @returns the nodes in the order of the file
- * @throws {CommandLineError} with the line that is wrong
+ * @param target the path at which to create the first node
+ * @returns the nodes in file order
+ * @throws {CommandLineError} if a line is invalid; the message gives its number
  */
 function parseExportFile(text: string, file: string, target: string | undefined): ImportNode[] {
   const byExportedPath = new Map<string, ImportNode>();
@@ -100,9 +105,9 @@ function parseExportFile(text: string, file: string, target: string | undefined)
     const { path, data, acl } = parseExportedNode(line.trim(), location);
     try {
       const parent = byExportedPath.get(parentOf(checkedPath(path)));
-      if (byExportedPath.has(path)) throw new CommandLineError(`${path} is in a line before it, too.`);
+      if (byExportedPath.has(path)) throw new CommandLineError(`${path} appears more than once.`);
       if (!parent && byExportedPath.size > 0)
-        throw new CommandLineError(`${parentOf(path)} has to be in a line before it.`);
+        throw new CommandLineError(`the parent ${parentOf(path)} must appear on an earlier line.`);
       const targetPath = parent ? childPath(parent.path, path.slice(path.lastIndexOf('/') + 1)) : target || path;
       const node = { path: targetPath, data, acl: acl?.map(parseAclEntry), children: [] };
       if (node.acl?.some(hasMaskedDigest)) throw new CommandLineError(MASKED_DIGEST_MESSAGE);
@@ -115,7 +120,7 @@ function parseExportFile(text: string, file: string, target: string | undefined)
   return [...byExportedPath.values()];
 }
 
-/** @throws {CommandLineError} it is no node */
+/** @throws {CommandLineError} if the line is not a valid node */
 function parseExportedNode(line: string, location: string): ExportedNode {
   try {
     const node = JSON.parse(line) as ExportedNode;
@@ -123,13 +128,13 @@ function parseExportedNode(line: string, location: string): ExportedNode {
     if (typeof node.path === 'string' && isData && Array.isArray(node.acl ?? [])) return node;
   } catch {}
   throw new CommandLineError(
-    `${location} is no node. One looks like this: {"path":"/a","data":"text","acl":["world:anyone:r"]}`,
+    `${location} is not a valid node. Example: {"path":"/a","data":"text","acl":["world:anyone:r"]}`,
   );
 }
 
-/** Makes a node and all below it. One that is there gets the data, and keeps its list. */
+/** Creates a subtree. An existing node gets the imported data but keeps its ACL. */
 async function importSubtree(client: ZooKeeper, { path, data, acl, children }: ImportNode): Promise<void> {
-  // Its list may not allow who imports to create the children.
+  // The node's ACL may not allow the importing client to create its children.
   let temporaryAcl = acl && children.length > 0 ? [await importerAclEntry(client)] : [];
   try {
     await client.create(path, dataFromJson(data), acl ? { acl: [...acl, ...temporaryAcl] } : {});
@@ -145,17 +150,20 @@ async function importSubtree(client: ZooKeeper, { path, data, acl, children }: I
   }
 }
 
-/** Lets this client create children, and take the entry out again: by its log-in, or without one by its address. */
+/**
+ * A temporary ACL entry that lets this client create children and then remove the entry. It uses the client's
+ * credentials, or its IP address if it has none.
+ */
 async function importerAclEntry(client: ZooKeeper): Promise<ACL> {
   const identities = await client.whoAmI();
   const address = identities.every(({ authScheme }) => authScheme === 'ip') ? identities[0]?.user : null;
   return { perms: Perms.create | Perms.admin, id: { scheme: address ? 'ip' : 'auth', id: address ?? '' } };
 }
 
-/** That is how a server shows it to who may not change the list. */
+/** A server replaces the password hash with `x` for clients without the admin permission. */
 const hasMaskedDigest = ({ id }: ACL): boolean => id.scheme === 'digest' && id.id?.endsWith(':x') === true;
 
-/** The next sequential number of a node is how many children were ever created in it. */
+/** A node's next sequence number is the number of children ever created under it, which an import does not preserve. */
 const mayReuseSequenceNumbers = ({ children }: ImportNode): boolean =>
   children.some(({ path }) => Number(/\d{10}$/.exec(path)?.[0]) >= children.length);
 

@@ -1,4 +1,4 @@
-/** Commands about quotas: limits that a server keeps, which are nodes below /zookeeper/quota. */
+/** The quota commands. A quota is stored as nodes under /zookeeper/quota, which the server enforces. */
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { parseQuota, QUOTA_PATH, type StatsTrack, UNLIMITED } from '#06-network-protocol/znode/stats-track.js';
@@ -15,18 +15,19 @@ const LIMIT_FLAGS = { n: 'count', b: 'bytes', N: 'countHardLimit', B: 'byteHardL
 const limitsPath = (path: string): string => `${QUOTA_PATH}${path}/${LIMITS_NODE}`;
 const statsPath = (path: string): string => `${QUOTA_PATH}${path}/${STATS_NODE}`;
 
-/** With all four, as Apache's shell writes it. */
+/** Includes all four limits, in the format of Apache's shell. */
 const formatLimits = ({ count, bytes, byteHardLimit, countHardLimit }: StatsTrack): string =>
   `count=${count},bytes=${bytes}=;byteHardLimit=${byteHardLimit};countHardLimit=${countHardLimit}`;
 
 const setquota: ShellCommand = {
   usage: '-n|-b|-N|-B val path',
-  description: 'how many nodes (-n) or bytes (-b) there should be below a path, at most; -N and -B are refused beyond',
+  description:
+    'limits the nodes (-n) or bytes (-b) in a subtree; -N and -B set hard limits, which reject writes that exceed them',
   options: 'n: b: N: B:',
   minArgs: 1,
   async run({ client, flags, args: [path = ''], print }) {
     const limits = parseLimitFlags(flags);
-    if (path.startsWith(QUOTA_PATH)) throw new CommandLineError(`There are no quotas below ${QUOTA_PATH}.`);
+    if (path.startsWith(QUOTA_PATH)) throw new CommandLineError(`Cannot set a quota under ${QUOTA_PATH}.`);
     if ((await client.exists(path)) === null) throw new CommandLineError(`${path} does not exist.`);
     await checkNoNestedQuota(client, path);
     const existing = await readTextOrNull(client, limitsPath(path));
@@ -34,7 +35,7 @@ const setquota: ShellCommand = {
     if (existing === null) {
       await client.ensurePath(`${QUOTA_PATH}${path}`);
       await client.create(limitsPath(path), formatLimits(quota));
-      // The server counts what is there when this node appears.
+      // The server computes the current usage when this node is created.
       await client.create(statsPath(path), 'count=0,bytes=0');
     } else await client.setData(limitsPath(path), formatLimits(quota));
     const used = parseQuota((await readTextOrNull(client, statsPath(path))) ?? '');
@@ -57,19 +58,19 @@ function parseLimitFlags(flags: Flags): Partial<StatsTrack> {
     if (value === undefined) continue;
     if (!/^\d+$/.test(value) || (name.startsWith('count') && Number(value) === 0)) {
       throw new CommandLineError(
-        `-${flag} needs a number${name.startsWith('count') ? ' greater than zero' : ''}, not ${value}.`,
+        `-${flag} must be a ${name.startsWith('count') ? 'positive' : 'non-negative'} integer, not ${value}.`,
       );
     }
     limits[name] = Number(value);
   }
-  if (Object.keys(limits).length === 0) throw new CommandLineError('One of -n, -b, -N and -B says what the limit is.');
+  if (Object.keys(limits).length === 0) throw new CommandLineError('Specify a limit with -n, -b, -N or -B.');
   return limits;
 }
 
-/** The nearest quota counts, so one below another would hide from it what it has. */
+/** Only the nearest quota is charged, so a nested quota would hide its usage from the outer one. */
 async function checkNoNestedQuota(client: ZooKeeper, path: string): Promise<void> {
   const reject = (other: string, relation: string): never => {
-    throw new CommandLineError(`${other} has a quota, and is ${relation} ${path}: there can be one only.`);
+    throw new CommandLineError(`Cannot nest quotas: ${other}, which is ${relation} ${path}, already has one.`);
   };
   for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
     const ancestor = path.slice(0, end);
@@ -83,7 +84,7 @@ async function checkNoNestedQuota(client: ZooKeeper, path: string): Promise<void
 
 const listquota: ShellCommand = {
   usage: 'path',
-  description: 'the limits of a path, and how much is used of them',
+  description: 'shows the quota of a path and its current usage',
   minArgs: 1,
   async run({ client, args: [path = ''], print, printStderr }) {
     printStderr(`absolute path is ${limitsPath(path)}`);
@@ -102,7 +103,7 @@ const listquota: ShellCommand = {
 
 const delquota: ShellCommand = {
   usage: '[-n|-b|-N|-B] path',
-  description: 'lifts limits: one of them, or all',
+  description: 'removes the given limits from a quota, or the whole quota',
   options: 'n b N B',
   minArgs: 1,
   async run({ client, flags, args: [path = ''], print }) {
@@ -118,7 +119,7 @@ const delquota: ShellCommand = {
       return;
     }
     for (const leaf of [limitsPath(path), statsPath(path)]) await client.delete(leaf);
-    // What leads to it goes as far as nothing else needs it.
+    // Delete the ancestors that no other quota uses.
     for (let node = `${QUOTA_PATH}${path}`; node !== QUOTA_PATH; node = node.slice(0, node.lastIndexOf('/'))) {
       if ((await client.getChildren(node)).children.length > 0) return;
       await client.delete(node);

@@ -1,4 +1,4 @@
-/** Commands that look. */
+/** The shell commands that read. */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
@@ -13,7 +13,7 @@ const SYNC_TIMEOUT_MS = 30_000;
 
 const get: ShellCommand = {
   usage: '[-s] [-w] [-b] [-x] path',
-  description: 'what a node holds; -s its numbers too, -w tells of the next change, -b in base64, -x in hex',
+  description: "prints a node's data; -s also prints its stat, -w sets a watch, -b prints base64, -x prints a hex dump",
   options: 's w b x',
   minArgs: 1,
   async run({ client, flags, args: [path = ''], print, watch }) {
@@ -27,14 +27,15 @@ const get: ShellCommand = {
 
 const ls: ShellCommand = {
   usage: '[-s] [-w] [-R] path',
-  description: 'the names of the children; -R the paths of all nodes below',
+  description:
+    "lists a node's children; -s also prints its stat, -w sets a watch, -R lists the paths of the whole subtree",
   options: 's w R',
   minArgs: 1,
   async run({ client, flags, args: [path = ''], print, watch }) {
     if (flags.has('R')) {
       const paths: string[] = [];
       for await (const node of walkSubtree(client, path, { watch: flags.has('w') && watch })) {
-        // As Apache's shell: all children of a node, before anything that is below them.
+        // Like Apache's shell, print all children of a node before any of their descendants.
         const children = node.children.map((name) => childPath(node.path, name));
         for (const nodePath of node.depth === 0 ? [path, ...children] : children) {
           print(nodePath);
@@ -52,7 +53,7 @@ const ls: ShellCommand = {
 
 const stat: ShellCommand = {
   usage: '[-w] path',
-  description: 'the numbers of a node',
+  description: "prints a node's metadata; -w sets a watch",
   options: 'w',
   minArgs: 1,
   async run({ client, flags, args: [path = ''], print, watch }) {
@@ -68,7 +69,7 @@ const stat: ShellCommand = {
 
 const getAcl: ShellCommand = {
   usage: '[-s] path',
-  description: 'who may do what to a node',
+  description: "prints a node's ACL; -s also prints its stat",
   options: 's',
   minArgs: 1,
   async run({ client, flags, args: [path = ''], print }) {
@@ -81,7 +82,7 @@ const getAcl: ShellCommand = {
 
 const getAllChildrenNumber: ShellCommand = {
   usage: 'path',
-  description: 'how many nodes there are below a node',
+  description: "counts a node's descendants",
   minArgs: 1,
   async run({ client, args: [path = ''], print }) {
     const count = await client.getAllChildrenNumber(path);
@@ -92,7 +93,7 @@ const getAllChildrenNumber: ShellCommand = {
 
 const getEphemerals: ShellCommand = {
   usage: 'path',
-  description: 'the ephemeral nodes of this session, below a path',
+  description: "lists this session's ephemeral nodes whose paths start with a prefix",
   async run({ client, args: [path], print }) {
     const paths = await client.getEphemerals(path);
     print(`[${paths.join(', ')}]`);
@@ -102,7 +103,7 @@ const getEphemerals: ShellCommand = {
 
 const sync: ShellCommand = {
   usage: 'path',
-  description: 'makes sure that what is read next is not old',
+  description: 'waits for the server to catch up with the leader, so that the next read is not stale',
   minArgs: 1,
   async run({ client, args: [path = ''], print }) {
     await client.sync(path, { timeoutMs: SYNC_TIMEOUT_MS });
@@ -112,7 +113,7 @@ const sync: ShellCommand = {
 
 const config: ShellCommand = {
   usage: '[-c] [-w] [-s]',
-  description: 'the servers of the ensemble; -c only where clients find them',
+  description: "prints the ensemble's configuration; -c prints only the version and the client addresses",
   options: 'c w s',
   async run({ client, flags, print, watch }) {
     const { data, stat } = await client.getConfig(flags.has('w') ? { watch } : {});
@@ -123,7 +124,10 @@ const config: ShellCommand = {
   },
 };
 
-/** `100000000 host1:2181,host2:2181`: the version, and what a client connects to. @apache server.util.ConfigUtils */
+/**
+ * Formats the configuration's version and client addresses: `100000000 host1:2181,host2:2181`.
+ * @apache server.util.ConfigUtils
+ */
 function clientAddresses(config: string): string {
   const addresses = [...config.matchAll(/^server\.\d+=([^:]+|\[[^\]]*\]):.*;(?:(.*):)?(\d+)$/gm)].map(
     ([, host, clientHost, port]) => `${clientHost && clientHost !== '0.0.0.0' ? clientHost : host}:${port}`,
@@ -133,7 +137,7 @@ function clientAddresses(config: string): string {
 
 const whoami: ShellCommand = {
   usage: '',
-  description: 'who the server takes you for',
+  description: 'prints the identities that the server has authenticated for this session',
   async run({ client, print }) {
     const identities = await client.whoAmI();
     print('Auth scheme: User');

@@ -1,47 +1,47 @@
-/** What all commands of the shell have in common. */
+/** The interface that every shell command implements. */
 
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { Flags } from '#commands/shell/command-line.js';
 
 export interface ShellCommand {
-  /** What may stand behind its name, as Apache's shell says it: `[-s] [-w] path`. */
+  /** The argument synopsis, in the style of Apache's shell: `[-s] [-w] path`. */
   readonly usage: string;
   readonly description: string;
-  /** Its options, as `parseArgs` takes them. Default: none. */
+  /** The option spec for `parseArgs`. Default: no options. */
   readonly options?: string;
-  /** So many words have to be there. Default: none. */
+  /** The number of required positional arguments. Default: 0. */
   readonly minArgs?: number;
-  /** Its answer has no end, and comes by `printJson`. */
+  /** Whether the command streams results through `printJson` instead of returning one. */
   readonly isStreaming?: true;
   /**
-   * Does it, and prints what people read.
-   * @returns the same as a value for JSON; undefined when there is nothing to say
+   * Executes the command and prints its human-readable output.
+   * @returns the result for `--json`, or undefined if there is none
    */
   readonly run: (context: CommandContext) => Promise<unknown>;
 }
 
-/** What a command is given. */
+/** The arguments and services that a command receives. */
 export interface CommandContext {
   readonly client: ZooKeeper;
   readonly flags: Flags;
   readonly args: readonly string[];
-  /** A line of the answer. */
+  /** Prints a line of human-readable output. Does nothing in JSON mode. */
   readonly print: (line: string) => void;
-  /** One of several values, where the user wants JSON: for answers that have no end. */
+  /** Prints one value of a streaming command. Does nothing outside JSON mode. */
   readonly printJson: (value: unknown) => void;
-  /** A line that is not the answer. */
+  /** Prints a warning or a status message. */
   readonly printStderr: (line: string) => void;
-  /** Shows events of watches that a command has set. */
+  /** The watcher for watches that a command sets. It prints their events. */
   readonly watch: Watcher;
-  /** Is aborted when the user has seen enough. */
+  /** Aborted when the user presses Ctrl-C. */
   readonly signal: AbortSignal;
   readonly files: ShellFiles;
 }
 
 export interface ShellFiles {
-  /** @throws {Error} (as a rejection) it can't be read */
+  /** @throws {Error} (as a rejection) if the file cannot be read */
   read(path: string): Promise<string>;
-  /** @throws {Error} (as a rejection) it can't be written */
+  /** @throws {Error} (as a rejection) if the file cannot be written */
   write(path: string, lines: readonly string[]): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** What the shell has beyond Apache's: it is typed to here. */
+/** Tests of the shell features that go beyond Apache's shell, run in process. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -44,14 +44,14 @@ async function open({ json = false, printWatches = false } = {}): Promise<Shell>
   return shell;
 }
 
-/** @returns what was answered */
+/** Executes the lines and returns their standard output. */
 async function type(shell: Shell, ...lines: string[]): Promise<string[]> {
   answers.length = 0;
   for (const line of lines) await shell.executeLine(line);
   return [...answers];
 }
 
-test('a subtree is shown as a tree, with what may not be read', async () => {
+test('tree prints a subtree and marks unreadable nodes', async () => {
   const shell = await open();
   await type(
     shell,
@@ -66,14 +66,14 @@ test('a subtree is shown as a tree, with what may not be read', async () => {
     '├─ a',
     '│  └─ x  two lines',
     '├─ b',
-    '└─ c  (you may not read it)',
+    '└─ c  (no read permission)',
   ]);
   await type(shell, 'tree /nothing');
   expect(notes.at(-1)).toBe('Node does not exist: /nothing');
   expect(shell.exitCode).toBe(1);
 });
 
-test('a subtree goes into a file, and comes back from it elsewhere', async () => {
+test('a subtree can be exported and then imported at another path', async () => {
   const shell = await open();
   const file = join(folder, 'payout.jsonl');
   await type(shell, 'create /payout batch=7', 'create /payout/config', 'create -e /payout/leader w1');
@@ -93,28 +93,28 @@ test('a subtree goes into a file, and comes back from it elsewhere', async () =>
     ': cdr',
   ]);
   await type(shell, `import ${file} /old/payout`);
-  expect(notes.at(-1)).toContain('There is a /old/payout already');
+  expect(notes.at(-1)).toContain('/old/payout already exists');
   await type(shell, 'set /payout batch=8', `import -f ${file}`);
   expect(await type(shell, 'get /payout')).toEqual(['batch=7']);
   writeFileSync(file, '{"path":"/a","data":"x"}\nnonsense\n');
   await type(shell, `import ${file}`);
-  expect(notes.at(-1)).toContain(`${file}, line 2 is no node`);
+  expect(notes.at(-1)).toContain(`${file}, line 2 is not a valid node`);
   expect(await type(shell, 'stat /a')).toEqual([]);
 });
 
-test('neither an export that fails nor an import without -f destroys anything', async () => {
+test('a failed export keeps the old file, and an import without -f keeps existing data', async () => {
   const shell = await open();
   const file = join(folder, 'all.jsonl');
   await type(shell, 'create /all', `connect ${server.connectString}/all`, 'create /a old', `export / ${file}`);
   await type(shell, `export /typo ${file}`, 'set /a new', `import ${file}`);
-  expect(notes.at(-1)).toContain('There is a /a already');
+  expect(notes.at(-1)).toContain('/a already exists');
   expect(await type(shell, 'get /a', `import -f ${file}`, 'get /a')).toEqual(['new', 'old']);
 });
 
 test.each([
   ['nobody', ''],
   ['ann', 'addauth digest ann:secret'],
-])('%s imports nodes below one in which nobody may create', async (name, logIn) => {
+])('%s can import children under a node whose ACL forbids creates', async (name, logIn) => {
   const shell = await open();
   const [file, again] = [join(folder, `${name}.jsonl`), join(folder, `${name}-again.jsonl`)];
   const text = `{"path":"/${name}","data":"","acl":["world:anyone:r"]}\n{"path":"/${name}/a","data":"x"}\n`;
@@ -123,20 +123,20 @@ test.each([
   expect(readFileSync(again, 'utf8')).toBe(text);
 });
 
-test('what a file can’t bring back is said: hidden passwords, and the next sequential number', async () => {
+test('export and import warn about masked password hashes and lost sequence counters', async () => {
   const shell = await open();
   const file = join(folder, 'lacking.jsonl');
   await type(shell, 'create /hidden x world:anyone:r,digest:ann:hash=:cdrwa', `export /hidden ${file}`);
-  expect(notes.at(-2)).toContain('/hidden: the hash of a password is hidden');
+  expect(notes.at(-2)).toContain('/hidden: the password hash is masked');
   await type(shell, `import ${file} /locked`);
-  expect(notes.at(-1)).toContain('line 1: the hash of a password is hidden');
+  expect(notes.at(-1)).toContain('line 1: the password hash is masked');
   await type(shell, 'create /jobs', 'create -s /jobs/j-', 'create -s /jobs/j-', 'delete /jobs/j-0000000000');
   await type(shell, `export /jobs ${file}`, `import ${file} /jobs2`);
-  expect(notes.at(-2)).toContain('/jobs2 gives sequential numbers anew');
+  expect(notes.at(-2)).toContain('The sequence counter of /jobs2 was not preserved');
 });
 
 test.each(['{"path":"/else/a","data":""}', '{"path":"/w2/a","data":"","acl":7}', '{"path":"/w2//a","data":""}'])(
-  'nothing is imported from a file with %s',
+  'nothing is imported from a file that contains %s',
   async (line) => {
     const shell = await open();
     const file = join(folder, 'wrong.jsonl');
@@ -146,17 +146,17 @@ test.each(['{"path":"/else/a","data":""}', '{"path":"/w2/a","data":"","acl":7}',
   },
 );
 
-test('ls -R -w watches each node that it shows', async () => {
+test('ls -R -w watches every node that it lists', async () => {
   const shell = await open({ printWatches: true });
   const shown = await type(shell, 'create /r', 'create /r/a', 'ls -R -w /r', 'create /r/a/x');
   expect(shown).toContain('WatchedEvent state:SyncConnected type:NodeChildrenChanged path:/r/a');
 });
 
-test('a subtree is watched until the user has seen enough', async () => {
+test('watch streams the changes in a subtree until it is interrupted', async () => {
   const [shell, other] = [await open(), await open()];
   await type(other, 'create /w 1');
   const watching = shell.executeLine('watch /w');
-  await vi.waitFor(() => expect(answers.join()).toContain('from now on'), { timeout: HANG_TIMEOUT_MS });
+  await vi.waitFor(() => expect(answers.join()).toContain('Watching /w'), { timeout: HANG_TIMEOUT_MS });
   await other.executeLine('create /w/x 2');
   await other.executeLine('set /w/x 3');
   await other.executeLine('delete /w/x');
@@ -167,7 +167,7 @@ test('a subtree is watched until the user has seen enough', async () => {
   expect(shell.exitCode).toBe(0);
 });
 
-test('events of watches are shown as long as one wants them', async () => {
+test('printwatches and removewatches control which watch events are printed', async () => {
   const shell = await open({ printWatches: true });
   await type(shell, 'create /e x', 'get -w /e', 'addWatch /e');
   const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/e';
@@ -184,7 +184,7 @@ test('events of watches are shown as long as one wants them', async () => {
   proves('CI-02', 'CI-20');
 });
 
-test('answers are values in JSON, errors too', async () => {
+test('--json prints results and errors as JSON', async () => {
   const shell = await open({ json: true });
   const values = async (line: string): Promise<unknown[]> => (await type(shell, line)).map((text) => JSON.parse(text));
   expect(await values('create -s /json- x')).toEqual([expect.stringMatching(/^\/json-\d{10}$/)]);
@@ -199,7 +199,7 @@ test('answers are values in JSON, errors too', async () => {
   expect(JSON.parse(notes.at(-1) ?? '')).toEqual({ error: expect.stringContaining('Command not found') });
 });
 
-test('commands and paths are completed', async () => {
+test('command names and paths are completed', async () => {
   const shell = await open();
   await type(shell, 'create /complete', 'create /complete/one', 'create /complete/other', 'create /complete/two');
   expect(await shell.completions('get')).toEqual([
@@ -211,7 +211,7 @@ test('commands and paths are completed', async () => {
   expect(await shell.completions('get /nothing/o')).toEqual([[], '/nothing/o']);
 });
 
-test('the history can be done again; what fails says so, and goes on', async () => {
+test('redo repeats a command from the history, and a failed command does not end the shell', async () => {
   const shell = await open();
   expect(await type(shell, 'create /again x', 'get /again', 'redo 1', 'history')).toEqual([
     'x',
@@ -233,7 +233,7 @@ test('the history can be done again; what fails says so, and goes on', async () 
   proves('CI-03');
 });
 
-test('quotas are set, shown and lifted, and one below another is refused', async () => {
+test('quotas can be set, listed and deleted, but not nested', async () => {
   const shell = await open();
   await type(shell, 'create /q', 'create /q/a', 'create /q/a/b', 'setquota -n 9 -B 100 /q/a');
   expect(await type(shell, 'listquota /q/a')).toEqual([
@@ -243,9 +243,9 @@ test('quotas are set, shown and lifted, and one below another is refused', async
   await type(shell, 'setquota -n 9 /q/none');
   expect(notes.at(-1)).toBe('/q/none does not exist.');
   await type(shell, 'setquota -n 9 /q');
-  expect(notes.at(-1)).toBe('/q/a has a quota, and is below /q: there can be one only.');
+  expect(notes.at(-1)).toBe('Cannot nest quotas: /q/a, which is below /q, already has one.');
   await type(shell, 'setquota -n 9 /q/a/b');
-  expect(notes.at(-1)).toBe('/q/a has a quota, and is above /q/a/b: there can be one only.');
+  expect(notes.at(-1)).toBe('Cannot nest quotas: /q/a, which is above /q/a/b, already has one.');
   await type(shell, 'delquota -n /q/a');
   expect((await type(shell, 'listquota /q/a'))[0]).toContain('count=-1,bytes=-1=;byteHardLimit=100');
   await type(shell, 'delquota /q/a');

@@ -1,6 +1,6 @@
 /**
- * The shell: takes lines, and does what they say, one after the other. It knows no terminal and no process, so that tests
- * can type, too.
+ * The shell's interpreter, which executes command lines one at a time. It does not depend on a terminal or a process,
+ * so tests can drive it directly.
  *
  * @apache ZooKeeperMain
  */
@@ -19,40 +19,40 @@ import { watchCommands } from '#commands/shell/watch-commands.js';
 import { writeCommands } from '#commands/shell/write-commands.js';
 
 export interface ShellOptions {
-  /** Whether answers are JSON, one value for each command. */
+  /** Whether to print each command's result as one JSON value. */
   readonly json: boolean;
-  /** Whether events of watches and of the session are shown, as long as `printwatches` says nothing else. */
+  /** Whether to print watch and session events, until the `printwatches` command changes it. */
   readonly printWatches: boolean;
   readonly version: string;
   readonly files: ShellFiles;
-  /** @param watcher hears of the session */
+  /** @param watcher receives session events */
   readonly connect: (host: string, watcher: (event: WatchedEvent) => void) => Promise<ZooKeeper>;
-  /** A line of an answer. */
+  /** Prints a line of a command's result. */
   readonly print: (line: string) => void;
-  /** A line for people: what went wrong, what was done. */
+  /** Prints an error or a status message. */
   readonly printStderr: (line: string) => void;
 }
 
-/** As Apache's shell has them. */
+/** The same exit codes as Apache's shell. */
 export const ShellExitCode = { success: 0, failure: 1, commandNotFound: 127 } as const;
 
-/** So many of the last commands are shown. */
+/** The number of commands that `history` shows. */
 const HISTORY_LINES = 11;
 
-/** As much as fits into a terminal of 80 columns, behind four blanks. */
+/** Wraps descriptions to fit 80 columns with a four-space indent. */
 const DESCRIPTION_WRAP = /(.{1,75})(?:\s+|$)/g;
 
-/** Commands about the shell itself, which need no connection. */
+/** The commands that control the shell itself and need no connection. */
 const BUILTIN_COMMANDS = {
-  connect: { usage: 'host:port', description: 'takes another server, or several with commas between them' },
-  close: { usage: '', description: 'ends the session; ephemeral nodes go with it' },
-  history: { usage: '', description: 'the last commands, with their numbers' },
-  redo: { usage: 'cmdno', description: 'does a command of the history again' },
-  printwatches: { usage: 'on|off', description: 'whether events of watches are shown' },
-  version: { usage: '', description: 'the version of this shell' },
-  help: { usage: '[command]', description: 'this list, or more about one command' },
-  quit: { usage: '', description: 'ends the shell' },
-  exit: { usage: '', description: 'the same' },
+  connect: { usage: 'host:port', description: 'connects to another server, or to a comma-separated list of servers' },
+  close: { usage: '', description: 'closes the session, which deletes its ephemeral nodes' },
+  history: { usage: '', description: 'lists recent commands with their numbers' },
+  redo: { usage: 'cmdno', description: 'repeats a command from the history' },
+  printwatches: { usage: 'on|off', description: 'turns the printing of watch events on or off' },
+  version: { usage: '', description: "prints the shell's version" },
+  help: { usage: '[command]', description: 'lists all commands, or describes one' },
+  quit: { usage: '', description: 'exits the shell' },
+  exit: { usage: '', description: 'same as quit' },
 } as const;
 
 const COMMANDS: ReadonlyMap<string, ShellCommand> = new Map(
@@ -75,7 +75,7 @@ const isBuiltin = (name: string): name is BuiltinCommand =>
   Object.hasOwn(BUILTIN_COMMANDS, name) && !isQuitCommand(name);
 
 export class Shell {
-  /** Of the last command; leaving does not change it. */
+  /** The exit code of the last command. `quit` does not change it. */
   exitCode: number = ShellExitCode.success;
   hasExited = false;
   private readonly options: ShellOptions;
@@ -96,7 +96,7 @@ export class Shell {
     return `[zk: ${this.host}(${status.toUpperCase()}) ${this.lines.length}] `;
   }
 
-  /** @throws {ConnectError} (as a rejection) and what else `connect` of the client says */
+  /** @throws {ConnectError} (as a rejection) or any other error of the client's `connect` */
   async connect(host: string): Promise<void> {
     await this.close();
     this.host = host;
@@ -109,13 +109,13 @@ export class Shell {
     await client?.close();
   }
 
-  /** Ends a command that would go on for ever. */
+  /** Interrupts a streaming command such as `watch`. */
   interrupt(): void {
     this.interruptController.abort();
     this.interruptController = new AbortController();
   }
 
-  /** Does what a line says. */
+  /** Adds a line to the history and executes it. */
   async executeLine(line: string): Promise<void> {
     const words = tokenize(line);
     if (words.length === 0) return;
@@ -123,7 +123,7 @@ export class Shell {
     await this.run(words);
   }
 
-  /** Does what words say, and notes how it went as the exit code. */
+  /** Executes a tokenized command and sets `exitCode`. */
   async run(words: readonly string[]): Promise<void> {
     const [name = '', ...rest] = words;
     if (isQuitCommand(name)) {
@@ -138,7 +138,10 @@ export class Shell {
       else if (name === 'redo') await this.redo(rest[0]);
       else if (isBuiltin(name)) this.printBuiltinOutput(await this.runBuiltin(name, rest));
       else
-        this.fail(`Command not found: ${name}. There are: ${COMMAND_NAMES.join(', ')}`, ShellExitCode.commandNotFound);
+        this.fail(
+          `Command not found: ${name}. Available commands: ${COMMAND_NAMES.join(', ')}`,
+          ShellExitCode.commandNotFound,
+        );
     } catch (error) {
       this.fail(error, ShellExitCode.failure);
     }
@@ -169,7 +172,7 @@ export class Shell {
     if (json && !command.isStreaming) printJson(result ?? null);
   }
 
-  /** @returns the lines of the answer */
+  /** @returns the lines to print */
   private async runBuiltin(name: BuiltinCommand, [word]: readonly string[]): Promise<string[]> {
     if (name === 'version') return [`ZooKeeper CLI version: ${this.options.version}`];
     if (name === 'help') return this.help(word);
@@ -188,7 +191,7 @@ export class Shell {
 
   private async redo(historyIndex: string | undefined): Promise<void> {
     const line = this.lines[Number(historyIndex ?? Number.NaN)];
-    // The last one is this redo.
+    // The last history entry is this redo itself.
     if (line === undefined || Number(historyIndex) === this.lines.length - 1)
       throw new CommandLineError('Command index out of range');
     const words = tokenize(line);
@@ -217,7 +220,10 @@ export class Shell {
     else print(`\nWATCHER::\n\nWatchedEvent state:${state} type:${type} path:${path}`);
   }
 
-  /** What could follow: commands, or nodes. @returns the possible last words, and what they would take the place of */
+  /**
+   * Completes a command name or a node path.
+   * @returns the candidates, and the partial word that they would replace
+   */
   async completions(line: string): Promise<readonly [readonly string[], string]> {
     const word = /\S*$/.exec(line)?.[0] ?? '';
     if (line.trimStart() === word)

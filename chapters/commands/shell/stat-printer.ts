@@ -1,4 +1,4 @@
-/** The numbers of a node as Apache's shell prints them. */
+/** Formats a node's `Stat` as Apache's shell prints it, or as JSON. */
 import type { Stat } from '#05-jute/records/data.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { formatJavaDate } from '#commands/java-date.js';
@@ -19,7 +19,7 @@ export function formatStat(stat: Stat): string {
   ].join('\n');
 }
 
-/** The same for programs: numbers that JSON has no room for are text, as one sees them elsewhere. */
+/** JSON numbers cannot hold 64-bit IDs, so those become hex strings. Times become ISO 8601 strings. */
 export function statToJson(stat: Stat): Record<string, string | number> {
   return {
     czxid: `0x${hex(stat.czxid)}`,

@@ -1,4 +1,4 @@
-/** Walks through a node and all below it, parents first, children by name. */
+/** A pre-order traversal of a subtree that visits children in name order. */
 import type { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -7,26 +7,29 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
 export interface WalkedNode {
   readonly path: string;
-  /** 0 for the one where the walk began. */
+  /** 0 for the root of the walk. */
   readonly depth: number;
   readonly children: readonly string[];
 }
 
 interface WalkOptions {
-  /** Is told of nodes that the client may not read, which have no children then. Without it they are an error. */
+  /**
+   * Called for each node that the client cannot read, which is then treated as a leaf. Without it, such a node is an
+   * error.
+   */
   readonly onUnreadable?: (path: string) => void;
-  /** Hears of the next change to the children of each node. */
+  /** Sets a one-shot child watch on every visited node. */
   readonly watch?: Watcher | false;
 }
 
-/** So many are asked for at once. */
+/** The number of siblings whose children are listed concurrently. */
 const BATCH_SIZE = 500;
 
 export const childPath = (parent: string, name: string): string => (parent === '/' ? `/${name}` : `${parent}/${name}`);
 
 /**
- * Nodes that vanish meanwhile are left out.
- * @throws {OperationError} (as a rejection) NoNode for the first one, and others
+ * Walks a subtree, skipping nodes that are deleted during the walk.
+ * @throws {OperationError} (as a rejection) NoNode if `path` itself does not exist, or any other error of `getChildren`
  */
 export async function* walkSubtree(
   client: ZooKeeper,
@@ -61,7 +64,7 @@ export async function* walkSubtree(
   }
 }
 
-/** @returns null when it is gone meanwhile */
+/** @returns null if the node has been deleted */
 export async function getDataOrNull(
   client: ZooKeeper,
   path: string,

@@ -1,4 +1,4 @@
-/** A node with all that is below it, to look at. */
+/** The `tree` command, which draws a subtree. */
 import type { Buffer } from 'node:buffer';
 import { dataToJson, type JsonData } from '#commands/shell/data-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
@@ -8,11 +8,11 @@ const MAX_PREVIEW_LENGTH = 60;
 
 export const tree: ShellCommand = {
   usage: 'path',
-  description: 'a node and all below it as a tree, with what they hold',
+  description: "draws a subtree, with a preview of each node's data",
   minArgs: 1,
   async run({ client, args: [path = ''], print }) {
     const nodes: { path: string; data: JsonData }[] = [];
-    /** Of each depth: whether another child follows. */
+    /** For each depth, whether the current node at that depth has a later sibling. */
     const hasNextSibling: boolean[] = [];
     const pending: string[][] = [];
     const unreadablePaths = new Set<string>();
@@ -27,7 +27,7 @@ export const tree: ShellCommand = {
       const indents = hasNextSibling.slice(1, node.depth).map((isOpen) => (isOpen ? '│  ' : '   '));
       const branch = node.depth === 0 ? '' : `${indents.join('')}${hasNextSibling[node.depth] ? '├─ ' : '└─ '}`;
       const name = node.depth === 0 ? node.path : node.path.slice(node.path.lastIndexOf('/') + 1);
-      print(`${branch}${name}${unreadablePaths.has(node.path) ? '  (you may not read it)' : formatPreview(data)}`);
+      print(`${branch}${name}${unreadablePaths.has(node.path) ? '  (no read permission)' : formatPreview(data)}`);
       nodes.push({ path: node.path, data: dataToJson(data) });
     }
     return nodes;

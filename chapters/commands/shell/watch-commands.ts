@@ -1,4 +1,4 @@
-/** Commands about watches, and one that shows a subtree as it changes. */
+/** The shell commands that add, remove and stream watches. */
 
 import { AbortError } from '#10-client-cnxn/client-errors.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
@@ -10,12 +10,12 @@ const WATCH_MODES = ['PERSISTENT', 'PERSISTENT_RECURSIVE'];
 
 const addWatch: ShellCommand = {
   usage: '[-m mode] path',
-  description: `tells of every change of a node; the mode is ${WATCH_MODES.join(' or ')}, which is the default and is about all nodes below, too`,
+  description: `sets a persistent watch; the mode is ${WATCH_MODES.join(' or ')} (the default, which includes all descendants)`,
   options: 'm:',
   minArgs: 1,
   async run({ client, flags, args: [path = ''], watch }) {
     const mode = (flags.get('m') ?? 'PERSISTENT_RECURSIVE').toUpperCase();
-    if (!WATCH_MODES.includes(mode)) throw new CommandLineError(`The mode has to be ${WATCH_MODES.join(' or ')}.`);
+    if (!WATCH_MODES.includes(mode)) throw new CommandLineError(`The mode must be ${WATCH_MODES.join(' or ')}.`);
     await client.addWatch(path, { recursive: mode === 'PERSISTENT_RECURSIVE', watch });
   },
 };
@@ -25,7 +25,7 @@ const WATCH_TYPE_FLAGS = { c: 'children', d: 'data', p: 'persistent', r: 'persis
 const removewatches: ShellCommand = {
   usage: 'path [-c|-d|-p|-r|-a] [-l]',
   description:
-    'forgets watches of a node: of children, data, persistent, recursive, all; -l also when no server can be reached',
+    "removes a node's watches: -c child, -d data, -p persistent, -r recursive, -a all; -l removes them locally even if no server is reachable",
   options: 'c d p r a l',
   minArgs: 1,
   async run({ client, flags, args: [path = ''] }) {
@@ -36,14 +36,14 @@ const removewatches: ShellCommand = {
 
 const watch: ShellCommand = {
   usage: 'path',
-  description: 'shows what happens to a node and all below it, with the new data, until you press Ctrl-C',
+  description: 'prints each change in a subtree, with the new data, until you press Ctrl-C',
   isStreaming: true,
   minArgs: 1,
   async run({ client, args: [path = ''], print, printJson, signal }) {
     try {
       for await (const { type, path: changedPath } of client.changes(path, { recursive: true, signal })) {
         if (changedPath === null) {
-          print(`from now on, and maybe not what was before: ${path}`);
+          print(`Watching ${path}; earlier changes may have been missed`);
           continue;
         }
         const data = type === 'NodeDeleted' ? undefined : (await getDataOrNull(client, changedPath))?.data;

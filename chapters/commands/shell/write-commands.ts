@@ -1,4 +1,4 @@
-/** Commands that change something. */
+/** The shell commands that write. */
 import { Buffer } from 'node:buffer';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ANY_VERSION } from '#10-client-cnxn/zookeeper.js';
@@ -11,8 +11,7 @@ import { walkSubtree } from '#commands/shell/subtree-walk.js';
 
 const create: ShellCommand = {
   usage: '[-s] [-e] [-c] [-t ttl] path [data] [acl]',
-  description:
-    'a new node; -e goes with the session, -s gets a number, -c goes with its last child, -t after some milliseconds',
+  description: 'creates a node; -e ephemeral, -s sequential, -c container, -t with a TTL in milliseconds',
   options: 's e c t:',
   minArgs: 1,
   async run({ client, flags, args: [path = '', data = null, acl], printStderr }) {
@@ -30,11 +29,11 @@ function parseCreateMode(flags: Flags): CreateMode {
   const [isSequential, isEphemeral, isContainer, hasTtl] = ['s', 'e', 'c', 't'].map((flag) => flags.has(flag));
   if (isContainer && (isSequential || isEphemeral || hasTtl)) {
     throw new CommandLineError(
-      '-c goes with none of the others: a container is neither ephemeral nor sequential, and has no TTL.',
+      '-c cannot be combined with -s, -e or -t: a container is not sequential or ephemeral, and has no TTL.',
     );
   }
   if (hasTtl && isEphemeral)
-    throw new CommandLineError('-t and -e exclude each other: an ephemeral node goes with its session.');
+    throw new CommandLineError('-t cannot be combined with -e: an ephemeral node lives as long as its session.');
   if (isContainer) return CreateMode.container;
   if (hasTtl) return isSequential ? CreateMode.persistentSequentialWithTtl : CreateMode.persistentWithTtl;
   if (isEphemeral) return isSequential ? CreateMode.ephemeralSequential : CreateMode.ephemeral;
@@ -43,7 +42,8 @@ function parseCreateMode(flags: Flags): CreateMode {
 
 const set: ShellCommand = {
   usage: '[-s] [-v version] [-b] path data',
-  description: 'what a node is to hold; -v only if it has that version, -b is given in base64',
+  description:
+    "replaces a node's data; -v only if its version matches, -b decodes the data from base64, -s prints its stat",
   options: 's v: b',
   minArgs: 2,
   async run({ client, flags, args: [path = '', text = ''], print }) {
@@ -56,7 +56,7 @@ const set: ShellCommand = {
 
 const deleteNode: ShellCommand = {
   usage: '[-v version] path',
-  description: 'removes a node without children',
+  description: 'deletes a node that has no children; -v only if its version matches',
   options: 'v:',
   minArgs: 1,
   run: ({ client, flags, args: [path = ''] }) => client.delete(path, parseVersionFlag(flags)),
@@ -64,8 +64,8 @@ const deleteNode: ShellCommand = {
 
 const deleteAll: ShellCommand = {
   usage: 'path [-b batch size]',
-  description: 'removes a node and all below it',
-  // So many at once is decided by the client.
+  description: 'deletes a node and all of its descendants',
+  // -b is accepted for compatibility and ignored: the client chooses the batch size.
   options: 'b:',
   minArgs: 1,
   run: ({ client, args: [path = ''] }) => client.deleteRecursive(path),
@@ -73,7 +73,7 @@ const deleteAll: ShellCommand = {
 
 const setAcl: ShellCommand = {
   usage: '[-s] [-v version] [-R] path acl',
-  description: 'who may do what to a node; -R and to all below it',
+  description: "replaces a node's ACL; -R also replaces those of its descendants",
   options: 's v: R',
   minArgs: 2,
   async run({ client, flags, args: [path = '', text = ''], print }) {
@@ -94,18 +94,18 @@ const setAcl: ShellCommand = {
 
 const addauth: ShellCommand = {
   usage: 'scheme [auth]',
-  description: 'proves who you are: addauth digest ann:secret',
+  description: 'adds credentials to the session, as in: addauth digest ann:secret',
   minArgs: 1,
   async run({ client, args: [scheme = '', auth = ''] }) {
     client.addAuthInfo(scheme, auth);
-    // It is sent before this is.
+    // Requests are processed in order, so this waits until the server has checked the credentials.
     await client.whoAmI();
   },
 };
 
 const reconfig: ShellCommand = {
   usage: '[-s] [-v version] [-file path | -members server.N=…,…] | [-add server.N=…,…] [-remove N,…]',
-  description: 'other servers for the ensemble, some or all',
+  description: "changes the ensemble's membership, completely (-file, -members) or incrementally (-add, -remove)",
   options: 's v: file: members: add: remove:',
   async run({ client, flags, print, files }) {
     const splitServers = (text: string | undefined): string[] | undefined => text?.split(/,(?=server\.)/);
@@ -115,7 +115,7 @@ const reconfig: ShellCommand = {
       isNonIncremental === (joining !== undefined || leaving !== undefined) ||
       (file !== undefined && members !== undefined)
     ) {
-      throw new CommandLineError('Either -file or -members, or else -add, -remove or both of them.');
+      throw new CommandLineError('Specify either one of -file and -members, or at least one of -add and -remove.');
     }
     const lines =
       file === undefined ? splitServers(members) : (await files.read(file)).match(/^\s*server\.\d+\s*=.*$/gm);
@@ -136,7 +136,7 @@ const parseVersionFlag = (flags: Flags): number => (flags.has('v') ? parseIntege
 
 function parseIntegerFlag(flags: Flags, name: string): number {
   const text = flags.get(name) ?? '';
-  if (!/^-?\d+$/.test(text)) throw new CommandLineError(`-${name} needs a whole number, not ${text}.`);
+  if (!/^-?\d+$/.test(text)) throw new CommandLineError(`-${name} must be an integer, not ${text}.`);
   return Number(text);
 }
 
@@ -145,7 +145,7 @@ export const writeCommands = {
   set,
   delete: deleteNode,
   deleteall: deleteAll,
-  rmr: { ...deleteAll, description: 'the old name of deleteall' },
+  rmr: { ...deleteAll, description: 'deprecated alias of deleteall' },
   setAcl,
   addauth,
   reconfig,

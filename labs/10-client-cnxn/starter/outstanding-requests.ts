@@ -1,17 +1,20 @@
 /**
- * The client's loop. Requests leave in the order of the calls, many at a time; the server answers in the same order, and
- * each reply finds its request.
+ * The client's request pipeline. Requests are sent in call order without waiting for replies. The server replies in the
+ * same order, so each reply belongs to the oldest in-flight request.
  *
  *     add → unsent → send → sent → receive → the caller
  *              \              \
- *               `--- fail -----`→ an error that says: not done, or unknown
+ *               `--- fail -----`→ an error whose outcome is notDone or unknown
  *
- * A connection may break at any moment. What was sent on it is never sent again, since the server may have done it: only the
- * caller can know whether twice is too often. What must not be lost are the changes of which the watches have not heard.
- * So the next server is told up to which change they know everything, and fires them for what came after it.
+ * The connection can be lost at any moment. A request that was sent is never resent, because the server may have
+ * applied it, and only the caller knows whether it is safe to retry. Watch events must not be lost, however. After a
+ * reconnect, the client tells the server the zxid up to which its watches are current, and the server fires them for
+ * any later change.
  *
- * Invariants: each call is settled once; nobody hears of a reply before those that were asked for earlier are settled; no
- * change falls between two connections without its watch being fired.
+ * Invariants:
+ * - Each call is settled exactly once.
+ * - A reply is delivered only after all earlier calls have been settled.
+ * - A change made between two connections still fires its watch.
  *
  * @apache ClientCnxn.SendThread
  */
@@ -27,23 +30,23 @@ import type { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-r
 import { setWatchesBatches } from '#10-client-cnxn/watches/set-watches-batches.js';
 import { Fifo } from '#runtime/fifo.js';
 
-/** Where requests go. */
+/** The part of the socket that the pipeline uses. */
 export interface RequestSocket {
-  /** The server does not read, and so much waits for it already that no more is to be sent. */
+  /** Back-pressure: the send buffer is full because the server is not reading, so no more should be sent. */
   readonly isCongested: boolean;
-  /** @throws what the packet throws while it is written; nothing is sent then */
+  /** @throws whatever the packet throws during serialization, in which case nothing is sent */
   send(packet: Packet): void;
 }
 
 export class OutstandingRequests {
-  /** The latest change that a reply has told of. A server that does not know it yet refuses the client. */
+  /** The latest zxid seen in a reply. A server that has not yet applied it refuses the client's connection. */
   lastZxidSeen: Zxid = NO_ZXID;
-  /** While the watches are being set again: of all changes up to here they have heard. Otherwise null. */
+  /** While watches are being restored, the zxid up to which all of them are current. Otherwise null. */
   private restoreFromZxid: Zxid | null = null;
   private readonly unsent = new Fifo<Packet>();
-  /** Without a reply yet. */
+  /** The in-flight requests, oldest first. */
   private readonly sent = new Fifo<Packet>();
-  /** The number that was given last. */
+  /** The most recently assigned xid. */
   private xid = 0;
   private readonly watches: ClientWatchRegistry;
   private readonly deliveries: DeliveryQueue;
@@ -66,7 +69,9 @@ export class OutstandingRequests {
   }
 
   /**
-   * Sends what waits, in the order of the calls, until the socket is congested. What its caller has given up is left out.
+   * Sends queued requests in call order until none is left or the socket is congested. Requests that their callers have
+   * canceled are dropped.
+   *
    * @lab 10.1
    */
   send(socket: RequestSocket): void {
@@ -74,10 +79,11 @@ export class OutstandingRequests {
   }
 
   /**
-   * Sends one request with the next number, its `xid`. From then on its reply is due.
+   * Assigns the next `xid` to a request and sends it. From then on the request is in flight and awaits its reply.
    *
-   * When the socket throws, nothing was sent, and only what the caller gave can be the reason: a number that is none, say.
-   * That call fails with the error, and the others go on.
+   * If the socket throws, nothing was sent: the caller passed an argument that cannot be serialized, such as an invalid
+   * number. That call fails with the thrown error, and other calls are unaffected.
+   *
    * @lab 10.1
    */
   private transmit(socket: RequestSocket, packet: Packet): void {
@@ -85,12 +91,12 @@ export class OutstandingRequests {
   }
 
   /**
-   * Takes a reply in, notes the change that it tells of, and lets `deliveries` tell who asked for it. A server answers in the
-   * order of the requests.
-   * @param header its `zxid` is 0 or less when it tells of no change
-   * @returns what it was the reply to
-   * @throws {ProtocolError | ArchiveError} when it is not the reply that is due, or can't be read; the request still waits
-   * then, and nothing is noted
+   * Processes a reply: records its zxid in `lastZxidSeen` and settles its request through `deliveries`. The server
+   * replies in request order.
+   * @param header a `zxid` of 0 or less means that the reply carries no zxid
+   * @returns the request that the reply belongs to
+   * @throws {ProtocolError | ArchiveError} if this is not the reply expected next, or if it cannot be deserialized. The
+   * request then stays in flight, and no state changes.
    * @lab 10.2
    */
   receive(header: ReplyHeader, archive: BinaryInputArchive): Packet {
@@ -98,8 +104,10 @@ export class OutstandingRequests {
   }
 
   /**
-   * The connection is gone, or the session: no replies come any more. Every call that has none fails, in the order of the
-   * calls, and nothing is left for the next connection. A packet knows by its number whether it was sent.
+   * Handles the loss of the connection or the session, after which no more replies will arrive. Fails every call that
+   * has no reply yet, in call order, and leaves nothing queued for the next connection. A packet knows from its `xid`
+   * whether it was sent.
+   *
    * @lab 10.3
    */
   fail(code: ErrorCode): void {
@@ -107,7 +115,8 @@ export class OutstandingRequests {
   }
 
   /**
-   * Fails the one whose reply was due, if there is one, for a reason of its own.
+   * Fails only the request whose reply was expected next, if there is one, with `detail` as its specific reason.
+   *
    * @lab 10.3
    */
   failNext(code: ErrorCode, detail: string): void {
@@ -115,11 +124,14 @@ export class OutstandingRequests {
   }
 
   /**
-   * On a new connection, before anything else is asked: sets the watches again. `setWatchesBatches` makes the requests,
-   * several if there are many watches. The server fires at once what has changed after the zxid that they name.
+   * Restores the watches on a new connection, before any queued request is sent. `setWatchesBatches` builds the
+   * requests; there are several if there are many watches. The server immediately fires the watches on nodes that
+   * changed after the zxid in the request.
    *
-   * So that has to be a change up to which every watch has heard of everything. When the last connection ended, that was
-   * `lastZxidSeen`; unless it ended before the last of these requests was answered. Then it is still the one that they named.
+   * That zxid must be one up to which every watch is current. Normally it is `lastZxidSeen` as of the end of the
+   * previous connection. But if that connection was lost before the last of its SetWatches requests was answered, it is
+   * still the zxid that those requests carried.
+   *
    * @lab 10.4
    */
   restoreWatches(socket: RequestSocket): void {
@@ -127,7 +139,10 @@ export class OutstandingRequests {
   }
 }
 
-/** Apache's numbers: from 1, and from 1 again before the last that an int can hold. Below 1 they mean other things. */
+/**
+ * Numbers requests as Apache does: from 1, wrapping to 1 before the largest 32-bit integer. Values below 1 are
+ * reserved.
+ */
 export function nextXid(xid: number): number {
   return xid >= 2 ** 31 - 2 ? 1 : xid + 1;
 }

@@ -1,65 +1,72 @@
 /**
- * A copy of a node and of all below it, that becomes equal to the tree of a server again and again.
+ * An eventually consistent in-memory copy of a subtree on the server.
  *
- * A watch says that something has happened to a path, and never what is there now. So what it names is marked, and what is
- * marked is read. After a break of the connection everything is marked, since nobody tells what has happened before.
+ * A watch event says that a path changed, but not what it contains. The path is therefore marked dirty, and dirty paths
+ * are reread. After a reconnect every path is marked dirty, because the server does not report missed events.
  *
- * Events and answers come in the order in which the server has sent them, and each is taken in at once. So the copy never
- * goes back: it is what the server had when it sent the last of them, but for what is still marked.
+ * Events and replies arrive in the order in which the server sent them, and each is applied immediately. The copy
+ * therefore never goes back in time: apart from dirty paths, it matches the server as of the last message received.
  *
- * Invariants: a node is here only while its parent is, up to the root; each change that is seen is told once, and nothing else
- * is told; when nothing is marked, the copy is what the server has.
+ * Invariants:
+ * - A node other than the root is cached only while its parent is.
+ * - Each observed change is emitted exactly once, and nothing else is emitted.
+ * - When no path is dirty, the copy matches the server.
  *
  * @apache curator.CuratorCacheImpl
  */
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 
-/** The server, as far as a copy needs it. `undefined` is no answer: nobody knows what is there, and it has to be read again. */
+/**
+ * The server reads that the copy needs. `undefined` means that a read got no reply: the state is unknown, and the read
+ * must be repeated.
+ */
 export interface TreeSource {
-  /** @returns null when there is no such node, or none that may be read */
+  /** @returns null if the node does not exist or the client is not allowed to read it */
   readNode(path: string): Promise<CachedNode | null | undefined>;
   /**
-   * @param node what `readNode` has just given
-   * @returns the paths of its children
+   * @param node the result of the preceding `readNode`
+   * @returns the full paths of the node's children
    */
   readChildren(path: string, node: CachedNode): Promise<readonly string[] | undefined>;
 }
 
 export class CachedTree {
-  /** Parents come before their children. */
+  /** The cached nodes by path, with parents before their children. */
   readonly nodes = new Map<string, CachedNode>();
   private readonly root: string;
   private readonly source: TreeSource;
   private readonly emit: (change: CacheChange) => void;
-  /** The paths below each node that has some. */
+  /** The full paths of the cached children of each node that has any. */
   private readonly childPaths = new Map<string, Set<string>>();
-  /** What has to be read. */
+  /** The paths that must be reread. */
   private readonly dirty = new Set<string>();
-  /** Nodes that may have children that are not here. They are listed when the node is read next. */
+  /** The nodes that may have uncached children. Their children are listed the next time they are read. */
   private readonly needsListing = new Set<string>();
 
-  /** @param emit is called with each change, after it was made in `nodes` */
+  /** @param emit called with each change, after it has been applied to `nodes` */
   constructor(root: string, source: TreeSource, emit: (change: CacheChange) => void) {
     this.root = root;
     this.source = source;
     this.emit = emit;
   }
 
-  /** Whether something has to be read. */
   get hasDirtyPaths(): boolean {
     return this.dirty.size > 0;
   }
 
-  /** Paths. */
+  /** The full paths of a node's cached children. */
   childrenOf(path: string): ReadonlySet<string> {
     return this.childPaths.get(path) ?? NO_CHILDREN;
   }
 
   /**
-   * Takes in what is at a path now. `czxid` is the transaction that has created a node, so another one means another node,
-   * whatever its name; `mzxid` is the one that has written its data last. A node whose parent is not here is left out: it will be
-   * found when the parent is.
+   * Applies the result of a read: `node` is the current state of `path`.
+   *
+   * `czxid` is the zxid that created the node, so a different `czxid` means a different node, even at the same path.
+   * `mzxid` is the zxid that last wrote its data. A node other than the root is ignored if its parent is not cached; it
+   * will be found once the parent is.
+   *
    * @lab 13.1
    */
   put(path: string, node: CachedNode): void {
@@ -67,7 +74,9 @@ export class CachedTree {
   }
 
   /**
-   * Removes a node with all below it, if it is here, and tells of each in an order in which they can have been deleted.
+   * Removes a node and all of its descendants, if it is cached. Emits a change for each, in an order in which the
+   * server could have deleted them.
+   *
    * @lab 13.2
    */
   remove(path: string): void {
@@ -75,11 +84,13 @@ export class CachedTree {
   }
 
   /**
-   * Takes an event in. What it names is marked, but for a node that is deleted: that is gone at once. `NodeChildrenChanged` says
-   * that there may be other children, and comes from old servers only; the others tell of each child itself.
+   * Handles a watch event. A deleted node is removed immediately; for any other event, the path is marked dirty.
+   * `NodeChildrenChanged` also means that the node may have different children. Only old servers send it; newer ones
+   * send an event for each child instead.
    *
-   * `path` is null when there is a new connection. Then anything may have happened to any node that is here, and to the root, be
-   * it here or not.
+   * `path` is null when there is a new connection. Anything may then have happened to any cached node, and to the root,
+   * whether or not it is cached.
+   *
    * @lab 13.3
    */
   onEvent({ type, path }: WatchedEvent): void {
@@ -87,9 +98,9 @@ export class CachedTree {
   }
 
   /**
-   * Reads what is marked, all at once; a parent is asked for before what lies below it. What is marked while it reads is left for
-   * the next time.
-   * @returns when all that was marked is read, and all that was found below it
+   * Rereads all dirty paths concurrently, issuing the read of a parent before those of its descendants. Paths that
+   * become dirty in the meantime are left for the next call.
+   * @returns a promise that resolves when the dirty paths, and all nodes discovered below them, have been read
    * @lab 13.4
    */
   async refresh(): Promise<void> {
@@ -97,15 +108,16 @@ export class CachedTree {
   }
 
   /**
-   * Reads one path, and takes in what is there. If the node is `needsListing`, its children are listed, and those that are not
-   * here are read in the same way. A path for which there is no answer is marked again.
+   * Reads one path and applies the result. If the node is in `needsListing`, lists its children and reads the uncached
+   * ones in the same way. If a read or a listing gets no reply, the path is marked dirty again.
+   *
    * @lab 13.4
    */
   private async refreshPath(path: string): Promise<void> {
     throw new Error('lab 13.4 is not written yet: CachedTree.refreshPath');
   }
 
-  /** Adds a node that is not here, without a word. It is `needsListing`. */
+  /** Adds an uncached node, and puts it in `needsListing`. Does not emit a change. */
   private insert(path: string, node: CachedNode): void {
     this.nodes.set(path, node);
     this.needsListing.add(path);
@@ -115,7 +127,7 @@ export class CachedTree {
     else this.childPaths.set(parentOf(path), new Set([path]));
   }
 
-  /** Takes out one that has nothing below it any more, without a word. */
+  /** Removes a node that has no cached children. Does not emit a change. */
   private removeLeaf(path: string): void {
     this.nodes.delete(path);
     this.needsListing.delete(path);
