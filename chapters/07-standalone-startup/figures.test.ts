@@ -144,7 +144,11 @@ function traced(zoo: SimulatedServer, nameOf: (session: Session) => string | und
   noteCalls(ZooKeeperServer, 'submit', submit);
   noteCalls(SyncRequestProcessor, 'process', (request: Request) => `  Prep.process → ${zxidOf(request)}`);
   noteCalls(FinalRequestProcessor, 'process', (request: Request) => `  Final.process ${zxidOf(request)}`);
-  noteCalls(FinalRequestProcessor, 'answer', (read: Request) => `  Final.answer ${nameOf(read.session)} #${read.xid}`);
+  noteCalls(
+    FinalRequestProcessor,
+    'executeRead',
+    (read: Request) => `  Final.executeRead ${nameOf(read.session)} #${read.xid}`,
+  );
   noteCalls(TxnLog, 'append', ({ body }: Transaction) => {
     const record = JSON.stringify(body.record, (key, value) => (key === 'data' ? String(Buffer.from(value)) : value));
     return `TxnLog.append ${opCodeName(body.type)} ${record.replace(/"acl".*/, ' …}')}`;

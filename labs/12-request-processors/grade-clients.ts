@@ -246,9 +246,9 @@ async function restart(attempt: SimulatedAttempt): Promise<void> {
   zoo.crash();
   await zoo.settle(zoo.restart());
   expectSameNodes(attempt, before, image(zoo, '/hasty'), 'after the restart');
-  const other = zoo.transcript.entries.find(({ kind, text }) => kind === 'log' && text.includes('it should have'));
+  const other = zoo.transcript.entries.find(({ kind, text }) => kind === 'log' && text.includes('digest mismatch'));
   if (other !== undefined) {
-    const id = /after the transaction (0x\w+)/.exec(other.text)?.[1] ?? '';
+    const id = /digest mismatch at zxid (0x\w+)/.exec(other.text)?.[1] ?? '';
     const lines = toFileViews(zoo.machine.disk, '/data/version-2').flatMap((file) => file.lines);
     const line = lines.find((each) => each.includes(`  ${id}  `)) ?? '';
     attempt.record(`in the log: ${id}${/ {2}cxid \d+( {2}.*?) {2}digest/.exec(line)?.[1] ?? ''}`);

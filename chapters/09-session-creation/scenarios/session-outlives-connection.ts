@@ -13,7 +13,7 @@ export const sessionOutlivesConnection: Scenario = {
   description:
     'The session timeout is 6 s and a tick is 2 s. w1 is the leader. At 10 s its connection breaks, and it is partitioned from the server for a while.',
   clients: ['w1', 'w2'],
-  choices: { 'cut for': ['2 s', '5 s', '9 s'] },
+  choices: { 'partition for': ['2 s', '5 s', '9 s'] },
   config: () => ({ tickTimeMs: 2000 }),
   sessionTimeoutMs: 6000,
   async run({ zoo, choice, connect, wait, narrate }) {
@@ -29,7 +29,7 @@ export const sessionOutlivesConnection: Scenario = {
     const { network } = zoo.simulation;
     network.breakConnections('w1', 'server');
     network.partition('w1', 'server');
-    await wait(Number.parseInt(choice('cut for'), 10) * 1000);
+    await wait(Number.parseInt(choice('partition for'), 10) * 1000);
     network.heal('w1', 'server');
     await wait(AFTER_HEAL_MS);
     const hasLeader = zoo.server?.tree.get('/payout/leader') !== undefined;

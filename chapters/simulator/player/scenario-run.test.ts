@@ -47,7 +47,11 @@ describe.each(Object.keys(scenarios))('%s', (name) => {
 
 describe('what the plays show', () => {
   test('one worker leads, and it is not always the same one', async () => {
-    expect([...(await outcomes('three-workers')).keys()].sort()).toEqual(['w1 leads', 'w2 leads', 'w3 leads']);
+    expect([...(await outcomes('three-workers')).keys()].sort()).toEqual([
+      'w1 is the leader',
+      'w2 is the leader',
+      'w3 is the leader',
+    ]);
   });
 
   test('an acknowledged write is lost only without a sync', async () => {
@@ -87,7 +91,7 @@ describe('what the plays show', () => {
 
   test('a session outlives a connection that is gone for less than the time-out, and no other', async () => {
     const outcomesOf = async (cut: string): Promise<string[]> => [
-      ...(await outcomes('session-outlives-connection', { 'cut for': cut })).keys(),
+      ...(await outcomes('session-outlives-connection', { 'partition for': cut })).keys(),
     ];
     for (const cut of ['2 s', '5 s']) {
       expect(await outcomesOf(cut)).toEqual(['w1: SyncConnected; /payout/leader is there']);

@@ -39,7 +39,7 @@ test('case 1, as the page plays it, to its end', async () => {
   expect(verbs.guessLine(desk, open, 70)).toContain('No: all of remove is right.');
   expect(verbs.guessLine(desk, open, 48)).toContain('it is in update, further down.');
   expect(() => verbs.showExplanation(desk, open)).toThrow('give-up');
-  expect(verbs.guessLine(desk, open, 56)).toBe(fenceAfter('    npm run bug 1 line 56'));
+  expect(verbs.guessLine(desk, open, 58)).toBe(fenceAfter('    npm run bug 1 line 58'));
 
   expect(verbs.listCases(desk)).toMatch(/✓ {2}1 .* found/);
 
