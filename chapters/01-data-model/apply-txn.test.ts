@@ -22,8 +22,8 @@ const EXTENDED = { extendedTypes: true };
 
 const apply = (tree: DataTree, { header, body }: Transaction) => applyTxn(tree, header, body);
 
-describe('a history of transactions', () => {
-  test('makes the tree that one gets on paper, after each of them', () => {
+describe('a sequence of transactions', () => {
+  test('produces the same tree as the reference model after every transaction', () => {
     fc.assert(
       fc.property(fc.array(operationArbitrary, { maxLength: 40 }), (choices) => {
         const model = new ModelTree();
@@ -38,10 +38,10 @@ describe('a history of transactions', () => {
   });
 });
 
-/** A snapshot that is taken while the tree changes: a node now, and some more whenever it is asked for. */
+/** A snapshot that copies a few nodes at a time while the tree keeps changing. */
 class FuzzySnapshot {
   private readonly tree: DataTree;
-  /** What it is named after. */
+  /** The last processed zxid when the snapshot started. */
   readonly zxid: DataTree['lastProcessedZxid'];
   private readonly acls: { id: number; acl: ACL[] }[];
   private readonly nodes: [string, DataNode][] = [];
@@ -53,7 +53,7 @@ class FuzzySnapshot {
     this.acls = [...tree.acls.entries()];
   }
 
-  /** Takes down some more nodes, parents before children. */
+  /** Copies up to `count` more nodes, parents before children. */
   goOn(count: number): void {
     for (let i = 0; i < count; ) {
       const path = this.waiting.pop();
@@ -78,8 +78,8 @@ class FuzzySnapshot {
   }
 }
 
-describe('a snapshot taken while transactions go on', () => {
-  /** A tree and the history that makes it. */
+describe('a fuzzy snapshot', () => {
+  /** A tree and the transactions that produced it. */
   class Run {
     readonly model = new ModelTree();
     readonly tree = DataTree.fresh(EXTENDED);
@@ -93,7 +93,7 @@ describe('a snapshot taken while transactions go on', () => {
       }
     }
 
-    /** The snapshot, and all transactions since it was begun on top of it, make the same tree. */
+    /** Asserts that replaying the later transactions over the snapshot reproduces the live tree. */
     expectExact(snapshot: FuzzySnapshot): void {
       const restored = snapshot.restore();
       for (const transaction of this.transactions) {
@@ -113,7 +113,7 @@ describe('a snapshot taken while transactions go on', () => {
   const closeSession: ModelOperation = { does: 'closeSession', client: 0 };
   const ephemeral: ModelNodeKind = { ephemeralOf: 0 };
 
-  test('and the transactions since it was begun make the exact tree, though it may hold some of them already', () => {
+  test('plus a replay of the later transactions reproduces the tree, even if it already contains some of them', () => {
     const later = fc.array(fc.tuple(operationArbitrary, fc.constantFrom(0, 0, 0, 1, 2)), { maxLength: 40 });
     fc.assert(
       fc.property(fc.array(operationArbitrary, { maxLength: 20 }), later, fc.nat(4), (before, during, firstCount) => {
@@ -132,14 +132,14 @@ describe('a snapshot taken while transactions go on', () => {
     proves('SN-13', 'DT-08');
   });
 
-  test('keeps out whoever the list of a new node keeps out', () => {
+  test('preserves the ACLs of nodes created while it was in progress', () => {
     const run = new Run();
     const snapshot = new FuzzySnapshot(run.tree);
     run.does(create('/a', 'persistent', 2), create('/b', 'persistent', 3), create('/c', 'persistent', 2));
     run.expectExact(snapshot);
   });
 
-  test('may hold a node under the number of a list that others get in the replay', () => {
+  test('may contain a node whose ACL id is assigned to a different ACL during replay', () => {
     const run = new Run();
     run.does(create('/a'));
     const snapshot = new FuzzySnapshot(run.tree);
@@ -149,7 +149,7 @@ describe('a snapshot taken while transactions go on', () => {
     run.expectExact(snapshot);
   });
 
-  test('may hold the children of a node that the replay deletes and makes again', () => {
+  test('may contain children of a node that the replay deletes and recreates', () => {
     const run = new Run();
     run.does(create('/a'));
     const snapshot = new FuzzySnapshot(run.tree);
@@ -158,7 +158,7 @@ describe('a snapshot taken while transactions go on', () => {
     run.expectExact(snapshot);
   });
 
-  test('may lack an ephemeral node whose end its parent does not know of', () => {
+  test('may lack an ephemeral node whose deletion is not yet reflected in its parent', () => {
     const run = new Run();
     run.does(create('/a', ephemeral));
     const snapshot = new FuzzySnapshot(run.tree);
@@ -187,8 +187,8 @@ const deleteBody = (path: string): TxnBody => ({ type: OpCode.delete, record: { 
 const multiBody = (...steps: TxnBody[]): TxnBody => ({ type: OpCode.multi, record: { steps } });
 const errorBody = (err: ErrorCode): TxnBody => ({ type: OpCode.error, record: { err } });
 
-describe('what came of a transaction', () => {
-  test('a create tells its path, and all but the oldest kind the stat', () => {
+describe('the result of a transaction', () => {
+  test('every create returns the path, and all but the plain create also return the stat', () => {
     const tree = DataTree.fresh(EXTENDED);
     expect(applyBody(tree, 1n, createBody('/a'))).toMatchObject({ type: OpCode.create, path: '/a', stat: null });
     const record = { path: '/b', data: null, acl: null, parentCVersion: 2 };
@@ -203,7 +203,7 @@ describe('what came of a transaction', () => {
     });
   });
 
-  test('one that finds no node, or finds one that should not be there, says so', () => {
+  test('a missing node yields NoNode and an existing node yields NodeExists', () => {
     const tree = DataTree.fresh(EXTENDED);
     expect(applyBody(tree, 1n, deleteBody('/none'))).toMatchObject({ type: OpCode.delete, error: ErrorCode.NoNode });
     expect(applyBody(tree, 2n, createBody('/none/a'))).toMatchObject({ error: ErrorCode.NoNode });
@@ -212,19 +212,19 @@ describe('what came of a transaction', () => {
     proves('SN-13');
   });
 
-  test('a create that finds its node there still tells the parent', () => {
+  test('a create of an existing node still updates the parent', () => {
     const tree = DataTree.fresh(EXTENDED);
     expect(applyBody(tree, 7n, createBody('/zookeeper', 5))).toMatchObject({ error: ErrorCode.NodeExists });
     expect(tree.require('/')).toMatchObject({ cversion: 5, pzxid: 7n });
     proves('DT-08');
   });
 
-  test('an error is what it says', () => {
+  test('an error transaction returns its error code', () => {
     const result = applyBody(DataTree.fresh(EXTENDED), 1n, errorBody(ErrorCode.BadVersion));
     expect(result).toMatchObject({ type: OpCode.error, error: ErrorCode.BadVersion });
   });
 
-  test('a multi tells of each step', () => {
+  test('a multi returns one result per step', () => {
     const tree = DataTree.fresh(EXTENDED);
     const steps = [createBody('/a'), createBody('/a/b'), deleteBody('/a/b')];
     const result = applyBody(tree, 1n, multiBody(...steps));
@@ -233,7 +233,7 @@ describe('what came of a transaction', () => {
     expect([tree.get('/a')?.czxid, tree.get('/a/b')]).toEqual([1n, undefined]);
   });
 
-  test('a multi with an error in it does nothing, and tells why', () => {
+  test('a multi that contains an error changes nothing and reports the error', () => {
     const tree = DataTree.fresh(EXTENDED);
     const failed = [errorBody(ErrorCode.NotEmpty), errorBody(ErrorCode.RuntimeInconsistency)];
     const result = applyBody(tree, 1n, multiBody(createBody('/a'), ...failed));
@@ -248,21 +248,23 @@ describe('what came of a transaction', () => {
     proves('MU-7');
   });
 
-  test('a multi in a multi is a fault of the program', () => {
+  test('a nested multi throws', () => {
     const tree = DataTree.fresh(EXTENDED);
-    expect(() => applyBody(tree, 1n, multiBody(multiBody(createBody('/a'))))).toThrow('a multi inside a multi');
+    expect(() => applyBody(tree, 1n, multiBody(multiBody(createBody('/a'))))).toThrow(
+      'a multi cannot contain another multi',
+    );
   });
 });
 
-describe('the last zxid', () => {
-  test('only goes up', () => {
+describe('lastProcessedZxid', () => {
+  test('never decreases', () => {
     const tree = DataTree.fresh(EXTENDED);
     applyBody(tree, 9n, createBody('/a'));
     applyBody(tree, 5n, createBody('/b', 2));
     expect(tree.lastProcessedZxid).toBe(9n);
   });
 
-  test('counts a transaction only when it is done whole', () => {
+  test('advances only after the whole transaction has been applied', () => {
     const tree = DataTree.fresh(EXTENDED);
     const seen: bigint[] = [];
     const note = () => seen.push(tree.lastProcessedZxid);
@@ -272,15 +274,15 @@ describe('the last zxid', () => {
   });
 });
 
-describe('transactions of old servers', () => {
-  test('a create that does not know its parent counts one up', () => {
+describe('transactions written by older servers', () => {
+  test("a create without parentCVersion increments the parent's cversion", () => {
     const tree = DataTree.fresh(EXTENDED);
     applyBody(tree, 1n, createBody('/a', 7));
     applyBody(tree, 2n, createBody('/b', -1));
     expect(tree.require('/')).toMatchObject({ cversion: 8, pzxid: 2n });
   });
 
-  test('a closeSession that names no nodes deletes all that the session owns', () => {
+  test("a closeSession without a path list deletes all of the session's ephemeral nodes", () => {
     const tree = DataTree.fresh(EXTENDED);
     for (const [i, path] of ['/a', '/b'].entries()) {
       const record = { path, data: null, acl: null, ephemeral: true, parentCVersion: i + 1 };

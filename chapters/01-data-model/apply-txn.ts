@@ -1,6 +1,6 @@
 /**
- * Does to a tree what a transaction says. This one function serves a request that was just made durable, the replay of
- * the log at start-up, and later the transactions that come from a leader.
+ * Applies a transaction to the data tree. The same function handles a request that has just been made durable, log
+ * replay at startup, and transactions received from the leader.
  *
  * @apache server.DataTree#processTxn
  */
@@ -16,17 +16,17 @@ import { NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 
-/** What came of a transaction: what its reply is made of. */
+/** The outcome of a transaction, from which the reply is built. */
 export interface TxnResult {
   /** The opcode of the operation, or `error`. */
   readonly type: number;
   readonly error: ErrorCode;
   readonly path: string;
-  /** Of the node created or changed, right after it. */
+  /** The stat of the created or modified node, immediately after the change. */
   readonly stat: Stat | null;
-  /** Of a multi: one result per step. */
+  /** For a multi: one result per step. */
   readonly steps: readonly TxnResult[];
-  /** Of a change of the ensemble: what its node holds now. */
+  /** For a reconfig: the new data of the config node. */
   readonly data?: Buffer | null;
 }
 
@@ -35,7 +35,7 @@ const NO_STEPS: readonly TxnResult[] = [];
 export function applyTxn(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult {
   const result =
     body.type === OpCode.multi ? applyMulti(tree, header, body.record.steps) : applyOne(tree, header, body);
-  // Only now: a snapshot that starts in between is named after the transactions that it holds whole.
+  // Advance the zxid last: a snapshot is named after it, and must fully contain every transaction up to that zxid.
   if (header.zxid > tree.lastProcessedZxid) tree.lastProcessedZxid = header.zxid;
   tree.digest?.onTxnApplied(header.zxid);
   return result;
@@ -46,7 +46,7 @@ function applyOne(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult {
   try {
     return applyStep(tree, header, body);
   } catch (error) {
-    // Expected while a log is replayed over a snapshot that already holds some of it; never otherwise.
+    // Expected only when the log is replayed over a fuzzy snapshot that already contains some of its transactions.
     if (!(error instanceof KeeperException)) throw error;
     return { type: body.type, error: error.code, path: '', stat: null, steps: NO_STEPS };
   } finally {
@@ -54,7 +54,7 @@ function applyOne(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult {
   }
 }
 
-/** Announces every existing node that a step will modify or delete. */
+/** Notifies the tree's observers of every existing node that a step will modify or delete. */
 function notifyBeforeChanges(tree: DataTree, header: TxnHeader, body: TxnBody): void {
   const notifyWithParent = (path: string): void => {
     tree.notifyBeforeChange(path);
@@ -81,7 +81,9 @@ function notifyBeforeChanges(tree: DataTree, header: TxnHeader, body: TxnBody): 
   }
 }
 
-/** Tells the tree's digest which nodes have other numbers or data now. Of a step that failed, its parent may have. */
+/**
+ * Marks the nodes whose stat or data changed as dirty in the digest. Even a failed step may have updated the parent.
+ */
 function markChanged(tree: DataTree, body: TxnBody): void {
   switch (body.type) {
     case OpCode.create:
@@ -148,11 +150,11 @@ function applyStep(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult 
     case OpCode.createSession:
       return okResult(body.type, '');
     case OpCode.multi:
-      throw new Error('a multi inside a multi');
+      throw new Error('a multi cannot contain another multi');
   }
 }
 
-/** All steps or none: when one is an error, none of them does anything, and each says how it would have gone. */
+/** Applies a multi atomically: if any step is an error, no step takes effect and each one reports an error code. */
 function applyMulti(tree: DataTree, header: TxnHeader, bodies: readonly TxnBody[]): TxnResult {
   const failedIndex = bodies.findIndex(({ type }) => type === OpCode.error);
   const steps = bodies.map((body, i) => {
@@ -176,7 +178,7 @@ function create(
 ): TxnResult {
   const path = pathOrNull ?? '';
   const node = tree.createNode(path, data, acl, newStat(header.zxid, header.time, owner), parentCVersion);
-  // a plain create answers with the path alone
+  // The reply to a plain create contains only the path.
   return okResult(type, path, type === OpCode.create ? null : tree.stat(node));
 }
 

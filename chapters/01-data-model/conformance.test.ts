@@ -1,6 +1,6 @@
 /**
- * What each operation does to a node, its parent and their stats, and which paths are taken, on our server and on
- * Apache's.
+ * Conformance tests for the data model, run against both Zoowalk and Apache ZooKeeper: how each operation affects the
+ * stat of a node and its parent, and which paths are valid.
  */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
@@ -37,7 +37,7 @@ const zeroStat = {
 describeServers('a new tree', (server) => {
   const running = useSharedServer(server);
 
-  test('holds /zookeeper with quota and config, whose stats are all zero', async () => {
+  test('contains /zookeeper with the children quota and config, all with zeroed stats', async () => {
     using session = await openSession(running.port);
     expect(await session.ok('getChildren', { path: '/', watch: false })).toEqual({ children: ['zookeeper'] });
     const { children } = await session.ok('getChildren', { path: '/zookeeper', watch: false });
@@ -46,7 +46,7 @@ describeServers('a new tree', (server) => {
       data: Buffer.alloc(0),
       stat: zeroStat,
     });
-    // Its access control list was set once, without counting.
+    // Its ACL is set at startup with version -1.
     expect(await session.ok('getData', { path: '/zookeeper/config', watch: false })).toEqual({
       data: Buffer.alloc(0),
       stat: { ...zeroStat, aversion: -1 },
@@ -56,7 +56,7 @@ describeServers('a new tree', (server) => {
     proves('DT-06', 'DT-07', 'ST-6');
   });
 
-  test('anybody may read /zookeeper/config, nobody may change it', async () => {
+  test('/zookeeper/config is world-readable and not writable', async () => {
     using session = await openSession(running.port);
     const { acl } = await session.ok('getACL', { path: '/zookeeper/config' });
     expect(acl).toEqual([{ perms: 1, id: { scheme: 'world', id: 'anyone' } }]);
@@ -64,7 +64,7 @@ describeServers('a new tree', (server) => {
     proves('DT-06', 'ER-15');
   });
 
-  test('its root, /zookeeper, quota and config can not be deleted', async () => {
+  test('the root, /zookeeper, quota and config cannot be deleted', async () => {
     using session = await openSession(running.port);
     for (const path of ['/', '/zookeeper', '/zookeeper/quota', '/zookeeper/config']) {
       expect((await session.call('delete', deleteRequest(path))).err, path).toBe(-8);
@@ -72,7 +72,7 @@ describeServers('a new tree', (server) => {
     proves('DT-04', 'DT-05', 'ER-09');
   });
 
-  test('the root counts twice among the nodes', async () => {
+  test('the node count includes the root twice', async () => {
     expect(await sendFourLetterWord(running.port, 'srvr')).toContain('Node count: 5\n');
     using session = await openSession(running.port);
     expect(await session.ok('getAllChildrenNumber', { path: '/' })).toEqual({ totalNumber: 3 });
@@ -83,7 +83,7 @@ describeServers('a new tree', (server) => {
 describeServers('the stat of a node', (server) => {
   const running = useSharedServer(server);
 
-  test('create sets everything from its transaction', async () => {
+  test('create initializes every field from its transaction', async () => {
     using session = await openSession(running.port);
     const before = Date.now();
     const { zxid, response } = await session.call('create2', createRequest('/created', { data: 'abc' }));
@@ -107,7 +107,7 @@ describeServers('the stat of a node', (server) => {
     proves('ST-1', 'ST-2', 'ST-3', 'ST-4', 'ST-5', 'ST-7', 'ST-8', 'ST-9', 'ST-10', 'ST-11');
   });
 
-  test('setData moves mzxid, mtime, version and dataLength', async () => {
+  test('setData updates mzxid, mtime, version and dataLength', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/set', { data: 'abc' });
     const created = await statOf(session, '/set');
@@ -122,7 +122,7 @@ describeServers('the stat of a node', (server) => {
     proves('ST-1', 'ST-2', 'ST-3', 'ST-4', 'ST-7', 'ST-9');
   });
 
-  test('setACL moves aversion alone', async () => {
+  test('setACL updates only aversion', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/acl');
     const created = await statOf(session, '/acl');
@@ -134,7 +134,7 @@ describeServers('the stat of a node', (server) => {
     proves('ST-2', 'ST-3', 'ST-4', 'ST-7', 'AL-14');
   });
 
-  test('a child that is created or deleted moves cversion, pzxid and numChildren of its parent', async () => {
+  test("creating or deleting a child updates the parent's cversion, pzxid and numChildren", async () => {
     using session = await openSession(running.port);
     await createNode(session, '/parent');
     const created = await statOf(session, '/parent');
@@ -142,7 +142,10 @@ describeServers('the stat of a node', (server) => {
     expect(await statOf(session, '/parent')).toEqual({ ...created, cversion: 1, pzxid: childAt, numChildren: 1 });
     await session.ok('setData', setDataRequest('/parent/child', 'x'));
     await createNode(session, '/parent/child/grandchild');
-    expect(await statOf(session, '/parent'), 'neither the data of a child nor a grandchild shows').toEqual({
+    expect(
+      await statOf(session, '/parent'),
+      "changing a child's data or adding a grandchild must not affect the parent",
+    ).toEqual({
       ...created,
       cversion: 1,
       pzxid: childAt,
@@ -154,14 +157,14 @@ describeServers('the stat of a node', (server) => {
     proves('ST-1', 'ST-2', 'ST-5', 'ST-6', 'ST-7', 'ST-10');
   });
 
-  test('an ephemeral node names its session', async () => {
+  test('the ephemeralOwner of an ephemeral node is its session id', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/ephemeral', { flags: CreateMode.ephemeral });
     expect((await statOf(session, '/ephemeral')).ephemeralOwner).toBe(session.id);
     proves('ST-8', 'CM-2');
   });
 
-  test('no data and null data are two things with one length', async () => {
+  test('empty data and null data are distinct, and both have length 0', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/null', { data: null });
     expect(await session.ok('getData', { path: '/null', watch: false })).toMatchObject({
@@ -178,7 +181,7 @@ describeServers('the stat of a node', (server) => {
     proves('ST-9', 'JU-03');
   });
 
-  test('reads tell the same stat', async () => {
+  test('all read operations return the same stat', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/read', { data: 'abc' });
     await createNode(session, '/read/kid');
@@ -195,7 +198,7 @@ describeServers('sequential nodes', (server) => {
   const sequential = (session: RawSession, path: string) =>
     createNode(session, path, { flags: CreateMode.persistentSequential });
 
-  test('take the number of children created before them, whatever their kind, name and fate', async () => {
+  test('are numbered by the count of earlier child creates, including non-sequential and deleted children', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/q');
     expect(await sequential(session, '/q/n-')).toBe('/q/n-0000000000');
@@ -206,14 +209,14 @@ describeServers('sequential nodes', (server) => {
     proves('DT-01', 'CM-3');
   });
 
-  test('may have no name but their number', async () => {
+  test('may be named by the sequence number alone', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/bare');
     expect(await sequential(session, '/bare/')).toBe('/bare/0000000000');
     proves('DT-02');
   });
 
-  test('count from several sessions at once without a gap', async () => {
+  test('are numbered without gaps when several sessions create them concurrently', async () => {
     using one = await openSession(running.port);
     using two = await openSession(running.port);
     await createNode(one, '/both');
@@ -230,7 +233,7 @@ describeServers('sequential nodes', (server) => {
   });
 });
 
-describeServers('what create, setData and delete refuse', (server) => {
+describeServers('errors from node operations', (server) => {
   const running = useSharedServer(server);
 
   const refusals: {
@@ -240,12 +243,12 @@ describeServers('what create, setData and delete refuse', (server) => {
     ask: (session: RawSession, base: string) => Promise<{ err: number }>;
   }[] = [
     {
-      what: 'create a node that is there',
+      what: 'create of an existing node',
       err: -110,
       rows: ['ER-18'],
       ask: (s, base) => s.call('create', createRequest(base)),
     },
-    { what: 'create the root', err: -110, rows: ['ER-18'], ask: (s) => s.call('create', createRequest('/')) },
+    { what: 'create of the root', err: -110, rows: ['ER-18'], ask: (s) => s.call('create', createRequest('/')) },
     {
       what: 'create without a parent',
       err: -101,
@@ -253,92 +256,92 @@ describeServers('what create, setData and delete refuse', (server) => {
       ask: (s, base) => s.call('create', createRequest(`${base}/no/x`)),
     },
     {
-      what: 'create below an ephemeral node',
+      what: 'create under an ephemeral node',
       err: -108,
       rows: ['ER-17', 'DT-03'],
       ask: (s, base) => s.call('create', createRequest(`${base}/brief/x`)),
     },
     {
-      what: 'create without an access control list',
+      what: 'create with an empty ACL',
       err: -114,
       rows: ['ER-22', 'AL-03'],
       ask: (s, base) => s.call('create', createRequest(`${base}/x`, { acl: [] })),
     },
     {
-      what: 'create with a null access control list',
+      what: 'create with a null ACL',
       err: -114,
       rows: ['ER-22', 'AL-03'],
       ask: (s, base) => s.call('create', createRequest(`${base}/x`, { acl: null })),
     },
     {
-      what: 'create for a scheme that is unknown',
+      what: 'create with an unknown ACL scheme',
       err: -114,
       rows: ['AL-03'],
       ask: (s, base) =>
         s.call('create', createRequest(`${base}/x`, { acl: [{ perms: 31, id: { scheme: 'nonsense', id: 'x' } }] })),
     },
     {
-      what: 'setData of a node that is not there',
+      what: 'setData on a missing node',
       err: -101,
       rows: ['ER-14'],
       ask: (s, base) => s.call('setData', setDataRequest(`${base}/no`, '')),
     },
     {
-      what: 'setData of another version',
+      what: 'setData with the wrong version',
       err: -103,
       rows: ['ER-16', 'ST-3'],
       ask: (s, base) => s.call('setData', setDataRequest(base, '', 1)),
     },
     {
-      what: 'delete a node that is not there',
+      what: 'delete of a missing node',
       err: -101,
       rows: ['ER-14'],
       ask: (s, base) => s.call('delete', deleteRequest(`${base}/no`)),
     },
     {
-      what: 'delete another version',
+      what: 'delete with the wrong version',
       err: -103,
       rows: ['ER-16', 'DT-04'],
       ask: (s, base) => s.call('delete', deleteRequest(`${base}/brief`, 1)),
     },
     {
-      what: 'delete a node with children',
+      what: 'delete of a node with children',
       err: -111,
       rows: ['ER-19', 'DT-04'],
       ask: (s, base) => s.call('delete', deleteRequest(base)),
     },
     {
-      what: 'delete a node with children, of another version',
+      what: 'delete of a node with children and the wrong version',
       err: -103,
       rows: ['DT-04'],
       ask: (s, base) => s.call('delete', deleteRequest(base, 5)),
     },
     {
-      what: 'getData of a node that is not there',
+      what: 'getData on a missing node',
       err: -101,
       rows: ['ER-14'],
       ask: (s, base) => s.call('getData', { path: `${base}/no`, watch: false }),
     },
     {
-      what: 'getChildren of a node that is not there',
+      what: 'getChildren on a missing node',
       err: -101,
       rows: ['ER-14'],
       ask: (s, base) => s.call('getChildren', { path: `${base}/no`, watch: false }),
     },
     {
-      what: 'getACL of a node that is not there',
+      what: 'getACL on a missing node',
       err: -101,
       rows: ['ER-14'],
       ask: (s, base) => s.call('getACL', { path: `${base}/no` }),
     },
     {
-      what: 'setACL of a node that is not there',
+      what: 'setACL on a missing node',
       err: -101,
       rows: ['ER-14'],
       ask: (s, base) => s.call('setACL', { path: `${base}/no`, acl: [...OPEN_ACL], version: -1 }),
     },
     {
-      what: 'setACL of another version',
+      what: 'setACL with the wrong version',
       err: -103,
       rows: ['ER-16', 'AL-14'],
       ask: (s, base) => s.call('setACL', { path: base, acl: [...OPEN_ACL], version: 4 }),
@@ -361,7 +364,7 @@ describeServers('what create, setData and delete refuse', (server) => {
 describeServers('paths', (server) => {
   const running = useSharedServer(server);
 
-  // What is wrong with the name of the node itself, below a parent that is there.
+  // Paths that fail validation, as opposed to failing the parent lookup.
   const bad: { path: string; rows: string[] }[] = [
     { path: '', rows: ['PA-1'] },
     { path: 'a', rows: ['PA-1'] },
@@ -384,7 +387,7 @@ describeServers('paths', (server) => {
     { path: '/a\uffff', rows: ['PA-3'] },
   ];
   for (const { path, rows } of bad) {
-    test(`create ${JSON.stringify(path)} is refused with -8`, async () => {
+    test(`create ${JSON.stringify(path)} is rejected with -8`, async () => {
       using session = await openSession(running.port);
       await session.call('create', createRequest('/there'));
       expect((await session.call('create', createRequest(path))).err).toBe(-8);
@@ -394,7 +397,7 @@ describeServers('paths', (server) => {
   }
 
   for (const path of ['a/b', '/none/', '/./a', '/../a', '/there//a', '/none/\u0001']) {
-    test(`create ${JSON.stringify(path)} is refused with -101: the parent is looked up first`, async () => {
+    test(`create ${JSON.stringify(path)} is rejected with -101 because the parent is looked up first`, async () => {
       using session = await openSession(running.port);
       await session.call('create', createRequest('/there'));
       expect((await session.call('create', createRequest(path))).err).toBe(-101);
@@ -402,7 +405,7 @@ describeServers('paths', (server) => {
     });
   }
 
-  test('create without a path at all is refused with -5', async () => {
+  test('create with a null path is rejected with -5', async () => {
     using session = await openSession(running.port);
     expect((await session.call('create', createRequest(null))).err).toBe(-5);
     expect((await session.call('ping', null)).err).toBe(0);
@@ -424,7 +427,7 @@ describeServers('paths', (server) => {
     '/%2F',
     '/-',
   ]) {
-    test(`create ${JSON.stringify(path)} is taken`, async () => {
+    test(`create ${JSON.stringify(path)} is accepted`, async () => {
       using session = await openSession(running.port);
       expect(await createNode(session, path)).toBe(path);
       const { children } = await session.ok('getChildren', { path: '/', watch: false });
@@ -433,7 +436,7 @@ describeServers('paths', (server) => {
     });
   }
 
-  test('reads look a path up without checking it', async () => {
+  test('reads look up a path without validating it', async () => {
     using session = await openSession(running.port);
     for (const path of ['a', '/a/', '//', '/no/../such', '/\u0001']) {
       expect((await session.call('getData', { path, watch: false })).err, path).toBe(-101);

@@ -13,12 +13,12 @@ function nodeAt(path: string): DataNode {
   return node;
 }
 
-test.each(['/', '/payout'])('the children of %s keep the order in which they came, whoever leaves', (path) => {
+test.each(['/', '/payout'])('the children of %s stay in insertion order when any of them is removed', (path) => {
   const random = new SeededRandom(path);
   const parent = nodeAt(path);
   const expected: DataNode[] = [];
   const prefix = path === '/' ? path : `${path}/`;
-  const reached = { 'the only one': 0, 'the first': 0, 'the last': 0, 'one between': 0 };
+  const reached = { only: 0, first: 0, last: 0, middle: 0 };
   for (let i = 0; i < 2000; i++) {
     if (expected.length === 0 || (expected.length < 5 && random.withProbability(0.5))) {
       const child = nodeAt(`${prefix}n${i}`);
@@ -28,10 +28,10 @@ test.each(['/', '/payout'])('the children of %s keep the order in which they cam
       const at = random.integer(expected.length);
       const [child] = expected.splice(at, 1);
       parent.removeChild(child as DataNode);
-      if (expected.length === 0) reached['the only one']++;
-      else if (at === 0) reached['the first']++;
-      else if (at === expected.length) reached['the last']++;
-      else reached['one between']++;
+      if (expected.length === 0) reached.only++;
+      else if (at === 0) reached.first++;
+      else if (at === expected.length) reached.last++;
+      else reached.middle++;
     }
     expect(parent.children).toEqual(expected.map((child) => child.path.slice(prefix.length)));
     expect(parent.childCount).toBe(expected.length);
@@ -52,7 +52,7 @@ const anyStat = fc.record({
   ctime: fc.maxSafeInteger(),
   mtime: fc.maxSafeInteger(),
 });
-/** Around the length up to which they lie with the numbers. */
+/** Null, very short data, or data whose length is close to `SHORT_DATA_BYTES`. */
 const anyData = fc.option(
   fc.oneof(
     fc.uint8Array({ maxLength: 20 }),
@@ -65,7 +65,7 @@ const statOf = (node: DataNode): StatPersisted => {
 };
 const bufferOf = (data: Uint8Array | null): Buffer | null => (data === null ? null : Buffer.from(data));
 
-test('a node has the numbers and data that it was given last, and leaves those of others alone', () => {
+test('a node returns the stat and data that were set last, and does not affect other nodes', () => {
   const change = fc.record({ at: fc.nat(9), stat: anyStat, data: anyData });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
@@ -83,13 +83,13 @@ test('a node has the numbers and data that it was given last, and leaves those o
         given.push([node.data, node.data?.toString('hex')]);
         expect(nodes.map((node) => ({ stat: statOf(node), data: node.data }))).toEqual(expected);
       }
-      // What somebody holds, such as a reply on its way, stays what it was.
+      // A buffer that is still referenced, for example by an in-flight reply, must not change.
       expect(given.map(([data]) => data?.toString('hex'))).toEqual(given.map(([, hex]) => hex));
     }),
   );
 });
 
-test('what a node adds to the digest of its tree is the same, however it lies in memory', () => {
+test("a node's digest does not depend on its memory layout", () => {
   fc.assert(
     fc.property(anyStat, anyData, (stat, data) => {
       const digest = new TreeDigest();
@@ -101,7 +101,7 @@ test('what a node adds to the digest of its tree is the same, however it lies in
   );
 });
 
-test('a node whose data change all day shows the last of them', () => {
+test('a node returns its latest data after many updates', () => {
   const node = nodeAt('/payout');
   for (let i = 0; i < 2000; i++) {
     node.data = Buffer.from(`batch ${i}`);

@@ -1,11 +1,11 @@
 /**
- * One node of the tree: its data, who may touch it, and the numbers that tell its history. The field names are those
- * of the record StatPersisted, so a node can be written to a snapshot as it is.
+ * A znode: its data, ACL reference and stat. The field names match the StatPersisted record, so a node can be written
+ * to a snapshot directly.
  *
- * The node's record lies in a slab that it shares with other nodes: the stat fields in the order of StatPersisted, followed
- * by the data if that is at most 4 KiB. The getters decode the fields on demand.
+ * The node's record is stored in a slab shared with other nodes: the stat fields in StatPersisted order, followed by
+ * the data if it is at most 4 KiB. The getters decode the fields on demand.
  *
- * Invariant: data that were given out never change. Other data get another place.
+ * Invariant: a data buffer that has been returned to a caller is never modified. New data gets a new allocation.
  *
  * @apache server.DataNode
  */
@@ -17,7 +17,7 @@ import { lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
-/** Linked through the children themselves, in the order in which they came: to add or to take out one needs no search. */
+/** An intrusive doubly linked list in insertion order, so adding or removing a child takes constant time. */
 interface ChildList {
   first: DataNode;
   last: DataNode;
@@ -28,7 +28,7 @@ interface ChildList {
   encoded: Buffer | null;
 }
 
-/** Where the numbers stand, in bytes. */
+/** Byte offsets of the stat fields within a record. */
 const CZXID = 0;
 const MZXID = 8;
 const CTIME = 16;
@@ -55,27 +55,27 @@ const cachedOffsets = new Int32Array(CACHED_VIEWS);
 const cachedViews: (Buffer | null)[] = Array.from({ length: CACHED_VIEWS }, () => null);
 
 export class DataNode implements StatPersisted {
-  /** Which list of the ACL cache protects this node. */
+  /** The id of this node's ACL in the ACL cache. */
   aclId: number;
-  /** What this node adds to the digest of the tree: see `TreeDigest`. Null: it has changed since. */
+  /** This node's contribution to the tree digest (see `TreeDigest`), or null if it must be recomputed. */
   digest: number | null = null;
-  /** Where it is in its tree; empty until it is put into one. */
+  /** Empty until the node is inserted into a tree. */
   path = '';
 
   private slab: Slab;
-  /** Where in the memory its numbers begin. */
+  /** The offset of the node's record in the slab. */
   private recordOffset: number;
   /** The data, or only its length if the data is in the slab. */
   private dataOrLength: Buffer | number | null;
 
-  /** Most nodes are leaves, and have none. */
+  /** Null for a leaf, which most nodes are. */
   private childList: ChildList | null = null;
   private previousSibling: DataNode | null = null;
   private nextSibling: DataNode | null = null;
 
   /**
-   * @param stat its numbers; null: they are put in afterwards
-   * @param slabDataBytes for how many bytes of data there is to be room behind the numbers
+   * @param stat null if the caller fills in the stat fields afterward
+   * @param slabDataBytes how many bytes to reserve for data after the stat fields
    */
   constructor(data: Buffer | null, aclId: number, stat: StatPersisted | null, slabDataBytes = slabBytesOf(data)) {
     this.aclId = aclId;
@@ -97,9 +97,9 @@ export class DataNode implements StatPersisted {
   }
 
   /**
-   * A node with short data, from the form that it has in a snapshot: data · long aclId · StatPersisted. Those who load
-   * millions need not make numbers of bytes, and bytes of numbers again.
-   * @param start where in `source` its data begin
+   * Builds a node with short data from its snapshot encoding: data · long aclId · StatPersisted. Copying the raw bytes
+   * avoids decoding and re-encoding the stat, which matters when loading millions of nodes.
+   * @param start the offset of the node's data in `source`
    */
   static fromSnapshot(source: DataView, start: number, dataBytes: number): DataNode {
     const aclOffset = start + dataBytes;
@@ -165,8 +165,8 @@ export class DataNode implements StatPersisted {
   }
 
   /**
-   * Goes on with a CRC-32 by the data.
-   * @returns null when they are not short: whoever has many sums to make of long data remembers them
+   * Updates a CRC-32 with the node's data.
+   * @returns null if the data is not short; callers cache the checksums of long data
    */
   checksumShortData(crc: number): number | null {
     if (typeof this.dataOrLength !== 'number' || this.dataOrLength > SHORT_DATA_BYTES) return null;
@@ -174,7 +174,7 @@ export class DataNode implements StatPersisted {
     return updateCrc32(crc, this.slab.bytes, start, start + this.dataOrLength);
   }
 
-  /** The same by the numbers, in the order that digests have: the pzxid comes third. */
+  /** Updates a CRC-32 with the stat fields in digest order, in which pzxid comes third. */
   checksumStat(crc: number): number {
     const { recordOffset, slab } = this;
     const crcAfterZxids = updateCrc32(crc, slab.bytes, recordOffset, recordOffset + CTIME);
@@ -222,7 +222,7 @@ export class DataNode implements StatPersisted {
     this.slab.view.setInt32(this.recordOffset + VERSION, value);
   }
 
-  /** Creates of children only. Clients see creates plus deletes: `DataTree.stat`. */
+  /** Counts only child creates. Clients see creates plus deletes; see `DataTree.stat`. */
   get cversion(): number {
     return this.slab.view.getInt32(this.recordOffset + CVERSION);
   }
@@ -255,7 +255,7 @@ export class DataNode implements StatPersisted {
     this.setLong(PZXID, value);
   }
 
-  /** Names, not paths, in the order in which they came. */
+  /** The children's names (not paths) in insertion order. */
   get children(): string[] {
     const names: string[] = [];
     const nameStart = this.path === '/' ? 1 : this.path.length + 1;
@@ -284,7 +284,7 @@ export class DataNode implements StatPersisted {
     return list.encoded;
   }
 
-  /** @param child is in no list */
+  /** @param child must not be in any child list */
   addChild(child: DataNode): void {
     const list = this.childList;
     if (list === null) {
@@ -299,7 +299,7 @@ export class DataNode implements StatPersisted {
     list.encoded = null;
   }
 
-  /** @param child is in the list of this node */
+  /** @param child must be a child of this node */
   removeChild(child: DataNode): void {
     const list = this.childList as ChildList;
     const previous = child.previousSibling;
@@ -334,7 +334,7 @@ export class DataNode implements StatPersisted {
   }
 }
 
-/** The numbers take more than 32 bytes, so neighbours have places of their own. */
+/** A record is longer than 32 bytes, so adjacent records map to different cache slots. */
 const cacheIndexOf = (recordOffset: number): number => (recordOffset >>> 5) & (CACHED_VIEWS - 1);
 
 const NOT_IN_SLAB = -1;
@@ -348,7 +348,7 @@ function outsideSlab(data: Buffer | null): Buffer | null {
   return toUnpooledBuffer(data);
 }
 
-/** The numbers of a node that the transaction `zxid` creates. */
+/** The stat of a node created by transaction `zxid`. */
 export function newStat(zxid: Zxid, timeMs: number, ephemeralOwner: SessionId): StatPersisted {
   return {
     czxid: zxid,

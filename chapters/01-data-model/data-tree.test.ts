@@ -17,7 +17,7 @@ const ALICE = sessionId(0x0100_0000_0000_0001n);
 const BOB = sessionId(0x0100_0000_0000_0002n);
 const SECRET: ACL[] = [{ perms: 31, id: { scheme: 'digest', id: 'alice:x' } }];
 
-/** Creates nodes as the transactions 1, 2, 3 … */
+/** Builds a tree, using the zxids 1, 2, 3 and so on. */
 class Grower {
   readonly tree: DataTree;
   lastZxid = 0n;
@@ -48,7 +48,7 @@ function errorOf(run: () => unknown): ErrorCode | null {
 }
 
 describe('a fresh tree', () => {
-  test('has the reserved nodes, and no other', () => {
+  test('contains only the reserved nodes', () => {
     const tree = DataTree.fresh(PLAIN);
     expect([...tree.require('/').children]).toEqual(['zookeeper']);
     expect([...tree.require('/zookeeper').children].sort()).toEqual(['config', 'quota']);
@@ -62,7 +62,7 @@ describe('a fresh tree', () => {
     proves('DT-06', 'DT-10');
   });
 
-  test('counts the bytes of paths and data', () => {
+  test('tracks the total size of paths and data', () => {
     const grower = new Grower();
     const empty = grower.tree.approximateDataSizeBytes;
     grower.create('/a', { data: '12345' });
@@ -75,7 +75,7 @@ describe('a fresh tree', () => {
     proves('DT-11');
   });
 
-  test('counts the bytes of quotas too, though they change without a transaction', () => {
+  test('tracks the size of quota stats nodes, although they change without a transaction', () => {
     const grower = new Grower();
     const before = grower.tree.approximateDataSizeBytes;
     const quota = '/zookeeper/quota/a';
@@ -102,7 +102,7 @@ describe('a fresh tree', () => {
 });
 
 describe('creating a node', () => {
-  test('needs a parent, and that there is none of that name', () => {
+  test('requires that the parent exists and the node does not', () => {
     const grower = new Grower();
     grower.create('/a');
     expect(errorOf(() => grower.create('/b/c'))).toBe(ErrorCode.NoNode);
@@ -111,14 +111,14 @@ describe('creating a node', () => {
     expect(errorOf(() => grower.tree.require('/b'))).toBe(ErrorCode.NoNode);
   });
 
-  test('that fails uses no list', () => {
+  test('does not add its ACL to the cache if it fails', () => {
     const grower = new Grower();
     const before = [...grower.tree.acls.entries()];
     expect(errorOf(() => grower.create('/b/c', { acl: SECRET }))).toBe(ErrorCode.NoNode);
     expect([...grower.tree.acls.entries()]).toEqual(before);
   });
 
-  test('moves the numbers of its parent forward, never back', () => {
+  test("advances the parent's cversion and pzxid, and never rolls them back", () => {
     const grower = new Grower();
     const root = grower.tree.require('/');
     grower.create('/a', { parentCVersion: 5 });
@@ -130,7 +130,7 @@ describe('creating a node', () => {
     proves('ST-5', 'ST-7');
   });
 
-  test('that is there gives it the list that was asked for: in a replay, that is the right one', () => {
+  test('that already exists replaces its ACL, as replay requires', () => {
     const grower = new Grower();
     const node = grower.create('/a', { acl: SECRET });
     expect(errorOf(() => grower.create('/a', { acl: [...READ_ACL_UNSAFE] }))).toBe(ErrorCode.NodeExists);
@@ -141,7 +141,7 @@ describe('creating a node', () => {
 });
 
 describe('deleting a node', () => {
-  test('tells its parent, also when it is gone already', () => {
+  test("updates the parent's pzxid even if the node is already gone", () => {
     const grower = new Grower();
     grower.create('/a');
     grower.create('/a/b');
@@ -156,7 +156,7 @@ describe('deleting a node', () => {
     proves('ST-5', 'ST-7');
   });
 
-  test('with children, as only a replay does, leaves nothing of them', () => {
+  test('with children, which happens only during replay, removes the whole subtree', () => {
     const grower = new Grower();
     const bytesBefore = grower.tree.approximateDataSizeBytes;
     grower.create('/a', { acl: SECRET });
@@ -172,8 +172,8 @@ describe('deleting a node', () => {
   });
 });
 
-describe('changing a node', () => {
-  test('its data and list have versions of their own', () => {
+describe('modifying a node', () => {
+  test('versions the data and the ACL separately', () => {
     const grower = new Grower();
     const node = grower.create('/a');
     grower.tree.setData('/a', Buffer.from('new'), 4, zxid(8n), 80);
@@ -186,7 +186,7 @@ describe('changing a node', () => {
     proves('ST-2', 'ST-3', 'ST-4');
   });
 
-  test('that is not there is an error', () => {
+  test('that does not exist fails with NoNode', () => {
     const { tree } = new Grower();
     expect(errorOf(() => tree.setData('/a', null, 1, zxid(1n), 0))).toBe(ErrorCode.NoNode);
     expect(errorOf(() => tree.setAcl('/a', SECRET, 1))).toBe(ErrorCode.NoNode);
@@ -194,8 +194,8 @@ describe('changing a node', () => {
   });
 });
 
-describe('what a client is told', () => {
-  test('children count as created and deleted', () => {
+describe('the stat that clients see', () => {
+  test('cversion counts both creates and deletes of children', () => {
     const grower = new Grower();
     const node = grower.create('/a', { data: 'four' });
     for (const name of ['x', 'y', 'z']) grower.create(`/a/${name}`);
@@ -206,7 +206,7 @@ describe('what a client is told', () => {
     proves('ST-6', 'ST-9', 'ST-10');
   });
 
-  test('the count of children begins again below zero, as 32 bits do', () => {
+  test('cversion wraps around as a signed 32-bit integer', () => {
     const grower = new Grower();
     const node = grower.create('/a');
     node.cversion = 0x4000_0000;
@@ -214,14 +214,14 @@ describe('what a client is told', () => {
   });
 
   test.each<[string, SessionId, boolean, SessionId]>([
-    ['an ordinary node', NO_SESSION, true, NO_SESSION],
-    ['an ephemeral', ALICE, true, ALICE],
-    ['an ephemeral of a server with a high number', sessionId(-5n << 56n), true, sessionId(-5n << 56n)],
+    ['a persistent node', NO_SESSION, true, NO_SESSION],
+    ['an ephemeral node', ALICE, true, ALICE],
+    ['an ephemeral node from a server with a high id', sessionId(-5n << 56n), true, sessionId(-5n << 56n)],
     ['a container', CONTAINER_OWNER, true, NO_SESSION],
     ['a container without extended types', CONTAINER_OWNER, false, NO_SESSION],
-    ['a node with a time to live', ttlOwner(MAX_TTL_MS), true, NO_SESSION],
-    ['the same without extended types', ttlOwner(1), false, ttlOwner(1)],
-  ])('the owner of %s', (_name, owner, extendedTypes, shown) => {
+    ['a TTL node', ttlOwner(MAX_TTL_MS), true, NO_SESSION],
+    ['a TTL node without extended types', ttlOwner(1), false, ttlOwner(1)],
+  ])('the ephemeralOwner of %s', (_name, owner, extendedTypes, shown) => {
     const grower = new Grower({ extendedTypes });
     const node = grower.create('/a', { owner });
     expect(grower.tree.stat(node).ephemeralOwner).toBe(shown);
@@ -230,7 +230,7 @@ describe('what a client is told', () => {
 });
 
 describe('the ephemeral nodes of a session', () => {
-  test('are known until they are deleted, and a session without any is forgotten', () => {
+  test('are indexed until deleted, and a session with none left is dropped from the index', () => {
     const grower = new Grower();
     for (const path of ['/a', '/b']) grower.create(path, { owner: ALICE });
     grower.create('/c', { owner: BOB });
@@ -242,7 +242,7 @@ describe('the ephemeral nodes of a session', () => {
     proves('DT-09');
   });
 
-  test('go with it, in the order of the list', () => {
+  test('are deleted by killSession in the listed order', () => {
     const grower = new Grower();
     for (const path of ['/a', '/b', '/c']) grower.create(path, { owner: ALICE });
     const deleted: string[] = [];
@@ -254,7 +254,7 @@ describe('the ephemeral nodes of a session', () => {
     proves('DT-09', 'WM-3');
   });
 
-  test('go with it even when the list forgot them; which those are is told', () => {
+  test('are deleted by killSession even if unlisted, and the unlisted paths are returned', () => {
     const grower = new Grower();
     for (const path of ['/a', '/b']) grower.create(path, { owner: ALICE });
     expect(grower.tree.killSession(ALICE, ['/b', '/never', '/none/x'], zxid(9n))).toEqual(['/a']);
@@ -262,7 +262,7 @@ describe('the ephemeral nodes of a session', () => {
     proves('DT-09');
   });
 
-  test('of one session are not those of another', () => {
+  test('are not affected when another session is killed', () => {
     const grower = new Grower();
     grower.create('/a', { owner: BOB });
     expect(grower.tree.killSession(ALICE, null, zxid(9n))).toEqual([]);
@@ -270,7 +270,7 @@ describe('the ephemeral nodes of a session', () => {
   });
 });
 
-test('containers and nodes with a time to live are found, without extended types only the containers', () => {
+test('containers are always indexed, and TTL nodes only with extended types', () => {
   for (const extendedTypes of [true, false]) {
     const grower = new Grower({ extendedTypes });
     grower.create('/container', { owner: CONTAINER_OWNER });
@@ -283,7 +283,7 @@ test('containers and nodes with a time to live are found, without extended types
   }
 });
 
-test('everything below a path is counted', () => {
+test('countDescendants counts every node below a path', () => {
   const grower = new Grower();
   for (const path of ['/a', '/a/b', '/a/b/c', '/a/d', '/ab']) grower.create(path);
   expect(['/a', '/a/b', '/ab', '/none', '/'].map((path) => grower.tree.countDescendants(path))).toEqual([
@@ -293,7 +293,7 @@ test('everything below a path is counted', () => {
 
 const deaf: TreeListener = { nodeCreated() {}, nodeDeleted() {}, dataChanged() {} };
 
-test('a listener hears of each change with the lists of the node and its parent, after it was made', () => {
+test('the listener is notified after each change, with the ACLs of the node and its parent', () => {
   const grower = new Grower();
   const { tree } = grower;
   const heard: unknown[] = [];
@@ -319,11 +319,11 @@ test('a listener hears of each change with the lists of the node and its parent,
   ]);
 });
 
-describe('restoring', () => {
+describe('restoring from a snapshot', () => {
   const nodeOf = (owner = NO_SESSION, aclId = OPEN_UNSAFE_ACL_ID) =>
     new DataNode(Buffer.from('d'), aclId, newStat(zxid(3n), 3, owner));
 
-  test('a node needs its parent', () => {
+  test('a node requires its parent', () => {
     const tree = new DataTree(EXTENDED);
     expect(errorOf(() => tree.restoreNode('/a', nodeOf()))).toBe(ErrorCode.NoNode);
     tree.restoreNode('/', nodeOf());
@@ -332,7 +332,7 @@ describe('restoring', () => {
     expect([...tree.ephemerals(ALICE)]).toEqual(['/a']);
   });
 
-  test('a node is there once', () => {
+  test('a path cannot be restored twice', () => {
     const tree = new DataTree(EXTENDED);
     tree.restoreNode('/', nodeOf());
     expect(errorOf(() => tree.restoreNode('/', nodeOf()))).toBe(ErrorCode.NodeExists);
@@ -341,22 +341,22 @@ describe('restoring', () => {
     expect(tree.require('/').children).toEqual(['a']);
   });
 
-  test('a node is in one place', () => {
+  test('a node cannot be restored at two paths', () => {
     const tree = new DataTree(EXTENDED);
     tree.restoreNode('/', nodeOf());
     const node = nodeOf();
     tree.restoreNode('/a', node);
-    expect(() => tree.restoreNode('/b', node)).toThrow('invariant broken: node-is-in-one-place');
+    expect(() => tree.restoreNode('/b', node)).toThrow('invariant violated: node-inserted-once');
   });
 
-  test('does not touch the numbers of parents', () => {
+  test("the parent's stat does not change", () => {
     const tree = new DataTree(EXTENDED);
     tree.restoreNode('/', nodeOf());
     tree.restoreNode('/a', nodeOf());
     expect(tree.require('/')).toMatchObject({ cversion: 0, pzxid: 3n });
   });
 
-  test('the reserved nodes that an old snapshot lacks are made, the others stay', () => {
+  test('reserved nodes missing from an old snapshot are created, and existing ones are kept', () => {
     const tree = new DataTree(EXTENDED);
     tree.restoreNode('/', nodeOf());
     tree.restoreNode('/zookeeper', nodeOf());
@@ -369,7 +369,7 @@ describe('restoring', () => {
     ]);
   });
 
-  test('finds limits however deep they lie', () => {
+  test('the quota scan handles a very deep tree', () => {
     const tree = DataTree.fresh(EXTENDED);
     let path = '/zookeeper/quota';
     for (let depth = 0; depth < 15_000; depth++) {
@@ -380,7 +380,7 @@ describe('restoring', () => {
     expect(tree.nodeCount).toBe(15_005);
   });
 
-  test('a node whose list is missing is open to nobody', () => {
+  test('a node whose ACL is missing denies all access', () => {
     const tree = new DataTree(EXTENDED);
     tree.restoreNode('/', nodeOf(NO_SESSION, 17));
     expect(tree.acl(tree.require('/'))).toEqual([{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]);

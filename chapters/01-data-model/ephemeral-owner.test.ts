@@ -6,7 +6,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const owner = (unsigned: bigint): SessionId => sessionId(BigInt.asIntN(64, unsigned));
 
-describe('the owner field tells the kind of a node', () => {
+describe('nodeKind decodes the owner field', () => {
   test.each([
     [NO_SESSION, 'persistent', 'persistent'],
     [CONTAINER_OWNER, 'container', 'container'],
@@ -23,14 +23,14 @@ describe('the owner field tells the kind of a node', () => {
   });
 });
 
-describe('a time to live', () => {
-  test('is in the lower five bytes', () => {
+describe('a TTL', () => {
+  test('is stored in the low five bytes', () => {
     expect(ttlOwner(1)).toBe(owner(0xff00000000000001n));
     expect(ttlOwner(MAX_TTL_MS)).toBe(owner(0xff0000ffffffffffn));
     proves('EO-1');
   });
 
-  test('comes out as it went in', () => {
+  test('round-trips through the owner field', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: MAX_TTL_MS }), (ttlMs) => {
         expect(ttlMsOf(ttlOwner(ttlMs))).toBe(ttlMs);

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that they describe. */
 import { expect, test } from 'vitest';
 import { twoUpdates } from '#01-data-model/scenarios/two-updates.js';
 import type { Stat } from '#05-jute/records/data.js';
@@ -24,8 +24,8 @@ async function start(config: Partial<ServerConfig> = {}): Promise<{ zoo: Simulat
   return { zoo, w1: await zoo.settle(zoo.connect('w1')) };
 }
 
-test('which paths are taken', () => {
-  /** The codes of a create and an `exists`, on an empty tree. */
+test('the table of valid and invalid paths', () => {
+  /** The error codes of a create and an `exists` on an empty tree. */
   const codesOf = (path: string): number[] => {
     const state = newState();
     const client = new TestRequester();
@@ -48,7 +48,7 @@ test('which paths are taken', () => {
   }
 });
 
-test('the Stat after each step, and the numbers of sequential nodes', async () => {
+test('the Stat after each step, and the names of sequential nodes', async () => {
   const { zoo, w1 } = await start();
   const [payout, config, leader] = ['/payout', '/payout/config', '/payout/leader'];
   const statOf = async (path: string): Promise<Stat> => (await zoo.settle(w1.exists(path))) as Stat;
@@ -60,7 +60,7 @@ test('the Stat after each step, and the numbers of sequential nodes', async () =
   expect(TEXT.answerTo('What is the cversion of the root?')).toBe(formatSigned(root.cversion));
 
   const before = new Map<string, string[]>();
-  /** The numbers of a node; bold where they have changed. */
+  /** The stat fields of a node, in bold where they changed. */
   const numbersOf = async (path: string): Promise<string[]> => {
     const { czxid, mzxid, pzxid, version, cversion, aversion, dataLength, numChildren } = await statOf(path);
     const numbers = [czxid, mzxid, pzxid, version, cversion, aversion, dataLength, numChildren].map(String);
@@ -114,12 +114,12 @@ test('the Stat after each step, and the numbers of sequential nodes', async () =
   expect(TEXT.table('| request | path of the node |')).toEqual(paths);
 });
 
-test('two workers add to the same number, a hundred times', async () => {
-  /** How many of the runs end with each sum. */
+test('two workers increment the same counter, over 100 seeds', async () => {
+  /** The number of runs that end with each sum. */
   const sums = async (version: string): Promise<Record<string, number>> => {
     const counts: Record<string, number> = {};
     for (let seed = 0; seed < 100; seed++) {
-      // Without the frames of a figure, which take most of the time.
+      // Skip recording the figure's frames, which would take most of the time.
       const zoo = new SimulatedServer({ seed, network: { ...IDEAL_NETWORK, ...twoUpdates.network } });
       const connect = (name: string): Promise<ZooKeeper> => zoo.connect(name);
       const stage = { zoo, connect, choice: () => version, wait: () => Promise.resolve(), narrate() {} };
@@ -135,14 +135,14 @@ test('two workers add to the same number, a hundred times', async () => {
   expect(TEXT.prose).toContain(`the same hundred runs ended with ${Object.keys(await sums('as read'))} each time`);
 });
 
-test('when nodes go by themselves', async () => {
+test('the deletion times of container and TTL nodes', async () => {
   const { zoo, w1 } = await start({ extendedTypesEnabled: true });
   const { simulation } = zoo;
   const ttl = { mode: CreateMode.persistentWithTtl, ttlMs: 90_000 };
   for (const path of ['/locks', '/unused']) await zoo.settle(w1.create(path, '', { mode: CreateMode.container }));
   for (const path of ['/cache', '/cache2', '/cache3']) await zoo.settle(w1.create(path, '', ttl));
   for (const path of ['/locks/lock', '/cache3/child']) await zoo.settle(w1.create(path));
-  /** When each node went, in seconds. */
+  /** When each node was deleted, in seconds. */
   const gone = new Map<string, number>();
   let paths = zoo.nodes().map(({ path }) => path);
   const runUntil = async (untilMs: number): Promise<void> => {
@@ -169,7 +169,7 @@ test('when nodes go by themselves', async () => {
   expect(paths).toContain('/unused');
 });
 
-test('a quota', async () => {
+test('the quota example', async () => {
   const { zoo, w1 } = await start({ enforceQuota: true });
   const quota = '/zookeeper/quota/payout';
   const dataOf = async (name: string): Promise<string> =>

@@ -1,4 +1,4 @@
-/** The memory that a tree pins is proportional to its live data, whatever the order of the writes. */
+/** Tests that the memory a tree pins is proportional to its live data, for any order of writes. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
@@ -30,13 +30,13 @@ class Workload {
     this.expected.delete(path);
   }
 
-  /** Every node is intact, and the buffers behind the nodes hold at most three times their records. */
+  /** Asserts that every node is intact and that the backing buffers are at most three times the size of the records. */
   check(otherRecordBytes = 0): void {
     const pinned = new Set<ArrayBufferLike>();
     let liveBytes = otherRecordBytes;
     for (const [path, { data, mzxid }] of this.expected) {
       const node = this.tree.require(path);
-      if (node.mzxid !== mzxid || !node.data?.equals(data)) expect.fail(`${path} is not what was written`);
+      if (node.mzxid !== mzxid || !node.data?.equals(data)) expect.fail(`${path} differs from what was written`);
       pinned.add(node.data.buffer);
       liveBytes += STAT_BYTES + data.length;
     }
@@ -53,28 +53,31 @@ class Workload {
 /** From Node's buffer pool if it is short, like data decoded from a request. */
 const dataOf = (text: string, bytes: number): Buffer => Buffer.allocUnsafe(bytes).fill(text);
 
-test.each([10, 250, 300, 3000])('nodes of %i bytes, created between many setData calls', (bytes) => {
-  const work = new Workload();
-  work.create('/hot', dataOf('hot', 1));
-  for (let i = 0; i < 500; i++) {
-    work.create(`/n${i}`, dataOf(`${i}`, bytes));
-    for (let j = 0; j < 53; j++) work.setData('/hot', dataOf(`${j}`, 250));
-  }
-  work.check();
-});
+test.each([10, 250, 300, 3000])(
+  'memory stays bounded when nodes of %i bytes are created between many setData calls',
+  (bytes) => {
+    const work = new Workload();
+    work.create('/hot', dataOf('hot', 1));
+    for (let i = 0; i < 500; i++) {
+      work.create(`/n${i}`, dataOf(`${i}`, bytes));
+      for (let j = 0; j < 53; j++) work.setData('/hot', dataOf(`${j}`, 250));
+    }
+    work.check();
+  },
+);
 
 test.each([
   ['oldest first', (i: number) => i],
   ['newest first', (i: number) => 19_999 - i],
   ['scattered', (i: number) => (i * 7919) % 20_000],
-])('the few survivors of a mass deletion, %s', (_, order) => {
+])('the few survivors of a mass deletion do not pin their slabs (%s)', (_, order) => {
   const work = new Workload();
   for (let i = 0; i < 20_000; i++) work.create(`/n${i}`, dataOf(`${i}`, 20));
   for (let i = 0; i < 20_000; i++) if (order(i) % 100 !== 0) work.delete(`/n${order(i)}`);
   work.check();
 });
 
-test('small nodes between nodes whose data outgrows the slab', () => {
+test("small nodes do not pin a slab after their neighbors' data outgrows it", () => {
   const work = new Workload();
   const large = Buffer.alloc(5000);
   for (let i = 0; i < 1000; i++) {
@@ -85,13 +88,13 @@ test('small nodes between nodes whose data outgrows the slab', () => {
   work.check(1000 * STAT_BYTES);
 });
 
-test('large data that arrives as a view of a larger buffer', () => {
+test('large data that arrives as a view does not pin the underlying buffer', () => {
   const work = new Workload();
   for (let i = 0; i < 20; i++) work.create(`/n${i}`, Buffer.alloc(100_000, `${i}`).subarray(0, 5000));
   work.check();
 });
 
-test.each([1, 2, 3])('random creates, setData calls and deletes (seed %i)', (seed) => {
+test.each([1, 2, 3])('memory stays bounded under random creates, setData calls and deletes (seed %i)', (seed) => {
   const random = new SeededRandom(`compactor-${seed}`);
   const work = new Workload();
   for (let i = 1; i <= 30_000; i++) {

@@ -10,11 +10,11 @@ test.each([
   ['//', '/', ''],
   ['a', '/', 'a'],
   ['', '/', ''],
-])('%j is in %j, where it is called %j', (path, parent, name) => {
+])('%j has the parent %j and the name %j', (path, parent, name) => {
   expect([parentPath(path), nodeName(path)]).toEqual([parent, name]);
 });
 
-test('the parents of many paths are not mixed up, and are one string where they are one node', () => {
+test('interning returns the correct parent for many different paths', () => {
   const parents = Array.from({ length: 2000 }, (_, i) => `/${'x'.repeat(i % 40)}/${i % 7}/${i}`);
   for (const round of ['a', 'b']) {
     for (const parent of parents) expect(parentPath(`${parent}/${round}`)).toBe(parent);
@@ -23,7 +23,7 @@ test('the parents of many paths are not mixed up, and are one string where they 
   expect(parentPath(`${long}/a`)).toBe(long);
 });
 
-test.each(['/a', '/a/b', '/a/b/c', '//'])('the parent of %j has one hash, however it is asked for', (path) => {
+test.each(['/a', '/a/b', '/a/b/c', '//'])('the parent of %j has the same hash whether or not it is cached', (path) => {
   const parent = parentPath(path);
   const asParent = pathHash(parent);
   pathHash('/somebody/else');
@@ -32,8 +32,8 @@ test.each(['/a', '/a/b', '/a/b/c', '//'])('the parent of %j has one hash, howeve
 });
 
 /**
- * Pairs of names that have one hash by plain FNV-1a, whatever the upper 25 bits of its start are: one pair for each of the
- * lowest seven, which is all that an ASCII character meets. Found by trying.
+ * Pairs of names that collide under plain FNV-1a regardless of the upper 25 bits of the seed. There is one pair for
+ * each value of the low seven bits, the only ones that an ASCII character interacts with. Found by brute force.
  */
 const ALIKE_BY_PLAIN_FNV = `
   05pvu=0c3ea 13yzx=1a6ad 01pfs=0ivja 005zx=0bpcd 036vu=0ayea 04uzx=0f2ad 053zx=0cpad 04pf8=0lrj6 01pwu=0c5fa
@@ -53,7 +53,7 @@ const ALIKE_BY_PLAIN_FNV = `
   07pwu=0e5fa 046wu=0bwfa
 `;
 
-test('no paths can be prepared that have one hash whatever the seed is', () => {
+test('precomputed FNV-1a collisions do not collide in pathHash', () => {
   const pairs = ALIKE_BY_PLAIN_FNV.trim()
     .split(/\s+/)
     .map((pair) => pair.split('=') as [string, string]);

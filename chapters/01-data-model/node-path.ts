@@ -1,16 +1,15 @@
 /**
- * What the path of a node tells by itself: its parent, its name, and the hash by which a `PathMap` finds it. `/` is its
- * own parent.
+ * Path utilities: a node's parent, its name, and the hash that `PathMap` uses. `/` is its own parent.
  *
- * Several parts of a server ask about the same path, one after the other, and then about its parent. So one look at the
- * characters finds the hashes of both, and is remembered until another path comes.
+ * Several components of the server look up the same path in succession, and then its parent. A single pass over the
+ * characters therefore computes both hashes, and the result is cached until a different path is parsed.
  */
 
 /**
- * 32 bits that no client can guess: else it could choose paths that all want the same place in a map, and make every look-up
- * long. Nothing but speed depends on them, so a simulated run is the same with any.
+ * A random hash seed that prevents hash flooding: a client that could predict hashes could choose colliding paths and
+ * make every lookup slow. Only performance depends on the seed, so simulations stay deterministic.
  */
-// biome-ignore lint/style/noRestrictedGlobals: the same in every run is what it must not be
+// biome-ignore lint/style/noRestrictedGlobals: the seed must be unpredictable, not reproducible
 const SEED = crypto.getRandomValues(new Int32Array(1))[0] as number;
 const SLASH = '/'.charCodeAt(0);
 const ROOT_HASH = finalizeHash(hashStep(SEED, SLASH));
@@ -20,25 +19,25 @@ interface ParsedPath {
   hash: number;
   parentLength: number;
   parentHash: number;
-  /** Null until somebody asks for it. */
+  /** Computed lazily. */
   parent: string | null;
 }
 
 const last: ParsedPath = { path: '/', hash: ROOT_HASH, parentLength: 0, parentHash: ROOT_HASH, parent: '/' };
 
-/** @param path a valid path, or one that at least holds a `/` */
+/** @param path a valid path, or at least one that contains a `/` */
 export function parentPath(path: string): string {
   if (path !== last.path) parsePath(path);
   last.parent ??= last.parentLength === 0 ? '/' : internPrefix(path, last.parentLength, last.parentHash);
   return last.parent;
 }
 
-/** The last component: what the parent calls this node. */
+/** The last path component. */
 export function nodeName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-/** 32 bits, with a sign. */
+/** Returns a signed 32-bit hash. */
 export function pathHash(path: string): number {
   if (path === last.path) return last.hash;
   if (path === last.parent) return last.parentHash;
@@ -46,7 +45,7 @@ export function pathHash(path: string): number {
   return last.hash;
 }
 
-/** What the hash is before the last slash is the hash of the parent. */
+/** The intermediate hash just before the last slash is the parent's hash. */
 function parsePath(path: string): void {
   let hash = SEED;
   let parentLength = 0;
@@ -67,42 +66,42 @@ function parsePath(path: string): void {
 }
 
 /**
- * One step of FNV-1a, and then the upper bits go into the lower ones. Without that, a character would meet seven bits of the
- * seed only, and paths could be prepared that have one hash whatever the other bits are.
+ * One FNV-1a step, followed by folding the high bits into the low bits. Without the fold, a character would interact
+ * with only seven bits of the seed, and an attacker could precompute paths that collide regardless of the other bits.
  */
 function hashStep(hash: number, unit: number): number {
   const product = Math.imul(hash ^ unit, 0x01000193);
   return product ^ (product >>> 15);
 }
 
-/** The lower bits name the place in a map: let the upper ones have a say in them. */
+/** Mixes the high bits into the low bits, which select the slot in a map. */
 function finalizeHash(hash: number): number {
   const half = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
   return half ^ (half >>> 13);
 }
 
 /**
- * The first characters of a path: the same string as last time, if it is still known. Many nodes have one parent, and one
- * string is compared, and found in a map, several times as fast as a piece of another one.
+ * Returns a prefix of a path, reusing the same string as last time if it is still in the intern table. Many nodes share
+ * a parent, and comparing or looking up an interned string is several times faster than doing so with a fresh slice.
  */
 function internPrefix(path: string, length: number, hash: number): string {
   const slot = hash & (INTERN_TABLE_SIZE - 1);
   const candidate = internedPaths[slot] as string;
   if (candidate.length === length && hasPrefix(path, candidate)) return candidate;
-  // Joined, since the slice alone would be a view of the whole path, and keep it in memory.
+  // The join forces a copy. A plain slice would be a view that keeps the whole path in memory.
   const prefix = [path.slice(0, 1), path.slice(1, length)].join('');
   if (length <= MAX_INTERNED_LENGTH) internedPaths[slot] = prefix;
   return prefix;
 }
 
-/** What `startsWith` does, without a call for the few characters of most paths. */
+/** Equivalent to `startsWith`, but avoids the cost of the call, which dominates for short paths. */
 function hasPrefix(path: string, prefix: string): boolean {
   for (let i = prefix.length - 1; i >= 0; i--) if (path.charCodeAt(i) !== prefix.charCodeAt(i)) return false;
   return true;
 }
 
-/** A power of two. */
+/** Must be a power of two. */
 const INTERN_TABLE_SIZE = 1024;
-/** Clients choose the paths: they must not fill the memory with them. */
+/** Clients choose the paths, so the memory that the intern table retains must be bounded. */
 const MAX_INTERNED_LENGTH = 1024;
 const internedPaths: string[] = Array.from({ length: INTERN_TABLE_SIZE }, () => '/');

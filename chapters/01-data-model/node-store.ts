@@ -1,10 +1,11 @@
 /**
- * Where the nodes are: all of them in one map, by path. Each node leads to its children, so a path is found in one step
- * and a list of children needs no search. Beside the map stands what must be found without going through it: the nodes
- * of a session, those that a server deletes on its own, the bytes in all, and what quotas count.
+ * The storage layer of the data tree: a single map from path to node. Each node links to its children, so neither
+ * looking up a path nor listing children requires a search. Secondary indexes and counters cover everything else that
+ * would need a full scan: each session's ephemeral nodes, container and TTL nodes, the total data size, and quota
+ * usage.
  *
- * Invariants: every node but the root has a parent in the map, and is once among its children; an ephemeral node stands
- * in the set of its session, and nowhere else.
+ * Invariants: every node except the root has a parent in the map and appears exactly once among that parent's children.
+ * An ephemeral node is indexed under its own session and no other.
  *
  * @apache server.NodeHashMapImpl, server.DataTree
  */
@@ -26,15 +27,15 @@ import { OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acl
 
 const NO_PATHS: ReadonlySet<string> = new Set();
 
-/** Goes through all nodes. They may come and go meanwhile. */
+/** Iterates over all nodes, and tolerates insertions and deletions during the iteration. */
 export interface NodeCursor {
-  /** @returns undefined when there are no more */
+  /** @returns undefined after the last node */
   next(): DataNode | undefined;
-  /** To be called when nobody goes on. */
+  /** Releases the cursor. Call this when the iteration finishes or is abandoned. */
   end(): void;
 }
 
-/** Is called before a node changes, so that a snapshot in progress can copy its state. */
+/** Notified before a node changes, so that a snapshot in progress can copy its state. */
 export interface NodeObserver {
   /** A transaction is about to modify or delete the node, or to create or delete one of its children. */
   beforeChange(node: DataNode): void;
@@ -42,33 +43,35 @@ export interface NodeObserver {
 }
 
 export interface NodeStoreOptions {
-  /** Whether nodes may have a time to live (`extendedTypesEnabled`). */
+  /** Whether TTL nodes are enabled (`extendedTypesEnabled`). */
   readonly extendedTypes: boolean;
-  /** Whether the tree keeps a digest of itself (`digest.enabled`). Default: yes. */
+  /** Whether the tree maintains a digest (`digest.enabled`). Defaults to true. */
   readonly digest?: boolean;
 }
 
 export class NodeStore {
   readonly acls = new AclCache();
   readonly quotas = new Quotas(this);
-  /** Null when digests are switched off. Whoever changes a node that is in the tree tells it: `applyTxn`. */
+  /**
+   * Null if digests are disabled. Code that modifies a node in the tree must mark it as changed, as `applyTxn` does.
+   */
   readonly digest: TreeDigest | null;
 
   readonly observers: Set<NodeObserver> = new Set();
 
-  /** Whether nodes may have a time to live. */
+  /** Whether TTL nodes are enabled. */
   readonly hasExtendedTypes: boolean;
 
   private readonly nodes = new PathMap<DataNode>();
   private readonly compactor = new NodeCompactor(this.nodes);
   private readonly ephemeralsBySession = new Map<SessionId, Set<string>>();
-  /** Containers and nodes with a time to live: those that a server deletes on its own. */
+  /** The paths of container and TTL nodes, which the server deletes automatically. */
   private readonly selfDeleting = new Set<string>();
   private dataSizeBytes = 0;
 
   /**
-   * Without any node: `createReservedNodes` makes the ones that must be there, after `restoreNode` has put in what a
-   * snapshot holds.
+   * Creates an empty store. Load any snapshot with `restoreNode`, then call `createReservedNodes` to add the required
+   * nodes.
    */
   constructor({ extendedTypes, digest = true }: NodeStoreOptions) {
     this.hasExtendedTypes = extendedTypes;
@@ -87,28 +90,28 @@ export class NodeStore {
   }
 
   /**
-   * All nodes with their paths, in the order in which they were put in: parents before children. Nodes may come and go
-   * meanwhile; those that come are at the end.
+   * All nodes with their paths in insertion order, so parents precede their children. The tree may change during the
+   * iteration; new nodes are visited last.
    */
   *entries(): IterableIterator<[string, DataNode]> {
     for (const entry of this.nodes) if (entry[0] !== '') yield entry;
   }
 
-  /** The same nodes, for those who go through millions. */
+  /** A faster alternative to `entries` for very large trees. */
   walk(): NodeCursor {
     const { nodes } = this;
     const walk = nodes.openCursor();
-    // The root has two names.
+    // The root is stored under both '' and '/'. Skip the first entry.
     nodes.next(walk);
     return { next: () => nodes.next(walk), end: () => nodes.closeCursor(walk) };
   }
 
-  /** The list that protects a node; null is open to all. */
+  /** The node's ACL. Null means the open ACL. */
   acl(node: DataNode): ACL[] | null {
     return this.acls.list(node.aclId);
   }
 
-  /** The same as clients are shown it: the open list is spelled out. */
+  /** The node's ACL as clients see it, with the open ACL spelled out. */
   effectiveAcl(node: DataNode): ACL[] {
     return this.acl(node) ?? [...OPEN_ACL_UNSAFE];
   }
@@ -122,7 +125,7 @@ export class NodeStore {
     return this.nodes.size;
   }
 
-  /** Bytes of all paths and data. */
+  /** The total size of all paths and data. */
   get approximateDataSizeBytes(): number {
     return this.dataSizeBytes;
   }
@@ -142,12 +145,11 @@ export class NodeStore {
     return count;
   }
 
-  /** Containers, and nodes with a time to live. */
+  /** The paths of all container and TTL nodes. */
   selfDeletingPaths(): IterableIterator<string> {
     return this.selfDeleting.values();
   }
 
-  /** All nodes below a path. */
   countDescendants(path: string): number {
     let count = 0;
     const stack = [path];
@@ -167,19 +169,19 @@ export class NodeStore {
     if (node !== undefined) for (const observer of this.observers) observer.beforeChange(node);
   }
 
-  /** A node has other data or other numbers than it had: its digest is another one. */
+  /** Invalidates a node's digest after its data or stat has changed. */
   markChanged(path: string): void {
     const node = this.nodes.get(path);
     if (node !== undefined) this.digest?.onNodeChanged(node);
   }
 
-  /** A node's digest after the last transaction, as the one who decided it has computed it. */
+  /** Sets a node's digest to the value that was computed when the last transaction was prepared. */
   setPrecalculatedDigest(path: string, digest: number): void {
     const node = this.nodes.get(path);
     if (node !== undefined) this.digest?.setPrecalculated(node, digest);
   }
 
-  /** How much of a quota is used: not a change of the tree's history, and not in its digest. */
+  /** Updates a quota stats node. This is not a transaction and does not affect the digest. */
   setQuotaUsage(path: string, data: Buffer): void {
     const node = this.nodes.get(path);
     if (node === undefined) return;
@@ -192,8 +194,8 @@ export class NodeStore {
   // ------------------------------------------------------------------------------- loading a snapshot
 
   /**
-   * Puts in a node as a snapshot has it. `/` is the root.
-   * @throws {KeeperException} NoNode: its parent was not put in before; NodeExists
+   * Inserts a node read from a snapshot. `/` is the root.
+   * @throws {KeeperException} NoNode if its parent has not been restored yet; NodeExists if the path already exists
    */
   restoreNode(path: string, node: DataNode): void {
     if (this.nodes.has(path)) throw KeeperException.of(ErrorCode.NodeExists);
@@ -205,30 +207,33 @@ export class NodeStore {
     else this.put(path, node, this.require(parentPath(path)));
   }
 
-  /** Makes those of the reserved nodes that are not there: all of them in a new tree, some with a snapshot of an old version. */
+  /**
+   * Creates any missing reserved nodes: all of them in a new tree, or some after loading a snapshot from an old
+   * version.
+   */
   createReservedNodes(): void {
     for (const path of RESERVED_PATHS) {
       if (this.nodes.has(path)) continue;
       const aclId = path === CONFIG_PATH ? this.acls.acquire([...READ_ACL_UNSAFE]) : OPEN_UNSAFE_ACL_ID;
       const node = new DataNode(Buffer.alloc(0), aclId, newStat(NO_ZXID, 0, NO_SESSION));
-      // Its list was set once, and that is how Apache's servers count it.
+      // Apache sets this node's ACL once with version -1, and clients can see that.
       if (path === CONFIG_PATH) node.aversion = -1;
       if (path === '/') this.putRoot(node);
       else this.put(path, node, this.require(parentPath(path)));
     }
   }
 
-  // --------------------------------------------------------------- for those who make the changes
+  // ---------------------------------------------------------------------------- mutations for subclasses
 
-  /** Puts in a new node: into the map, under its parent, and into everything that is counted. */
+  /** Adds a new node to the map, to its parent's children, and to all indexes and counters. */
   protected insert(path: string, node: DataNode, parent: DataNode): void {
     this.put(path, node, parent);
     this.quotas.nodeCreated(path, dataBytes(node.data));
   }
 
   /**
-   * Takes out a node, and what is below it. Only a replay deletes a node that has children: the snapshot has a later node
-   * of that name, and transactions still to come make it and its children again.
+   * Removes a node and its subtree. Only replay deletes a node that has children: the snapshot contains a later node
+   * with the same path, and subsequent transactions recreate it and its children.
    */
   protected remove(path: string, node: DataNode, parent: DataNode): void {
     parent.removeChild(node);
@@ -262,7 +267,7 @@ export class NodeStore {
   }
 
   private put(path: string, node: DataNode, parent: DataNode): void {
-    invariant('node-is-in-one-place', node.path === '');
+    invariant('node-inserted-once', node.path === '');
     node.path = path;
     parent.addChild(node);
     this.nodes.set(path, node);

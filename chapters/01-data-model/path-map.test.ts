@@ -11,10 +11,10 @@ const aKey = fc.nat(KEYS - 1);
 const aStep = fc.record({ key: aKey, isDelete: fc.boolean() });
 const someSteps = fc.array(aStep, { minLength: 1000, maxLength: 4000, size: 'max' });
 
-/** To make thousands of steps fewer, one at a time, takes minutes: the seed tells as much. */
+/** Shrinking thousands of steps takes minutes, and the seed is enough to reproduce a failure. */
 const RUNS = { numRuns: 15, endOnFailure: true };
 
-/** Ours beside a `Map`: they have to agree about everything. `expect` is too slow for the million comparisons here. */
+/** Runs a `PathMap` and a `Map` side by side. Uses `assert` because `expect` is too slow for a million comparisons. */
 class Twins {
   readonly ours = new PathMap<object>();
   readonly model = new Map<string, object>();
@@ -38,14 +38,14 @@ class Twins {
   }
 }
 
-test('does what a Map does, in the same order', () => {
+test('behaves like a Map, including iteration order', () => {
   fc.assert(
     fc.property(someSteps, someSteps, (mixed, later) => {
       const twins = new Twins();
       for (const step of mixed) twins.do(step);
       for (let key = 0; key < KEYS; key++) twins.compare(pathOf(key));
       expect([...twins.ours]).toEqual([...twins.model]);
-      // First it grows, then most of it goes.
+      // Grow the map, then delete most of it.
       for (const { key } of later) twins.do({ key, isDelete: false });
       for (const { key } of later) twins.do({ key, isDelete: key % 10 !== 0 });
       for (let key = 0; key < KEYS; key++) twins.compare(pathOf(key));
@@ -56,7 +56,7 @@ test('does what a Map does, in the same order', () => {
   );
 });
 
-test('who goes through it while entries come and go sees what he would see in a Map', () => {
+test('iterates like a Map while entries are added and deleted', () => {
   fc.assert(
     fc.property(someSteps, fc.integer({ min: 1, max: 8 }), (steps, stepsBetween) => {
       const twins = new Twins();
@@ -72,11 +72,11 @@ test('who goes through it while entries come and go sees what he would see in a 
   );
 });
 
-test('a large one is moved to a new table while others use it', () => {
+test('a large map stays correct during an incremental rehash', () => {
   const random = new SeededRandom('moving');
   const [ours, model] = [new PathMap<object>(), new Map<string, object>()];
   let checkedWhileMoving = 0;
-  // It grows, loses most, and grows again.
+  // Grow, shrink, and grow again.
   for (const [steps, chanceOfDelete] of [
     [200_000, 0.1],
     [200_000, 0.9],
@@ -85,38 +85,39 @@ test('a large one is moved to a new table while others use it', () => {
     for (let step = 0; step < steps; step++) {
       const path = pathOf(random.integer(50_000));
       if (random.withProbability(chanceOfDelete)) {
-        if (ours.delete(path) !== model.delete(path)) throw new Error(`${path} was there in one of them`);
+        if (ours.delete(path) !== model.delete(path)) throw new Error(`only one of the maps contained ${path}`);
       } else {
         const value = { step };
         ours.set(path, value);
         model.set(path, value);
       }
       const other = pathOf(random.integer(50_000));
-      if (ours.get(other) !== model.get(other)) throw new Error(`${other} is not the same`);
+      if (ours.get(other) !== model.get(other)) throw new Error(`the maps disagree on ${other}`);
       if (Reflect.get(ours, 'oldSlots') !== null) checkedWhileMoving++;
     }
     expect(ours.size).toBe(model.size);
     const theirs = model.values();
-    for (const value of ours.values()) if (value !== theirs.next().value) throw new Error('the order is another one');
+    for (const value of ours.values())
+      if (value !== theirs.next().value) throw new Error('the iteration order differs');
   }
   expect(checkedWhileMoving).toBeGreaterThan(500);
 });
 
-test('paths of one hash are told apart', () => {
-  // Of so many hashes of 32 bits some are the same: none would be, once in 30 000 runs.
+test('distinguishes paths with the same hash', () => {
+  // This many 32-bit hashes include a collision in all but about 1 in 30,000 runs.
   const map = new PathMap<{ key: number }>();
   const keys = Array.from({ length: 300_000 }, (_, key) => key);
-  // Paths that are alike, such as those of numbers in a row, have hashes that are never the same.
+  // Scramble the keys, because similar paths such as consecutive numbers never collide.
   const mixedPathOf = (key: number): string => `/${Math.imul(key, 0x9e3779b1)}/${Math.imul(key, 0x85ebca6b)}`;
   for (const key of keys) {
-    if (map.has(mixedPathOf(key))) throw new Error(`${mixedPathOf(key)} is there already`);
+    if (map.has(mixedPathOf(key))) throw new Error(`${mixedPathOf(key)} was found before it was inserted`);
     map.set(mixedPathOf(key), { key });
   }
   expect(keys.filter((key) => map.get(mixedPathOf(key))?.key !== key)).toEqual([]);
   expect(map.size).toBe(keys.length);
 });
 
-test('what comes and goes all day leaves nothing behind', () => {
+test('repeated inserts and deletes do not leak memory', () => {
   const map = new PathMap<object>();
   const sizes = (): number[] => ['paths', 'valuesByIndex', 'slots'].map((name) => Reflect.get(map, name).length);
   const emptySizes = sizes();

@@ -1,54 +1,54 @@
 /**
- * A map from paths to what belongs to them: nodes, changes under way, watches. It is used as a `Map` is, and keeps the
- * same order. A `Map` is slow at what a server does most. To create a node is to look for a path that is not there, and a
- * `Map` finds that out by looking at other keys, each somewhere else in memory. And where a key was deleted it leaves a
- * gap, which look-ups have to pass until the whole map is made anew: the path of a lock, or one that is watched again after
- * each event, has thousands of them behind it. Here the hashes lie side by side, a key is looked at only when all 32
- * bits of its hash are the same, and what was deleted leaves nothing behind where anybody looks.
+ * A hash map keyed by path, used for nodes, outstanding changes and watches. It has the interface and iteration order
+ * of a `Map`, which is slow for a server's most common operations. Creating a node looks up an absent key, and `Map`
+ * detects a miss by comparing other keys that are scattered across memory. `Map` also leaves a tombstone for each
+ * deleted key until the next rehash, so lookups of a lock's path, or of a path that is watched again after every event,
+ * pass thousands of them. Here the hashes are contiguous, a key is compared only if all 32 bits of its hash match, and
+ * deletion leaves no tombstone in the table.
  *
- * Keys and values stand in two lists. The table beside them is open: a hash names a slot, and when that is taken, the next
- * free one is used. A slot is two ints: the hash of a key, and its number in the lists.
+ * Keys and values are stored in two arrays in insertion order. The table uses open addressing with linear probing. Each
+ * slot is two ints: the key's hash and its index in the arrays.
  *
- * To make a large table anew takes longer than a client should wait. So the old one stays for a while, and with each change some
- * of its slots are moved. Nothing is ever written to it: a number in it whose key is gone, or has another number now, is not
- * taken for that key.
+ * Rehashing a large table all at once would stall clients, so it is incremental: the old table is kept for a while, and
+ * every mutation migrates some of its slots. The old table is read-only. A stale index in it, whose key has been
+ * deleted or has a new index, does not match that key.
  *
- * Invariants: at least half of the slots are free; between the slot that a hash names and the one where it stands, none
- * is; at most half of each list, and a few places more, are gaps.
+ * Invariants: at least half of the slots are free; no free slot lies between a key's home slot and its actual slot;
+ * gaps make up at most half of each array, plus `MIN_GAPS`.
  */
 import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import { pathHash } from '#01-data-model/node-path.js';
 
-/** A map of changes under way is filled and emptied all the time: it should not grow and shrink with them. */
+/** Keeps the map of outstanding changes, which fills and drains constantly, from resizing all the time. */
 const MIN_SLOTS = 1024;
 const MIN_GAPS = 1024;
-/** So many slots of an old table are moved with each change: long before the next one is due, all of them are. */
+/** Slots migrated per mutation, enough to finish long before the next resize. */
 const REHASH_BATCH_SLOTS = 64;
-/** A small table is moved as a whole. */
+/** Tables up to this size are rehashed all at once. */
 const INCREMENTAL_REHASH_SLOTS = 0x1_0000;
-/** No key has this number. */
+/** The index that marks a free slot. Real indexes start at 1. */
 const FREE = 0;
 /** Roughly what an entry and its value take on the heap, without the path. */
 const ENTRY_BYTES = 128;
 
-/** Somebody goes through all entries, and has time: entries may come and go meanwhile. */
+/** The position of a long-running iteration. It stays valid while entries are added and deleted. */
 export interface Cursor {
   nextIndex: number;
 }
 
 export class PathMap<V extends object> {
-  /** By number, from 1 on, in the order in which they came; undefined: a gap. */
+  /** In insertion order, starting at index 1. A deleted entry leaves an undefined gap. */
   private paths: (string | undefined)[] = [undefined];
   private valuesByIndex: (V | undefined)[] = [undefined];
   private slots = new Int32Array(2 * MIN_SLOTS);
-  /** The table before this one, and where in it those slots begin that are not moved yet. */
+  /** The previous table during an incremental rehash. Its slots from `rehashPosition` on have not been migrated yet. */
   private oldSlots: Int32Array | null = null;
   private rehashPosition = 0;
   private count = 0;
   private deletedSinceResize = 0;
   private readonly cursors = new Set<Cursor>();
 
-  /** The last one that was found: several nodes that come, one after the other, mostly have one parent. */
+  /** The last successful lookup. Consecutive creates usually share a parent. */
   private cachedPath = '';
   private cachedValue: V | undefined;
 
@@ -88,7 +88,7 @@ export class PathMap<V extends object> {
     return this;
   }
 
-  /** @returns false when there was none */
+  /** @returns false if the path was not in the map */
   delete(path: string): boolean {
     const slot = this.slotOf(path);
     const index = this.indexAt(slot, path);
@@ -105,7 +105,7 @@ export class PathMap<V extends object> {
     return true;
   }
 
-  /** In the order in which the keys came. Entries may come and go meanwhile; those that come are at the end. */
+  /** Iterates in insertion order. The map may change during the iteration; new entries are visited last. */
   *[Symbol.iterator](): IterableIterator<[string, V]> {
     const cursor = this.openCursor();
     try {
@@ -117,14 +117,14 @@ export class PathMap<V extends object> {
     }
   }
 
-  /** The same for those who go through millions, at half the time for each: `next` until there are no more, then `closeCursor`. */
+  /** Iterates about twice as fast as the iterator. Call `next` until it returns undefined, then `closeCursor`. */
   openCursor(): Cursor {
     const cursor: Cursor = { nextIndex: 1 };
     this.cursors.add(cursor);
     return cursor;
   }
 
-  /** @returns undefined when there are no more */
+  /** @returns undefined after the last entry */
   next(cursor: Cursor): V | undefined {
     while (cursor.nextIndex < this.paths.length) {
       const value = this.valuesByIndex[cursor.nextIndex++];
@@ -141,14 +141,14 @@ export class PathMap<V extends object> {
     for (const [, value] of this) yield value;
   }
 
-  /** @param slot what `slotOf` says */
+  /** @param slot the result of `slotOf(path)` */
   private indexAt(slot: number, path: string): number {
     const index = this.slots[slot + 1] as number;
     if (index !== FREE || this.oldSlots === null) return index;
     return this.oldSlots[this.slotOf(path, this.oldSlots) + 1] as number;
   }
 
-  /** Where the slot of a path begins, or the free one that it would get. */
+  /** The offset of the path's slot, or of the free slot where it would be inserted. */
   private slotOf(path: string, slots: Int32Array = this.slots): number {
     const lastSlot = slots.length - 2;
     const hash = pathHash(path);
@@ -160,7 +160,7 @@ export class PathMap<V extends object> {
     return probe;
   }
 
-  /** Frees a slot. Those behind it, up to the next free one, may want to be nearer to the slot that their hash names. */
+  /** Backward-shift deletion: frees a slot and moves later entries of the probe run closer to their home slots. */
   private freeSlot(slot: number): void {
     const { slots } = this;
     const lastSlot = slots.length - 2;
@@ -175,7 +175,7 @@ export class PathMap<V extends object> {
     slots[gap + 1] = FREE;
   }
 
-  /** Not at once: what is emptied may be filled again. */
+  /** Shrinks lazily, because a map that was just emptied may soon be refilled. */
   private maybeShrink(): void {
     const { length } = this.slots;
     if (length <= 2 * MIN_SLOTS || 16 * this.count >= length || 8 * this.deletedSinceResize < length) return;
@@ -191,7 +191,7 @@ export class PathMap<V extends object> {
     if (this.oldSlots.length <= INCREMENTAL_REHASH_SLOTS) this.rehash(Number.POSITIVE_INFINITY);
   }
 
-  /** Moves the next slots of the old table, and forgets it after the last one. */
+  /** Migrates the next `count` slots of the old table, and drops that table after the last one. */
   private rehash(count: number): void {
     const { oldSlots, slots, paths } = this;
     if (oldSlots === null) return;

@@ -7,13 +7,13 @@ const path = fc
   .array(fc.constantFrom('a', 'b', 'ab'), { minLength: 1, maxLength: 5 })
   .map((names) => `/${names.join('/')}`);
 
-/** By climbing. */
+/** The reference implementation, which walks up through the ancestors. */
 function nearest(members: ReadonlySet<string>, from: string): string | null {
   for (let at = from; at !== '/'; at = parentPath(at)) if (members.has(at)) return at;
   return null;
 }
 
-test('the nearest member above any path, whatever was added and deleted', () => {
+test('longestPrefix returns the nearest stored ancestor after any sequence of adds and deletes', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), path)), fc.array(path), (changes, asked) => {
       const trie = new PathTrie();

@@ -1,5 +1,5 @@
 /**
- * A set of paths that finds the nearest of them above a path in one pass, however deep that is.
+ * A trie of paths that finds the longest stored prefix of a path in a single pass, at any depth.
  *
  * @apache PathTrie
  */
@@ -18,7 +18,7 @@ export class PathTrie {
 
   delete(path: string): void {
     let node = this.root;
-    // Below it there is nothing but this path.
+    // The topmost edge that leads only to this path, and can therefore be pruned.
     let branch = { from: this.root, name: '' };
     for (const name of splitPath(path)) {
       const child = node.children.get(name);
@@ -30,7 +30,7 @@ export class PathTrie {
     if (node.children.size === 0) branch.from.children.delete(branch.name);
   }
 
-  /** @returns the longest member that is the path, or lies above it */
+  /** @returns the longest stored path that equals `path` or is an ancestor of it, or null */
   longestPrefix(path: string): string | null {
     let node: TrieNode | undefined = this.root;
     let matchLength = 0;

@@ -1,4 +1,4 @@
-/** Quotas, as clients set and see them, on our server and on Apache's. */
+/** Conformance tests for quotas as clients see them, run against both Zoowalk and Apache ZooKeeper. */
 import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -16,7 +16,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const QUOTA_EXCEEDED = -125;
 
-/** Sets a quota as Apache's clients do: the folders, the limits, then the usage. */
+/** Sets a quota as Apache's clients do: creates the parent nodes, then the limits node, then the stats node. */
 async function setQuota(session: RawSession, path: string, limits: string): Promise<void> {
   let at = '/zookeeper/quota';
   for (const name of path.slice(1).split('/')) {
@@ -32,15 +32,15 @@ async function usage(session: RawSession, path: string): Promise<string> {
   return data?.toString() ?? '';
 }
 
-describeServers('what a quota counts', (server) => {
+describeServers('quota usage', (server) => {
   const running = useSharedServer(server);
 
-  test('the node itself and all below, nodes and bytes of data', async () => {
+  test('counts the nodes and data bytes of the subtree, including its root', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/q', { data: '12345' });
     await createNode(session, '/q/a', { data: '123' });
     await setQuota(session, '/q', 'count=100,bytes=1000');
-    expect(await usage(session, '/q'), 'counted when the usage is made').toBe('count=2,bytes=8');
+    expect(await usage(session, '/q'), 'usage is computed when the stats node is created').toBe('count=2,bytes=8');
     await createNode(session, '/q/a/b', { data: '12' });
     expect(await usage(session, '/q')).toBe('count=3,bytes=10');
     await setData(session, '/q/a', '');
@@ -54,7 +54,7 @@ describeServers('what a quota counts', (server) => {
     proves('QU-1', 'QU-4', 'QU-5');
   });
 
-  test('ephemeral nodes of a session that ends are counted off', async () => {
+  test("decreases when a closed session's ephemeral nodes are deleted", async () => {
     using session = await openSession(running.port);
     await createNode(session, '/eph');
     await setQuota(session, '/eph', 'count=100,bytes=1000');
@@ -66,7 +66,7 @@ describeServers('what a quota counts', (server) => {
     proves('QU-4');
   });
 
-  test('of two quotas on one way the nearer one counts', async () => {
+  test('is charged to the innermost of two nested quotas', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/outer');
     await createNode(session, '/outer/inner');
@@ -78,7 +78,7 @@ describeServers('what a quota counts', (server) => {
     proves('QU-6');
   });
 
-  test('a quota that is taken away counts no more', async () => {
+  test('is no longer updated after the limits node is deleted', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/free');
     await setQuota(session, '/free', 'count=100,bytes=1000');
@@ -92,7 +92,7 @@ describeServers('what a quota counts', (server) => {
 describeServers('enforceQuota=true', (server) => {
   const running = useSharedServer(server, { config: { enforceQuota: 'true' } });
 
-  test('a hard limit of nodes: no create beyond it', async () => {
+  test('a hard count limit rejects a create that would exceed it', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/count');
     await setQuota(session, '/count', 'count=-1,bytes=-1=;countHardLimit=2');
@@ -104,7 +104,7 @@ describeServers('enforceQuota=true', (server) => {
     proves('QU-2', 'QU-3', 'ER-31');
   });
 
-  test('a hard limit of bytes: neither create nor setData beyond it', async () => {
+  test('a hard byte limit rejects a create or setData that would exceed it', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/bytes', { data: '12345' });
     await setQuota(session, '/bytes', 'count=-1,bytes=-1=;byteHardLimit=10');
@@ -116,7 +116,7 @@ describeServers('enforceQuota=true', (server) => {
     proves('QU-2', 'QU-3');
   });
 
-  test('a limit is looked at before the version', async () => {
+  test('the quota is checked before the version', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/before');
     await setQuota(session, '/before', 'count=-1,bytes=-1=;byteHardLimit=3');
@@ -125,7 +125,7 @@ describeServers('enforceQuota=true', (server) => {
     proves('QU-3');
   });
 
-  test('a soft limit only warns; a hard one goes before it', async () => {
+  test('a soft limit only warns, and a hard limit takes precedence over it', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/soft');
     await setQuota(session, '/soft', 'count=1,bytes=1');
@@ -138,7 +138,7 @@ describeServers('enforceQuota=true', (server) => {
     proves('QU-3');
   });
 
-  test('a step of a multi beyond a limit fails the multi', async () => {
+  test('a step that exceeds a hard limit fails the whole multi', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/many');
     await setQuota(session, '/many', 'count=-1,bytes=-1=;countHardLimit=1');
@@ -158,7 +158,7 @@ describeServers('enforceQuota=true', (server) => {
 describeServers('without enforceQuota', (server) => {
   const running = useSharedServer(server);
 
-  test('no limit holds', async () => {
+  test('limits are not enforced', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/open');
     await setQuota(session, '/open', 'count=1,bytes=1=;byteHardLimit=1;countHardLimit=1');

@@ -1,12 +1,12 @@
 /**
- * How many nodes, and how many bytes of data, there may be below a path. Limits and usage are nodes themselves:
+ * Quotas: limits on the node count and data size of a subtree. Limits and usage are themselves stored in znodes:
  *
  *     /zookeeper/quota/payout/zookeeper_limits    count=10,bytes=-1=;byteHardLimit=1000;countHardLimit=-1
  *     /zookeeper/quota/payout/zookeeper_stats     count=3,bytes=27
  *
- * The usage is kept up by the tree itself, on every server alike, without a transaction and without a new version.
+ * Every server updates the usage locally and deterministically, without a transaction or a version change.
  *
- * Invariant: of the paths above a node only the nearest with limits counts it.
+ * Invariant: a node counts only toward the quota of its nearest ancestor that has limits.
  *
  * @apache Quotas, StatsTrack, server.ZooKeeperServer#checkQuota
  */
@@ -26,10 +26,10 @@ const QUOTA_PATH_PREFIX = `${QUOTA_PATH}/`;
 const LIMIT_NODE = 'zookeeper_limits';
 const STAT_NODE = 'zookeeper_stats';
 
-/** What quotas need of the tree. */
+/** The tree operations that quotas depend on. */
 export interface QuotaNodes {
   get(path: string): { readonly data: Buffer | null; readonly children: Iterable<string> } | undefined;
-  /** Changes the data of a node, and nothing else of it: no version, no event. */
+  /** Replaces a node's data without changing its version or triggering watches. */
   setQuotaUsage(path: string, data: Buffer): void;
 }
 
@@ -42,10 +42,10 @@ export class Quotas {
   }
 
   /**
-   * Whether a change is within the hard limits.
-   * @param countDiff how many nodes more
-   * @param bytesDiff how many bytes of data more
-   * @param warn is told of a soft limit that the change would cross
+   * Checks that a change stays within the hard limits.
+   * @param countDiff the change in the number of nodes
+   * @param bytesDiff the change in data size
+   * @param warn called if the change would cross a soft limit
    * @throws {KeeperException} QuotaExceeded
    */
   check(path: string, countDiff: number, bytesDiff: number, warn: (message: string) => void): void {
@@ -57,14 +57,13 @@ export class Quotas {
       if (diff === 0) return;
       if (hard > -1 && current + diff > hard) throw KeeperException.of(ErrorCode.QuotaExceeded);
       if (hard === -1 && soft > -1 && current <= soft && current + diff > soft) {
-        warn(`${prefix} goes beyond its quota of ${soft} ${unit}: with ${path} it has ${current + diff}`);
+        warn(`${prefix} exceeds its soft quota of ${soft} ${unit}: ${path} brings it to ${current + diff}`);
       }
     };
     checkLimit('nodes', usage.count, countDiff, limits.countHardLimit, limits.count);
     checkLimit('bytes', usage.bytes, bytesDiff, limits.byteHardLimit, limits.bytes);
   }
 
-  /** A node was created, with so many bytes of data. */
   nodeCreated(path: string, dataBytes: number): void {
     const limited = quotaTargetOf(path, LIMIT_NODE);
     if (limited !== null) this.limited.add(limited);
@@ -73,7 +72,6 @@ export class Quotas {
     this.updateUsage(path, 1, dataBytes);
   }
 
-  /** A node was deleted, with so many bytes of data. */
   nodeDeleted(path: string, dataBytes: number): void {
     const limited = quotaTargetOf(path, LIMIT_NODE);
     if (limited !== null) this.limited.delete(limited);
@@ -84,7 +82,7 @@ export class Quotas {
     this.updateUsage(path, 0, bytesDiff);
   }
 
-  /** Finds the limits that a snapshot has brought, and counts what they limit. */
+  /** Registers the quotas in a loaded snapshot and recomputes their usage. */
   restore(): void {
     const stack = [QUOTA_PATH];
     for (let nodePath = stack.pop(); nodePath !== undefined; nodePath = stack.pop()) {
@@ -104,7 +102,7 @@ export class Quotas {
     this.write(prefix, { ...usage, count: usage.count + countDiff, bytes: usage.bytes + bytesDiff });
   }
 
-  /** The root can't be limited. */
+  /** The nearest path at or above `path` that has a quota. The root cannot have one. */
   private findQuotaPrefix(path: string): string | null {
     return this.limited.longestPrefix(path);
   }
@@ -133,7 +131,7 @@ export class Quotas {
   }
 }
 
-/** The path that a node below /zookeeper/quota is about, when it has this name. */
+/** If `path` is a quota node called `name`, returns the path that the quota applies to. */
 function quotaTargetOf(path: string, name: string): string | null {
   if (!path.startsWith(QUOTA_PATH_PREFIX) || nodeName(path) !== name) return null;
   const limited = parentPath(path).slice(QUOTA_PATH.length);

@@ -1,4 +1,4 @@
-/** Nodes that every tree has and that nobody may delete. */
+/** The reserved znodes, which exist in every tree and cannot be deleted. */
 import { QUOTA_PATH } from '#06-network-protocol/znode/stats-track.js';
 
 export const CONFIG_PATH = '/zookeeper/config';

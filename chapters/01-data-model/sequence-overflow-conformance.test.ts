@@ -1,4 +1,7 @@
-/** What becomes of sequential nodes when their parent has had 2^31 children, on our server and on Apache's. */
+/**
+ * Conformance tests for sequence number overflow after 2^31 child creates, run against both Zoowalk and Apache
+ * ZooKeeper.
+ */
 import { Buffer } from 'node:buffer';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,7 +22,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const LAST = 2 ** 31 - 1;
 
-/** A snapshot in which /orders has had this many children, all deleted. */
+/** Writes a snapshot in which /orders has had `cversion` children, all since deleted. */
 async function writeSnapshot(dataDir: string, cversion: number): Promise<void> {
   const { disk } = realWorld();
   const tree = DataTree.fresh({ extendedTypes: false });
@@ -31,14 +34,14 @@ async function writeSnapshot(dataDir: string, cversion: number): Promise<void> {
   await takeSnapshot(disk, directory, tree, new Map(), { lastZxid: true });
 }
 
-describeServers('the last sequence number', (server) => {
+describeServers('the maximum sequence number', (server) => {
   let dataDir = '';
   beforeAll(() => {
     dataDir = mkdtempSync(join(tmpdir(), 'zoowalk-last-number-'));
   });
   afterAll(() => rmSync(dataDir, { recursive: true, force: true }));
 
-  test('is given out again and again; in a transaction that has several, the next ones are negative', async () => {
+  test('is reused by every later create, and wraps to negative numbers within a multi', async () => {
     await writeSnapshot(dataDir, LAST - 1);
     await using running = await server.start({
       dataDir,

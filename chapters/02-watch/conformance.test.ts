@@ -1,6 +1,6 @@
 /**
- * Which changes wake which watches, how often, and where the notifications stand between the replies, on our server
- * and on Apache's.
+ * Conformance tests for watches, run against both Zoowalk and Apache ZooKeeper: which changes trigger which watches,
+ * how often, and how notifications are ordered relative to replies.
  */
 import { expect, test } from 'vitest';
 import { EventType, KeeperState } from '#06-network-protocol/event-types.js';
@@ -23,18 +23,18 @@ import { proves } from '#testing/harness/proves.js';
 
 const { NodeCreated, NodeDeleted, NodeDataChanged, NodeChildrenChanged } = EventType;
 
-/** Modes of addWatch. */
+/** The addWatch modes. */
 const PERSISTENT = 0;
 const RECURSIVE = 1;
 
-/** Kinds of watches, for checkWatches and removeWatches. */
+/** The watcher types for checkWatches and removeWatches. */
 const CHILDREN = 1;
 const DATA = 2;
 const ANY = 3;
 
 type Event = [type: number, path: string | null];
 
-/** What a session was told since it was last asked, in order. */
+/** The notifications that a session has received since the last call, in order. */
 async function told(session: RawSession): Promise<Event[]> {
   return (await session.drainNotifications()).map(({ type, path }) => [type, path]);
 }
@@ -62,101 +62,119 @@ describeServers('a standard watch', (server) => {
 
   const cases: { title: string; before: Act; watch: Act; change: Act; events: (path: string) => Event[] }[] = [
     {
-      title: 'of getData: setData',
+      title: 'set by getData fires on setData',
       before: makeIt,
       watch: watchData,
       change: setIt,
       events: (path) => [[NodeDataChanged, path]],
     },
     {
-      title: 'of getData: delete',
+      title: 'set by getData fires on delete',
       before: makeIt,
       watch: watchData,
       change: deleteIt,
       events: (path) => [[NodeDeleted, path]],
     },
-    { title: 'of getData: not a child', before: makeIt, watch: watchData, change: makeChild, events: () => [] },
-    { title: 'of getData: not setACL', before: makeIt, watch: watchData, change: protectIt, events: () => [] },
     {
-      title: 'of exists: setData',
+      title: 'set by getData does not fire on a child create',
+      before: makeIt,
+      watch: watchData,
+      change: makeChild,
+      events: () => [],
+    },
+    {
+      title: 'set by getData does not fire on setACL',
+      before: makeIt,
+      watch: watchData,
+      change: protectIt,
+      events: () => [],
+    },
+    {
+      title: 'set by exists fires on setData',
       before: makeIt,
       watch: watchExists,
       change: setIt,
       events: (path) => [[NodeDataChanged, path]],
     },
     {
-      title: 'of exists: delete',
+      title: 'set by exists fires on delete',
       before: makeIt,
       watch: watchExists,
       change: deleteIt,
       events: (path) => [[NodeDeleted, path]],
     },
     {
-      title: 'of exists: create',
+      title: 'set by exists fires on create',
       before: nothing,
       watch: watchExists,
       change: makeIt,
       events: (path) => [[NodeCreated, path]],
     },
     {
-      title: 'of getChildren: a new child',
+      title: 'set by getChildren fires on a child create',
       before: makeIt,
       watch: watchChildren,
       change: makeChild,
       events: (path) => [[NodeChildrenChanged, path]],
     },
     {
-      title: 'of getChildren: a child deleted',
+      title: 'set by getChildren fires on a child delete',
       before: makeBoth,
       watch: watchChildren,
       change: (session, path) => deleteNode(session, `${path}/kid`),
       events: (path) => [[NodeChildrenChanged, path]],
     },
     {
-      title: 'of getChildren: delete',
+      title: 'set by getChildren fires on delete',
       before: makeIt,
       watch: watchChildren,
       change: deleteIt,
       events: (path) => [[NodeDeleted, path]],
     },
-    { title: 'of getChildren: not setData', before: makeIt, watch: watchChildren, change: setIt, events: () => [] },
     {
-      title: 'of getChildren: not the data of a child',
+      title: 'set by getChildren does not fire on setData',
+      before: makeIt,
+      watch: watchChildren,
+      change: setIt,
+      events: () => [],
+    },
+    {
+      title: "set by getChildren does not fire on a child's setData",
       before: makeBoth,
       watch: watchChildren,
       change: (session, path) => setData(session, `${path}/kid`, 'x'),
       events: () => [],
     },
     {
-      title: 'of getChildren: not a grandchild',
+      title: 'set by getChildren does not fire on a grandchild create',
       before: makeBoth,
       watch: watchChildren,
       change: (session, path) => createNode(session, `${path}/kid/kid`),
       events: () => [],
     },
     {
-      title: 'of getChildren2: a new child',
+      title: 'set by getChildren2 fires on a child create',
       before: makeIt,
       watch: watchChildren2,
       change: makeChild,
       events: (path) => [[NodeChildrenChanged, path]],
     },
     {
-      title: 'of data and one of children: delete is told once',
+      title: 'on both data and children fires once on delete',
       before: makeIt,
       watch: async (session, path) => [await watchData(session, path), await watchChildren(session, path)],
       change: deleteIt,
       events: (path) => [[NodeDeleted, path]],
     },
     {
-      title: 'that is set twice tells once',
+      title: 'that is set twice fires once',
       before: makeIt,
       watch: async (session, path) => [await watchData(session, path), await watchExists(session, path)],
       change: setIt,
       events: (path) => [[NodeDataChanged, path]],
     },
     {
-      title: 'tells once, however often something changes',
+      title: 'fires only once for several changes',
       before: makeIt,
       watch: watchData,
       change: async (session, path) => [
@@ -180,7 +198,7 @@ describeServers('a standard watch', (server) => {
     });
   }
 
-  test('of getData on a node that is not there is not set', async () => {
+  test('is not set by getData on a missing node', async () => {
     using session = await openSession(running.port);
     expect((await session.call('getData', { path: '/unset', watch: true })).err).toBe(-101);
     await createNode(session, '/unset');
@@ -188,7 +206,7 @@ describeServers('a standard watch', (server) => {
     proves('WM-1');
   });
 
-  test('of a node and of its parent: the node is told of first', async () => {
+  test('on a node fires before the child watch on its parent', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     await createNode(other, '/order');
@@ -209,7 +227,7 @@ describeServers('a standard watch', (server) => {
     proves('WM-2');
   });
 
-  test('a notification has the number -1, no error and the state of a connected client', async () => {
+  test('a notification has xid -1, no error and the state SyncConnected', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/header');
     await watchData(session, '/header');
@@ -220,7 +238,7 @@ describeServers('a standard watch', (server) => {
     proves('XID-1', 'WE-1', 'WE-2', 'DV-01', 'JR-37');
   });
 
-  test('a session hears of its own change before the reply to it', async () => {
+  test('a session receives the notification for its own write before the reply', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/own');
     await watchData(session, '/own');
@@ -232,7 +250,7 @@ describeServers('a standard watch', (server) => {
     proves('FR-05', 'CL-18');
   });
 
-  test('a session hears of a change before it can see it', async () => {
+  test('a session receives the notification before it can read the new data', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     await createNode(other, '/seen');
@@ -244,7 +262,7 @@ describeServers('a standard watch', (server) => {
     proves('CL-18');
   });
 
-  test('a read that sees the new data sets a watch for what comes after it', async () => {
+  test('a read that sees the new data sets a watch for the next change', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/again');
     session.send('getData', { path: '/again', watch: true });
@@ -263,7 +281,7 @@ describeServers('a standard watch', (server) => {
     proves('WM-4', 'FR-05');
   });
 
-  test('a multi tells of its steps in their order', async () => {
+  test('a multi fires watches in step order, and a failed multi fires none', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     await createNode(other, '/multi');
@@ -291,7 +309,7 @@ describeServers('a standard watch', (server) => {
     proves('WM-2', 'PR-04');
   });
 
-  test('ends with its connection, even when the session goes on', async () => {
+  test('is removed with its connection, even if the session survives', async () => {
     using before = await openSession(running.port);
     await createNode(before, '/gone');
     await watchData(before, '/gone');
@@ -301,7 +319,7 @@ describeServers('a standard watch', (server) => {
     proves('WM-11');
   });
 
-  test('the ephemeral nodes of a closed session are told of as deleted', async () => {
+  test("fires when a closed session's ephemeral node is deleted", async () => {
     using watcher = await openSession(running.port);
     using closing = await openSession(running.port);
     await createNode(watcher, '/home');
@@ -320,7 +338,7 @@ describeServers('a standard watch', (server) => {
 describeServers('addWatch', (server) => {
   const running = useSharedServer(server);
 
-  test('persistent: every change of the node and of its children, again and again', async () => {
+  test('a persistent watch fires on every change to the node or its list of children', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     expect(await addWatch(watcher, '/p', PERSISTENT)).toEqual({ err: 0 });
@@ -344,7 +362,7 @@ describeServers('addWatch', (server) => {
     proves('WE-4', 'WM-1', 'WM-4', 'OP-29', 'JR-36', 'JR-38');
   });
 
-  test('recursive: every node below too, and no word of children', async () => {
+  test('a recursive watch fires for every descendant, but never with NodeChildrenChanged', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     await addWatch(watcher, '/r', RECURSIVE);
@@ -366,13 +384,13 @@ describeServers('addWatch', (server) => {
     proves('WE-4', 'WM-4', 'OP-29');
   });
 
-  test('a mode that means nothing is refused with -5', async () => {
+  test('an unknown mode is rejected with -5', async () => {
     using session = await openSession(running.port);
     expect((await session.call('addWatch', { path: '/mode', mode: 2 })).err).toBe(-5);
     proves('WE-4');
   });
 
-  test('standard and persistent on one path', async () => {
+  test('a standard and a persistent watch on the same path coexist from 3.9 on', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     await createNode(other, '/both');
@@ -381,13 +399,13 @@ describeServers('addWatch', (server) => {
     await setData(other, '/both', '1');
     await setData(other, '/both', '2');
     const events = await told(watcher);
-    // Before 3.9 the later one takes the place of the earlier.
+    // Before 3.9, the later watch replaces the earlier one.
     const times = server.has('3.9.0') ? 2 : 1;
     expect(events).toEqual(Array.from({ length: times }, () => [NodeDataChanged, '/both']));
     proves('WM-5', 'DV-05');
   });
 
-  test('who may not read a node is not told of it', async () => {
+  test('a client without READ permission is not notified', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     await addWatch(watcher, '/secret', PERSISTENT);
@@ -395,15 +413,15 @@ describeServers('addWatch', (server) => {
     await createNode(other, '/secret', { acl: allButRead });
     await setData(other, '/secret', 'x');
     expect(await told(watcher)).toEqual([]);
-    // Debian's 3.8.0 has this mend of 3.8.4 and 3.9.2 too.
+    // The fix is in 3.8.4 and 3.9.2, and Debian's 3.8.0 backports it.
     proves('WE-6', 'DV-02');
   });
 
-  test('exists needs the right to read', async () => {
+  test('exists requires READ permission', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/no-read', { acl: [{ perms: 31 & ~1, id: { scheme: 'world', id: 'anyone' } }] });
     const { err } = await session.call('exists', { path: '/no-read', watch: false });
-    // This mend Debian's 3.8.0 does not have.
+    // Debian's 3.8.0 does not backport this fix.
     expect(err).toBe(server.has('3.8.4/3.9.2') ? -102 : 0);
     proves('AL-05', 'DV-02');
   });
@@ -418,7 +436,7 @@ describeServers('checkWatches and removeWatches', (server) => {
     return types;
   };
 
-  test('find a watch by path and kind, or answer -121', async () => {
+  test('find a watch by path and type, or return -121', async () => {
     using session = await openSession(running.port);
     using other = await openSession(running.port);
     await createNode(session, '/check');
@@ -427,7 +445,7 @@ describeServers('checkWatches and removeWatches', (server) => {
     expect(await found(session, '/check')).toEqual([DATA, ANY]);
     await watchChildren(session, '/check');
     expect(await found(session, '/check')).toEqual([CHILDREN, DATA, ANY]);
-    // Before 3.9 a watch is found whoever set it.
+    // Before 3.9, the check also finds other clients' watches.
     expect(await found(other, '/check')).toEqual(server.has('3.9.0') ? [] : [CHILDREN, DATA, ANY]);
     proves('OP-17', 'WE-3', 'ER-27', 'JR-48');
   });
@@ -437,7 +455,7 @@ describeServers('checkWatches and removeWatches', (server) => {
     [DATA, [CHILDREN, ANY]],
     [ANY, []],
   ] as const) {
-    test(`removeWatches of kind ${type} takes away that kind`, async () => {
+    test(`removeWatches with type ${type} removes only watches of that type`, async () => {
       using session = await openSession(running.port);
       const path = `/remove-${type}`;
       await createNode(session, path);
@@ -456,7 +474,7 @@ describeServers('checkWatches and removeWatches', (server) => {
     });
   }
 
-  test('wchs counts the data watches, with their connections and paths', async () => {
+  test('wchs counts data watches, their connections and their paths', async () => {
     using session = await openSession(running.port);
     const before = await sendFourLetterWord(running.port, 'wchs');
     expect(before).toMatch(/^\d+ connections watching \d+ paths\nTotal watches:\d+\n$/);
@@ -479,7 +497,7 @@ describeServers('setWatches', (server) => {
   const running = useSharedServer(server);
   const none = { dataWatches: [], existWatches: [], childWatches: [] };
 
-  /** A tree of a node each that stayed, changed and went since a zxid. */
+  /** Builds a tree with nodes that are unchanged, changed, deleted and created after the returned zxid. */
   async function prepare(session: RawSession, base: string): Promise<Zxid> {
     await createNode(session, base);
     for (const name of ['same', 'changed', 'gone', 'late-gone']) await createNode(session, `${base}/${name}`);
@@ -491,7 +509,7 @@ describeServers('setWatches', (server) => {
     return zxid;
   }
 
-  test('data watches: told of what happened since, set for what will', async () => {
+  test('data watches fire for missed changes and are otherwise registered again', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/d');
@@ -503,11 +521,13 @@ describeServers('setWatches', (server) => {
     ]);
     await setData(other, '/d/changed', 'y');
     await setData(other, '/d/same', 'y');
-    expect(await told(watcher), 'what was told at once is not set again').toEqual([[NodeDataChanged, '/d/same']]);
+    expect(await told(watcher), 'a watch that fired immediately must not be registered again').toEqual([
+      [NodeDataChanged, '/d/same'],
+    ]);
     proves('WE-5', 'OP-24', 'JR-08');
   });
 
-  test('exist watches: told when the node is there', async () => {
+  test('exist watches fire if the node exists', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/e');
@@ -519,7 +539,7 @@ describeServers('setWatches', (server) => {
     proves('WE-5');
   });
 
-  test('child watches: told when a child came or went, or the node is gone', async () => {
+  test('child watches fire if the children changed or the node was deleted', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/c');
@@ -534,7 +554,7 @@ describeServers('setWatches', (server) => {
     proves('WE-5');
   });
 
-  test('what a client has missed is told without a zxid, and only to who may read the node', async () => {
+  test('missed events carry no zxid, and Zoowalk sends them only to clients with READ permission', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/z');
@@ -552,7 +572,7 @@ describeServers('setWatches', (server) => {
     proves('WE-8');
   });
 
-  test('the notifications come before the reply', async () => {
+  test('the notifications precede the reply', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/o');
@@ -562,7 +582,7 @@ describeServers('setWatches', (server) => {
     proves('WE-5', 'FR-05');
   });
 
-  test('setWatches2: persistent and recursive ones are set, and what they missed is lost', async () => {
+  test('setWatches2 restores persistent and recursive watches, but not the events that they missed', async () => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/2');
@@ -587,7 +607,7 @@ describeServers('setWatches', (server) => {
     proves('WE-5', 'OP-28', 'JR-09');
   });
 
-  test('over reconnects no change is lost and none is told twice, and each stands before what was read after it', async () => {
+  test('across reconnects, each change is notified exactly once and before any read that sees it', async () => {
     using other = await openSession(running.port);
     const names = Array.from({ length: 8 }, (_, i) => `/r/${i}`);
     await createNode(other, '/r');
@@ -595,7 +615,7 @@ describeServers('setWatches', (server) => {
     let watcher = await openSession(running.port);
     const { id, password } = watcher;
     for (const path of names) await watcher.ok('getData', { path, watch: true });
-    /** What the client has watched, and not heard of. */
+    /** The watches that are set and have not fired. */
     const armed = new Set(names);
     for (let round = 1; round <= 6; round++) {
       const { zxid: relativeZxid } = await watcher.call('ping', null);
@@ -603,7 +623,7 @@ describeServers('setWatches', (server) => {
       const changed = names.filter((_, i) => (i * round) % 3 === 0);
       for (const path of changed) await setData(other, path, `${round}`);
       watcher = await openSession(running.port, { sessionId: id, password, lastZxidSeen: relativeZxid });
-      // As a client does it: the watches first, and right behind them what it wants to read.
+      // Like a real client, send setWatches first and pipeline the reads behind it.
       const dataWatches = [...armed];
       watcher.send('setWatches', { ...none, relativeZxid, dataWatches }, 1);
       for (const [i, path] of dataWatches.entries()) watcher.send('getData', { path, watch: true }, 2 + i);
@@ -613,7 +633,7 @@ describeServers('setWatches', (server) => {
         ...missed.map((path) => `event ${path}`),
         ...[0, ...dataWatches.keys()].slice(0, dataWatches.length + 1).map((_, i) => `reply ${1 + i}`),
       ]);
-      // Read again, and so watched again.
+      // The reads have set the watches again.
       await told(watcher);
     }
     for (const path of names) await setData(other, path, 'last');

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that they describe. */
 import { expect, test } from 'vitest';
 import { watchAndReadAgain } from '#02-watch/scenarios/watch-and-read-again.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -21,17 +21,17 @@ async function start(seed: number): Promise<SimulatedServer> {
   return zoo;
 }
 
-/** The packets between the server and a client, or all clients, from an entry of the transcript on. */
+/** The packets between the server and one client (or all clients), starting at transcript index `from`. */
 const packets = (zoo: SimulatedServer, from: number, name?: string): TranscriptEntry[] =>
   zoo.transcript.entries
     .slice(from)
     .filter((entry) => entry.kind === 'packet' && (name === undefined || [entry.from, entry.to].includes(name)));
 
-/** Type and path of each event that a client was sent. */
+/** The type and path of each event sent to a client. */
 const eventsTo = (zoo: SimulatedServer, name: string, from: number): string[] =>
   packets(zoo, from, name).flatMap(({ text }) => /^event Node(.*)$/.exec(text)?.[1] ?? []);
 
-test('which change wakes which watch', async () => {
+test('the table of which change triggers which watch', async () => {
   const zoo = await start(1);
   const leader = '/payout/leader';
   const changes: Act[] = [
@@ -67,7 +67,7 @@ test('which change wakes which watch', async () => {
     await zoo.settle(change(w1));
     for (const row of rows) {
       const [name = ''] = row;
-      // A path is told where it is not the one that the row is about.
+      // The table shows a path only if it differs from the row's own.
       const about = name.startsWith('recursive') ? leader : name.split('`')[1];
       const events = eventsTo(zoo, name, from).map((event) => event.replace(new RegExp(` ${about}$`), ''));
       row.push(notSet.has(name) ? "(can't be set)" : events.join().replace(` ${leader}/x`, ' `x`'));
@@ -76,7 +76,9 @@ test('which change wakes which watch', async () => {
   expect(TEXT.table('| | create | setData | setACL | create a child `x` | delete `x` | delete |')).toEqual(rows);
 });
 
-/** How the play ends; without the frames of a figure, which take most of the time. */
+/**
+ * Runs the scenario and returns its outcome. Skips recording the figure's frames, which would take most of the time.
+ */
 function outcome(seed: number, kind: string): Promise<string> {
   const zoo = new SimulatedServer({ seed, network: { ...IDEAL_NETWORK, ...watchAndReadAgain.network } });
   const play = watchAndReadAgain.run({
@@ -89,7 +91,7 @@ function outcome(seed: number, kind: string): Promise<string> {
   return zoo.settle(play);
 }
 
-/** The number of events, and what was read, with each of the seeds 0 to 99. */
+/** The event count and the values read, for each of the seeds 0 to 99. */
 async function hundredRuns(kind: string): Promise<{ events: number; read: string[] }[]> {
   const runs = [];
   for (let seed = 0; seed < 100; seed++) {
@@ -99,7 +101,7 @@ async function hundredRuns(kind: string): Promise<{ events: number; read: string
   return runs;
 }
 
-test('a one-shot watch, and reading again', async () => {
+test('rereading after each event with a one-shot watch', async () => {
   const runs = await hundredRuns('one-shot');
   const counts = new Map<number, number>();
   for (const { events } of runs) counts.set(events, (counts.get(events) ?? 0) + 1);
@@ -118,7 +120,7 @@ test('a one-shot watch, and reading again', async () => {
   );
 });
 
-test('a persistent watch, and reading again', async () => {
+test('rereading after each event with a persistent watch', async () => {
   const runs = await hundredRuns('persistent');
   const { events = 0, read = [] } = runs[7] ?? {};
   expect(runs.every((run) => run.events === events)).toBe(true);
@@ -137,7 +139,7 @@ test('the event is sent before the reply', async () => {
   );
 });
 
-test('two watches at a node that is deleted are for one event, and both go', async () => {
+test('deleting a node with a data and a child watch sends one event and removes both watches', async () => {
   const zoo = await start(1);
   const [w1, w2] = [await zoo.settle(zoo.connect('w1')), await zoo.settle(zoo.connect('w2'))];
   for (const path of ['/payout', '/payout/leader']) await zoo.settle(w1.create(path));
@@ -152,7 +154,7 @@ test('two watches at a node that is deleted are for one event, and both go', asy
   expect(eventsTo(zoo, 'w2', from)).toEqual(events);
 });
 
-test('what a client is told when it comes back', async () => {
+test('the events that a client receives when it reconnects', async () => {
   const zoo = await start(7);
   const { network } = zoo.simulation;
   const options = { sessionTimeoutMs: 10_000 };
@@ -191,7 +193,7 @@ test('what a client is told when it comes back', async () => {
   expect(TEXT.answerTo('While w2 was away')).toBe(events.join(', ').replaceAll('/payout/', ''));
 });
 
-/** How many packets of each kind pass when `count` clients wait for the end of one node. */
+/** Counts the packets of each kind when `count` clients wait for the same node to be deleted. */
 async function herd(count: number): Promise<Record<'all' | 'event' | 'create' | 'exists', number>> {
   const zoo = await start(1);
   const leader = '/payout/leader';
@@ -214,7 +216,7 @@ async function herd(count: number): Promise<Record<'all' | 'event' | 'create' | 
   return { all: passed.length, event: sum('event'), create: sum('create'), exists: sum('exists') };
 }
 
-test('clients that wait for the same node', async () => {
+test('the herd effect when many clients watch the same node', async () => {
   const { all, event, create, exists } = await herd(100);
   expect(TEXT.answerTo('100 clients wait for the end')).toBe(`About ${all}`);
   expect(TEXT.prose).toContain(

@@ -1,6 +1,7 @@
 /**
- * A client that comes back tells which watches it had and the last zxid it saw. What changed since then is told at
- * once; the rest is watched again. So no change is missed while the client was away, and none is told twice.
+ * Restores a client's watches after it reconnects. The client sends its watches and the last zxid it saw. Watches on
+ * nodes that have changed since then fire immediately, and the rest are registered again, so a change during the
+ * disconnect is neither missed nor reported twice.
  *
  * @apache server.DataTree#setWatches
  */
@@ -11,15 +12,16 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
 
-/** When a change came that a client has missed is not known. */
+/** A missed event does not carry the zxid of the change. */
 const UNKNOWN_ZXID = zxid(-1n);
 
-/** SetWatches knows one-shot watches only. */
+/** The older SetWatches record has only one-shot watches. */
 export type SetWatchesRequest = SetWatches & Partial<SetWatches2>;
 
 /**
- * Persistent watches are only set again: what they missed is lost, and their clients know that.
- * @throws {KeeperException} MarshallingError: a list, or a path in one, is null; the paths before it are done
+ * Persistent watches are only registered again. The events that they missed are lost, which clients expect.
+ * @throws {KeeperException} MarshallingError if a list or a path is null; the preceding paths have already been
+ * processed
  */
 export function setWatches(tree: DataTree, watches: TreeWatches, request: SetWatchesRequest, watcher: Watcher): void {
   const relativeZxid = request.relativeZxid;
@@ -48,7 +50,7 @@ export function setWatches(tree: DataTree, watches: TreeWatches, request: SetWat
     watches.addRecursive(path, watcher);
 }
 
-/** What the request does not know has no paths. */
+/** A list that the record type lacks counts as empty. */
 const emptyIfAbsent = <T>(paths: readonly T[] | null | undefined): readonly T[] | null =>
   paths === undefined ? [] : paths;
 

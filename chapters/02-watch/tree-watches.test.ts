@@ -22,7 +22,7 @@ beforeEach(() => {
   lastZxid = 0n;
 });
 
-/** Each is a transaction of its own. */
+/** Gives each change its own zxid. */
 function next(): bigint {
   tree.lastProcessedZxid = zxid(++lastZxid);
   return lastZxid;
@@ -35,13 +35,13 @@ const remove = (path: string): void => tree.deleteNode(path, zxid(next()));
 
 const list = (id: string): ACL[] => [{ perms: 31, id: { scheme: 'digest', id } }];
 
-describe('which change wakes which watch', () => {
+describe('which change triggers which watch', () => {
   beforeEach(() => {
     create('/a');
     create('/a/b');
   });
 
-  test('a data watch: the data, and the end of the node', () => {
+  test('a data watch fires on setData and delete', () => {
     watches.data.add('/a', watcher);
     create('/a/c');
     tree.setAcl('/a', list('x'), 1);
@@ -54,7 +54,7 @@ describe('which change wakes which watch', () => {
     proves('WM-1', 'WM-2', 'WM-3');
   });
 
-  test('a persistent watch is two, one for the data and one for the children', () => {
+  test('a persistent watch counts as one data watch and one child watch', () => {
     watches.addPersistent('/a', watcher);
     watches.addRecursive('/a', watcher);
     watches.data.add('/a/b', watcher);
@@ -62,14 +62,14 @@ describe('which change wakes which watch', () => {
     proves('WM-10');
   });
 
-  test('a data watch where there is no node: its creation', () => {
+  test('a data watch on a missing node fires on create', () => {
     watches.data.add('/a/new', watcher);
     create('/a/new');
     expect(watcher.drainEvents()).toEqual(['NodeCreated /a/new']);
     proves('WM-2');
   });
 
-  test('a child watch: children that come and go, and the end of the node', () => {
+  test('a child watch fires when a child is created or deleted, and when the node is deleted', () => {
     for (const change of [() => create('/a/c'), () => remove('/a/c'), () => create('/a/d')]) {
       watches.children.add('/a', watcher);
       change();
@@ -86,13 +86,13 @@ describe('which change wakes which watch', () => {
     proves('WM-1', 'WM-2');
   });
 
-  test('a child watch of the root', () => {
+  test('a child watch works on the root', () => {
     watches.children.add('/', watcher);
     create('/z');
     expect(watcher.drainEvents()).toEqual(['NodeChildrenChanged /']);
   });
 
-  test('both at a node that is deleted: told once; and its parent apart from that', () => {
+  test('a delete notifies once for both watches on the node, and separately for the parent', () => {
     watches.data.add('/a/b', watcher);
     watches.children.add('/a/b', watcher);
     watches.children.add('/a', watcher);
@@ -102,7 +102,7 @@ describe('which change wakes which watch', () => {
     proves('WM-2');
   });
 
-  test('a persistent watch: as both, again and again', () => {
+  test('a persistent watch acts as a data and a child watch, and keeps firing', () => {
     watches.addPersistent('/a', watcher);
     setData('/a');
     create('/a/c');
@@ -120,7 +120,7 @@ describe('which change wakes which watch', () => {
     proves('WM-1', 'WM-4');
   });
 
-  test('a recursive watch: the nodes themselves, never a list of children', () => {
+  test('a recursive watch fires for the nodes themselves, never with NodeChildrenChanged', () => {
     watches.addRecursive('/a', watcher);
     setData('/a');
     create('/a/b/c');
@@ -140,7 +140,7 @@ describe('which change wakes which watch', () => {
     proves('WM-1', 'WM-4');
   });
 
-  test('a recursive watch above, and a child watch at the node: its end is told once', () => {
+  test('a delete notifies once for a recursive watch on an ancestor and a child watch on the node', () => {
     watches.addRecursive('/a', watcher);
     watches.children.add('/a/b', watcher);
     remove('/a/b');
@@ -148,7 +148,7 @@ describe('which change wakes which watch', () => {
   });
 });
 
-test('who may read the node decides over its events, and who may read its parent over those of the children', () => {
+test("a node's event carries its own ACL, and NodeChildrenChanged carries the parent's", () => {
   create('/a', list('parent'));
   watches.data.add('/a/b', watcher);
   watches.children.add('/a', watcher);
@@ -158,7 +158,7 @@ test('who may read the node decides over its events, and who may read its parent
   proves('WE-6');
 });
 
-describe('asking for watches by their kind', () => {
+describe('checking and removing watches by type', () => {
   const kinds = Object.entries(WatcherType);
   const set = {
     children: () => watches.children.add('/a', watcher),
@@ -168,14 +168,14 @@ describe('asking for watches by their kind', () => {
   };
   const found = (): string[] => kinds.filter(([, type]) => watches.contains('/a', type, watcher)).map(([name]) => name);
 
-  test.each(Object.keys(set) as (keyof typeof set)[])('a %s watch is found as that, and as any', (kind) => {
+  test.each(Object.keys(set) as (keyof typeof set)[])('a %s watch matches its own type and the type any', (kind) => {
     set[kind]();
     expect(found().sort()).toEqual(['any', kind].sort());
     expect(watches.contains('/b', WatcherType.any, watcher)).toBe(false);
     expect(watches.contains('/a', WatcherType.any, new WatchRecorder())).toBe(false);
   });
 
-  test.each(Object.keys(set) as (keyof typeof set)[])('removing the %s one leaves the others', (kind) => {
+  test.each(Object.keys(set) as (keyof typeof set)[])('removing the %s watch leaves the others', (kind) => {
     for (const add of Object.values(set)) add();
     expect(watches.remove('/a', WatcherType[kind], watcher)).toBe(true);
     expect(watches.remove('/a', WatcherType[kind], watcher)).toBe(false);
@@ -183,21 +183,21 @@ describe('asking for watches by their kind', () => {
     proves('WM-6');
   });
 
-  test('removing any removes all', () => {
+  test('removing the type any removes all watches', () => {
     for (const add of Object.values(set)) add();
     expect(watches.remove('/a', WatcherType.any, watcher)).toBe(true);
     expect(watches.remove('/a', WatcherType.any, watcher)).toBe(false);
     expect([found(), watches.data.watchCount, watches.children.watchCount]).toEqual([[], 0, 0]);
   });
 
-  test('a connection that is gone has none', () => {
+  test("removeWatcher removes all of a connection's watches", () => {
     for (const add of Object.values(set)) add();
     watches.removeWatcher(watcher);
     expect([found(), watches.data.watcherCount, watches.children.watcherCount]).toEqual([[], 0, 0]);
   });
 });
 
-describe('a client that comes back', () => {
+describe('a reconnecting client', () => {
   const lost = (seen: bigint, given: Partial<SetWatchesRequest>): SetWatchesRequest => ({
     relativeZxid: zxid(seen),
     dataWatches: [],
@@ -208,7 +208,7 @@ describe('a client that comes back', () => {
   const comesBack = (seen: bigint, given: Partial<SetWatchesRequest>) =>
     setWatches(tree, watches, lost(seen, given), watcher);
 
-  test('is told what it missed, and watches the rest', () => {
+  test('is notified of missed changes, and its other watches are registered again', () => {
     for (const path of ['/same', '/changed', '/gone']) create(path);
     const seen = lastZxid;
     setData('/changed');
@@ -237,7 +237,7 @@ describe('a client that comes back', () => {
     proves('WE-5');
   });
 
-  test('has missed nothing at the very zxid that it has seen', () => {
+  test('is not notified of a change at exactly its last seen zxid', () => {
     create('/a');
     create('/a/b');
     setData('/a');
@@ -247,7 +247,7 @@ describe('a client that comes back', () => {
     expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
   });
 
-  test('is told with the list of the node, and without a zxid', () => {
+  test("is notified with the node's ACL and without a zxid", () => {
     create('/a', list('x'));
     create('/b');
     comesBack(0n, { dataWatches: ['/a'], childWatches: ['/none'] });
@@ -257,7 +257,7 @@ describe('a client that comes back', () => {
     ]);
   });
 
-  test('gets its persistent watches back, and nothing of what they missed', () => {
+  test('gets its persistent watches back, but not the events that they missed', () => {
     create('/a');
     setData('/a');
     comesBack(0n, { persistentWatches: ['/a'], persistentRecursiveWatches: ['/b'] });
@@ -269,7 +269,7 @@ describe('a client that comes back', () => {
     proves('WE-5');
   });
 
-  test('has to send a path where a path should be, and a list where a list should be', () => {
+  test('gets MarshallingError for a null path or a null list', () => {
     const given: Partial<SetWatchesRequest>[] = [
       { dataWatches: [null] },
       { childWatches: null },

@@ -19,7 +19,7 @@ const counts = ({ watchCount, pathCount, watcherCount }: WatchManager): number[]
 ];
 
 describe('a standard watch', () => {
-  test('is told once, and then gone', () => {
+  test('fires once and is then removed', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     manager.add('/a', watcher);
@@ -32,7 +32,7 @@ describe('a standard watch', () => {
     proves('WM-4');
   });
 
-  test('hears of its path alone', () => {
+  test('fires only for its own path', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     manager.add('/a', watcher);
@@ -40,7 +40,7 @@ describe('a standard watch', () => {
     expect(watcher.drainEvents()).toEqual([]);
   });
 
-  test('may be set again by who is told: that is for the next event', () => {
+  test('that is set again during its notification fires on the next event', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     watcher.onEvent = () => manager.add('/a', watcher);
@@ -51,7 +51,7 @@ describe('a standard watch', () => {
   });
 });
 
-test('watchers are told in the order in which they came, with the zxid and the list', () => {
+test('watchers are notified in registration order, with the zxid and the ACL', () => {
   const manager = new WatchManager();
   const told: string[] = [];
   const watchers = ['a', 'b', 'c'].map((name) => new WatchRecorder(name));
@@ -65,7 +65,7 @@ test('watchers are told in the order in which they came, with the zxid and the l
   expect(watchers[1]).toMatchObject({ zxids: [77n], acls: [acl] });
 });
 
-test('those who know already are not told, but their standard watches are gone too', () => {
+test('suppressed watchers are not notified, but their standard watches are removed', () => {
   const manager = new WatchManager();
   const [knowing, other] = [new WatchRecorder(), new WatchRecorder()];
   manager.add('/a', knowing);
@@ -75,7 +75,7 @@ test('those who know already are not told, but their standard watches are gone t
   expect(manager.watchCount).toBe(0);
 });
 
-test('a persistent watch stays', () => {
+test('a persistent watch keeps firing', () => {
   const manager = new WatchManager();
   const watcher = new WatchRecorder();
   manager.add('/a', watcher, persistent);
@@ -87,7 +87,7 @@ test('a persistent watch stays', () => {
 });
 
 describe('a recursive watch', () => {
-  test('hears of all below it, at any depth, and stays', () => {
+  test('fires for descendants at any depth, and is not removed', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     manager.add('/a', watcher, recursive);
@@ -96,7 +96,7 @@ describe('a recursive watch', () => {
     proves('WM-4');
   });
 
-  test('of the root hears of everything', () => {
+  test('on the root fires for every path', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     manager.add('/', watcher, recursive);
@@ -104,7 +104,7 @@ describe('a recursive watch', () => {
     expect(watcher.drainEvents()).toHaveLength(3);
   });
 
-  test('beside others of the same watcher: one event is told once', () => {
+  test('combined with other watches of the same watcher notifies it once per event', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     manager.add('/', watcher, recursive);
@@ -118,7 +118,7 @@ describe('a recursive watch', () => {
     proves('WM-4', 'WM-5');
   });
 
-  test('leaves the standard watches on the way up alone', () => {
+  test('does not consume standard watches on ancestors', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     manager.add('/a', watcher, recursive);
@@ -129,7 +129,7 @@ describe('a recursive watch', () => {
 });
 
 describe('removing', () => {
-  test('takes one kind and leaves the others', () => {
+  test('one mode leaves the others', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     for (const mode of [standard, persistent, recursive]) manager.add('/a', watcher, mode);
@@ -144,13 +144,13 @@ describe('removing', () => {
     proves('WM-6');
   });
 
-  test('what is not there is harmless', () => {
+  test('a watch or watcher that does not exist has no effect', () => {
     const manager = new WatchManager();
     expect(manager.remove('/a', new WatchRecorder())).toBe(false);
     manager.removeWatcher(new WatchRecorder());
   });
 
-  test('a connection takes all its watches, and nobody else’s', () => {
+  test('a watcher removes all of its watches and no others', () => {
     const manager = new WatchManager();
     const [gone, stays] = [new WatchRecorder(), new WatchRecorder()];
     for (const path of ['/a', '/a/b', '/c']) {
@@ -163,7 +163,7 @@ describe('removing', () => {
     expect([gone.drainEvents(), stays.drainEvents()]).toEqual([[], ['NodeDataChanged /a']]);
   });
 
-  test('a connection while an event is told keeps the tables in order', () => {
+  test('a watcher during a notification keeps the tables consistent', () => {
     const manager = new WatchManager();
     const [first, second] = [new WatchRecorder(), new WatchRecorder()];
     for (const watcher of [first, second]) {
@@ -180,7 +180,7 @@ describe('removing', () => {
 
 type Action = readonly [does: 'add' | 'remove' | 'change' | 'close', path: string, watcher: number, modes: number];
 
-test('whatever is done, watchers hear what one would expect from a list of (path, watcher, kind)', () => {
+test('any sequence of operations matches a model that is a list of (path, watcher, mode)', () => {
   const path = fc.constantFrom('/', '/a', '/a/a', '/a/a/a', '/b');
   const action: fc.Arbitrary<Action> = fc.tuple(
     fc.constantFrom('add', 'add', 'remove', 'change', 'change', 'close'),

@@ -1,17 +1,18 @@
 /**
- * Who wants to be told when something happens at a path, and who is told. There are three kinds of watches, and one
- * watcher may hold all of them at one path:
+ * The server's watch tables: which watchers are registered on which paths, and which of them an event notifies. There
+ * are three watch modes, and one watcher may hold all of them on the same path:
  *
- *     standard     one-shot: the event takes it away
- *     persistent   stays
- *     recursive    stays, and hears of every node below the path too
+ *     standard     one-shot: removed when it fires
+ *     persistent   stays after it fires
+ *     recursive    stays, and also fires for every descendant of the path
  *
- * A tree has two sets of them: data watches (set by getData and exists) hear of the node itself, child watches (set by
- * getChildren) hear of its list of children and of its end. A persistent watch stands in both sets, a recursive one in
- * the first alone: it hears of the children themselves instead of their list.
+ * A tree has two sets of watches. Data watches (set by getData and exists) fire for changes to the node itself. Child
+ * watches (set by getChildren) fire when its list of children changes or the node is deleted. A persistent watch is in
+ * both sets. A recursive watch is only in the first, because it reports events on the children themselves instead of
+ * changes to the list.
  *
- * Invariants: a watcher is told once of an event, however many of its watches match; both tables of a manager always say
- * the same.
+ * Invariants: a watcher is notified once per event, however many of its watches match; a manager's two tables are
+ * always consistent with each other.
  */
 import type { TreeListener } from '#01-data-model/data-tree.js';
 import { parentPath } from '#01-data-model/node-path.js';
@@ -20,38 +21,38 @@ import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 
-/** A connection, as far as watches care. */
+/** A client connection, as seen by the watch tables. */
 export interface Watcher {
   /**
-   * Tells of an event.
-   * @param acl who may read the node that it is about: who may not is not told
+   * Delivers an event.
+   * @param acl the ACL of the affected node; a client without READ permission is not notified
    */
   process(type: EventType, path: string, zxid: Zxid, acl: readonly ACL[] | null): void;
 }
 
-/** The kinds of watches, as bits: what a watcher holds at a path is a set of them. */
+/** The watch modes as bit flags, so a watcher's watches on a path form a bit mask. */
 export const WatchMode = { standard: 1, persistent: 2, recursive: 4 } as const;
 
 const ANY_MODE = WatchMode.standard | WatchMode.persistent | WatchMode.recursive;
 const NO_WATCHERS: ReadonlySet<Watcher> = new Set();
 
 /**
- * One set of watches.
+ * One set of watches: either the data watches or the child watches of a tree.
  *
  * @apache server.watch.WatchManager
  */
 export class WatchManager {
-  /** What each watcher holds at a path: bits of `WatchMode`, never 0. No path where nobody holds anything. */
+  /** For each path, each watcher's mask of `WatchMode` bits, which is never 0. A path with no watchers has no entry. */
   private readonly watchTable = new PathMap<Map<Watcher, number>>();
-  /** The same the other way round, to find all that a connection leaves behind. A set may be empty. */
+  /** The reverse index, used to clean up after a closed connection. A set may be empty. */
   private readonly pathsByWatcher = new Map<Watcher, Set<string>>();
-  /** How many recursive watches there are: while it is 0, an event need not look at the paths above. */
+  /** The number of recursive watches. While it is 0, an event does not need to check the path's ancestors. */
   private recursiveCount = 0;
 
   /**
-   * Sets a watch. What the watcher holds at this path already, it keeps: to set the same watch again changes nothing, and
-   * one of another kind is held beside it.
-   * @param mode one bit of `WatchMode`
+   * Registers a watch. The watcher keeps its existing watches on this path: adding the same mode again has no effect,
+   * and a different mode is held in addition.
+   * @param mode a single `WatchMode` bit
    * @apache server.watch.WatchManager#addWatch
    * @lab 02.1
    */
@@ -61,8 +62,8 @@ export class WatchManager {
   }
 
   /**
-   * Whether the watcher holds a watch of one of these kinds, at this very path.
-   * @param modes bits of `WatchMode`
+   * Whether the watcher has a watch in any of these modes on exactly this path.
+   * @param modes a mask of `WatchMode` bits
    * @apache server.watch.WatchManager#containsWatcher
    * @lab 02.1
    */
@@ -71,9 +72,9 @@ export class WatchManager {
   }
 
   /**
-   * Takes away those of a watcher's watches at a path that are of these kinds. A path where nobody watches is forgotten.
-   * @param modes bits of `WatchMode`
-   * @returns false when there was none
+   * Removes the watcher's watches in these modes from a path. A path with no watchers left is dropped from the table.
+   * @param modes a mask of `WatchMode` bits
+   * @returns false if there was no such watch
    * @apache server.watch.WatchManager#removeWatcher
    * @lab 02.2
    */
@@ -85,8 +86,9 @@ export class WatchManager {
   }
 
   /**
-   * Takes away all watches of a connection that is gone, and forgets the connection. What it costs depends on how many
-   * these are, and not on those of others.
+   * Removes all watches of a closed connection, and drops every reference to it. The cost must depend on the number of
+   * its own watches, not on those of other watchers.
+   *
    * @apache server.watch.WatchManager#removeWatcher
    * @lab 02.2
    */
@@ -96,9 +98,10 @@ export class WatchManager {
   }
 
   /**
-   * Who hears of what happens at a path: those who watch it, whatever the kind, in the order in which they came; then
-   * those with a recursive watch above it, from the parent up to the root. Each of them once.
-   * @returns a set of its own, which stays as it is when watches come and go
+   * The watchers that an event on a path notifies, each listed once. First come those with a watch of any mode on the
+   * path itself, in registration order, then those with a recursive watch on an ancestor, from the parent up to the
+   * root.
+   * @returns a new set, which later changes to the watches do not affect
    * @apache server.watch.PathParentIterator
    * @lab 02.3
    */
@@ -115,11 +118,12 @@ export class WatchManager {
   }
 
   /**
-   * Something happened at a path: tells everyone who hears of it, in the order of `watchersOf`, and takes away the one-shot
-   * watches at this path. A watcher may set a watch again while it is told: that is for the next event. Called for each
-   * change of the tree: when nobody can be meant, it costs next to nothing.
-   * @param suppress these know of it. They are not told twice, but their one-shot watches go all the same
-   * @returns those who hear of it, told now or before
+   * Fires an event on a path: notifies the watchers in the order of `watchersOf`, and removes the one-shot watches on
+   * this path. A watcher may register a watch again while it is being notified, and that watch is for the next event.
+   * This is called for every change to the tree, so it must be very cheap when no watch can match.
+   * @param suppress watchers that were already notified. They are not notified again, but their one-shot watches are
+   * still removed
+   * @returns all watchers that the event matched, including suppressed ones
    * @apache server.watch.WatchManager#triggerWatch
    * @lab 02.4
    */
@@ -143,7 +147,7 @@ export class WatchManager {
     return this.watchTable.size === 0;
   }
 
-  /** Watches, one for each watcher at each path. */
+  /** The number of (watcher, path) pairs, regardless of mode. */
   get watchCount(): number {
     let count = 0;
     for (const paths of this.pathsByWatcher.values()) count += paths.size;
@@ -154,14 +158,14 @@ export class WatchManager {
     return this.watchTable.size;
   }
 
-  /** Those who watch anything. */
+  /** The number of watchers with at least one watch. */
   get watcherCount(): number {
     let count = 0;
     for (const paths of this.pathsByWatcher.values()) if (paths.size > 0) count++;
     return count;
   }
 
-  /** The paths that are watched, each with those who watch it: for people. */
+  /** Every watched path with its watchers, for diagnostics. */
   entries(): Iterable<[path: string, watchers: ReadonlyMap<Watcher, number>]> {
     return this.watchTable;
   }
@@ -172,7 +176,8 @@ export class WatchManager {
   }
 
   /**
-   * The only one who changes the tables, so that they agree.
+   * All changes to the tables go through here, which keeps them consistent.
+   *
    * @lab 02.1 helper
    */
   private setModes(path: string, watcher: Watcher, before: number, after: number): void {
@@ -196,7 +201,7 @@ export class WatchManager {
   private removeEntry(path: string, watcher: Watcher): void {
     const watchers = this.watchTable.get(path);
     if (watchers?.delete(watcher) && watchers.size === 0) this.watchTable.delete(path);
-    // The set stays as long as the connection: who was told mostly watches again at once.
+    // Keep the set until the connection closes, because a notified client usually sets the watch again immediately.
     this.pathsByWatcher.get(watcher)?.delete(path);
   }
 }
@@ -204,12 +209,12 @@ export class WatchManager {
 /** @lab 02.1 helper */
 const recursiveBit = (modes: number): number => ((modes & WatchMode.recursive) === 0 ? 0 : 1);
 
-/** The kinds of watches that checkWatches and removeWatches name. */
+/** The watch types used by checkWatches and removeWatches. */
 export const WatcherType = { children: 1, data: 2, any: 3, persistent: 4, persistentRecursive: 5 } as const;
 export type WatcherType = (typeof WatcherType)[keyof typeof WatcherType];
 
 /**
- * The two sets of watches of a tree, and which change wakes which.
+ * A tree's data and child watches, and the mapping from tree changes to events.
  *
  * @apache server.DataTree
  */
@@ -218,7 +223,8 @@ export class TreeWatches implements TreeListener {
   readonly children = new WatchManager();
 
   /**
-   * Sets a persistent watch: it hears of the node itself, and of its list of children.
+   * Registers a persistent watch, which fires for changes to the node itself and to its list of children.
+   *
    * @apache server.DataTree#addWatch
    * @lab 02.5
    */
@@ -228,7 +234,9 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * Sets a recursive watch: it hears of the node and of all below it themselves, and never of a list of children.
+   * Registers a recursive watch, which fires for changes to the node and to each of its descendants, but never with
+   * NodeChildrenChanged.
+   *
    * @apache server.DataTree#addWatch
    * @lab 02.5
    */
@@ -247,7 +255,7 @@ export class TreeWatches implements TreeListener {
     }
   }
 
-  /** @returns false when there was none */
+  /** @returns false if there was no such watch */
   remove(path: string, type: WatcherType, watcher: Watcher): boolean {
     switch (type) {
       case WatcherType.children:
@@ -268,10 +276,10 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * A node was created: NodeCreated for the data watches of its path, then NodeChildrenChanged for the child watches of its
-   * parent. The root has no parent, and is never created.
-   * @param acl who may read the new node
-   * @param parentAcl who may read its parent, and so may hear of its list of children
+   * Handles a create: fires NodeCreated for the data watches on the path, then NodeChildrenChanged for the child
+   * watches on its parent. The path is never the root.
+   * @param acl the new node's ACL, which determines who may receive events about it
+   * @param parentAcl the parent's ACL, which determines who may receive events about its list of children
    * @lab 02.5
    */
   nodeCreated(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
@@ -280,8 +288,9 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * A node was deleted: NodeDeleted for the data watches of its path and then for its child watches, where who knows it from
-   * the first is not told again; then NodeChildrenChanged for the child watches of its parent.
+   * Handles a delete: fires NodeDeleted for the data watches on the path and then for its child watches, without
+   * notifying any watcher twice. Then fires NodeChildrenChanged for the child watches on its parent.
+   *
    * @lab 02.5
    */
   nodeDeleted(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
@@ -291,7 +300,8 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * A node has other data: NodeDataChanged for the data watches of its path.
+   * Handles a setData: fires NodeDataChanged for the data watches on the path.
+   *
    * @lab 02.5
    */
   dataChanged(path: string, zxid: Zxid, acl: ACL[] | null): void {

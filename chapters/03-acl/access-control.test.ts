@@ -11,7 +11,7 @@ const entry = (scheme: string, id: string, perms: number = Perms.all): ACL => ({
 
 const IDENTITIES = ['a:1', 'b:2'].map((id) => ({ scheme: 'digest', id }));
 
-test('an entry for auth stands for all that the client has proved, once for each permission', () => {
+test('an auth entry expands to every authenticated identity, once per distinct set of permissions', () => {
   const asked = [entry('auth', ''), entry('auth', 'x'), entry('digest', 'a:1'), entry('auth', '', Perms.read)];
   expect(access.normalize(asked, IDENTITIES)).toEqual([
     entry('digest', 'a:1'),
@@ -21,14 +21,14 @@ test('an entry for auth stands for all that the client has proved, once for each
   ]);
 });
 
-test('a list is as long as a request at most, in bytes', () => {
-  // What is no UTF-8 in a request becomes U+FFFD, which has three bytes.
+test('the size of an ACL in bytes is limited to the maximum request size', () => {
+  // Invalid UTF-8 in a request is decoded as U+FFFD, which takes three bytes.
   const letters = (count: number): ACL[] => [entry('digest', `${'\ufffd'.repeat(count)}:a`)];
   expect(access.normalize(letters(326), [])).toHaveLength(1);
   expect(() => access.normalize(letters(328), [])).toThrow(KeeperException.of(ErrorCode.InvalidACL));
 });
 
-test('few bytes of a request do not stand for many in the log, nor for much work', () => {
+test('a small request cannot expand to an oversized ACL', () => {
   const identities = Array.from({ length: 20 }, (_, index) => ({ scheme: 'digest', id: `client${index}:hash` }));
   const asked = Array.from({ length: 100 }, (_, perms) => entry('auth', '', perms));
   expect(() => access.normalize(asked, identities)).toThrow(KeeperException.of(ErrorCode.InvalidACL));

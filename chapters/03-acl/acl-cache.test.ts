@@ -9,21 +9,20 @@ const ALICE = [entry(31, 'digest', 'alice:x')];
 const BOB = [entry(31, 'digest', 'bob:y')];
 const NOBODY = [entry(0, 'world', 'anyone')];
 
-/** All numbers, with their lists. */
+/** All cached ACLs with their ids. */
 const numbers = (cache: AclCache): [number, ACL[]][] => [...cache.entries()].map(({ id, acl }) => [id, acl]);
 
-/** A list that is equal, and not the same. */
 const copyOf = (acl: readonly ACL[]): ACL[] => structuredClone([...acl]);
 
-describe('lists', () => {
-  test('that are equal have one number, and others have others', () => {
+describe('ACLs', () => {
+  test('share an id only if they are equal', () => {
     const cache = new AclCache();
     expect([cache.acquire(ALICE), cache.acquire(BOB), cache.acquire(copyOf(ALICE))]).toEqual([1, 2, 1]);
     expect([cache.list(1), cache.list(2)]).toEqual([ALICE, BOB]);
     expect(cache.acquire([...ALICE, ...BOB])).not.toBe(cache.acquire([...BOB, ...ALICE]));
   });
 
-  test('have different numbers whatever identities are made of', () => {
+  test('get distinct ids whatever characters their identities contain', () => {
     const cache = new AclCache();
     const lists = [
       [entry(31, 'digest', 'a'), entry(31, 'world', 'anyone')],
@@ -48,7 +47,7 @@ describe('lists', () => {
     );
   });
 
-  test('the open one has a number of its own, and needs no entry', () => {
+  test('that are null use a reserved id and need no cache entry', () => {
     const cache = new AclCache();
     expect(cache.acquire(null)).toBe(OPEN_UNSAFE_ACL_ID);
     cache.addUsage(OPEN_UNSAFE_ACL_ID);
@@ -57,14 +56,14 @@ describe('lists', () => {
     expect(numbers(cache)).toEqual([]);
   });
 
-  test('that do not exist are open to nobody', () => {
+  test('that are missing from the cache deny all access', () => {
     const cache = new AclCache();
     expect([cache.has(5), cache.list(5)]).toEqual([false, NOBODY]);
   });
 });
 
-describe('a list', () => {
-  test('is kept while a node uses it, and its number is not given out again', () => {
+describe('an ACL', () => {
+  test('stays cached while it is referenced, and its id is never reused', () => {
     const cache = new AclCache();
     const id = cache.acquire(ALICE);
     cache.acquire(ALICE);
@@ -85,7 +84,7 @@ describe('a restored cache', () => {
     return cache;
   }
 
-  test('knows the lists by their numbers, and goes on above the largest', () => {
+  test('keeps the restored ids, and assigns new ids above the largest', () => {
     const cache = restored([7, ALICE], [3, BOB]);
     cache.addUsage(7);
     expect(cache.list(7)).toEqual(ALICE);
@@ -94,7 +93,7 @@ describe('a restored cache', () => {
     expect(cache.acquire([])).toBe(8);
   });
 
-  test('forgets what no node uses, and only that', () => {
+  test('purges only unreferenced ACLs', () => {
     const cache = restored([1, ALICE], [2, BOB]);
     cache.addUsage(2);
     cache.purgeUnused();
@@ -102,7 +101,7 @@ describe('a restored cache', () => {
     expect(cache.acquire(ALICE)).toBe(3);
   });
 
-  test('counts the nodes that use a list', () => {
+  test('counts the references to an ACL', () => {
     const cache = restored([1, ALICE]);
     cache.addUsage(1);
     cache.addUsage(1);
@@ -112,7 +111,7 @@ describe('a restored cache', () => {
     expect(cache.has(1)).toBe(false);
   });
 
-  test('does not give out the number of a list that is missing', () => {
+  test('does not reuse the id of a missing ACL', () => {
     const cache = restored([1, ALICE]);
     cache.addUsage(1);
     cache.addUsage(6);
@@ -121,7 +120,7 @@ describe('a restored cache', () => {
     expect(cache.list(7)).toEqual(BOB);
   });
 
-  test('takes the same list under two numbers, and forgets each on its own', () => {
+  test('accepts the same ACL under two ids, and evicts each separately', () => {
     const cache = restored([1, ALICE], [2, copyOf(ALICE)]);
     cache.addUsage(1);
     cache.addUsage(2);
@@ -131,7 +130,7 @@ describe('a restored cache', () => {
   });
 });
 
-test('whatever is used and released, a number in use has its list, and unused lists are gone', () => {
+test('after any sequence of acquires and releases, ids in use resolve correctly and unused ACLs are evicted', () => {
   const lists: (ACL[] | null)[] = [null, ALICE, BOB, [], [...ALICE, ...BOB]];
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(lists.length - 1))), (actions) => {

@@ -1,9 +1,10 @@
 /**
- * Thousands of nodes share a handful of ACL lists. Each list is kept once, under a number; a node holds the number.
+ * A reference-counted cache of ACLs. Thousands of nodes share a handful of ACLs, so each ACL is stored once under an
+ * id, and nodes store only that id.
  *
- * Invariants: equal lists have one number; a number in use never changes its list. Numbers are written to snapshots,
- * so after loading, new ones continue above the largest, and also above those that a node has without there being a list
- * of that number: a snapshot taken while lists are added has such nodes, until the log is replayed.
+ * Invariants: equal ACLs have the same id, and an id in use always refers to the same ACL. Ids are written to
+ * snapshots, so after loading one, new ids continue above the largest id seen. That includes ids that a node refers to
+ * but the table lacks, which a fuzzy snapshot can contain until the log is replayed.
  *
  * @apache server.ReferenceCountedACLCache
  */
@@ -11,7 +12,7 @@ import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
-/** The number of "no list": anyone may do anything. */
+/** The id of the null ACL, which permits everything. */
 export const OPEN_UNSAFE_ACL_ID = -1;
 
 interface Entry {
@@ -25,10 +26,10 @@ export class AclCache {
   private readonly byKey = new Map<string, Entry>();
   private readonly byId = new Map<number, Entry>();
   private lastId = 0;
-  /** The one that was used last, which is mostly the one that is used next. */
+  /** The most recently acquired entry, which is usually the next one too. */
   private lastUsed: Entry | null = null;
 
-  /** The number of a list, for one node more. Null is the open list. */
+  /** Returns the id of an ACL and increments its reference count. Null is the open ACL. */
   acquire(acl: ACL[] | null): number {
     if (acl === null) return OPEN_UNSAFE_ACL_ID;
     const entry = this.lastUsed?.acl === acl ? this.lastUsed : this.entryOf(acl);
@@ -37,20 +38,20 @@ export class AclCache {
     return entry.id;
   }
 
-  /** One node more with this number, as when loading a snapshot. */
+  /** Increments the reference count of an id, as when loading a snapshot. */
   addUsage(id: number): void {
     const entry = this.byId.get(id);
     if (entry) entry.refCount++;
     else if (id > this.lastId) this.lastId = id;
   }
 
-  /** One node less. */
+  /** Decrements the reference count, and evicts the ACL when it reaches zero. */
   release(id: number): void {
     const entry = this.byId.get(id);
     if (entry && --entry.refCount <= 0) this.drop(entry);
   }
 
-  /** Null is the open list. A number without a list gives nobody anything. */
+  /** Returns null for the open ACL. An unknown id yields an ACL that denies all access. */
   list(id: number): ACL[] | null {
     return id === OPEN_UNSAFE_ACL_ID ? null : (this.byId.get(id)?.acl ?? DENY_ALL);
   }
@@ -59,18 +60,18 @@ export class AclCache {
     return id === OPEN_UNSAFE_ACL_ID || this.byId.has(id);
   }
 
-  /** Every list with its number, as a snapshot has them. */
+  /** Every ACL with its id, as stored in a snapshot. */
   *entries(): IterableIterator<{ id: number; acl: ACL[] }> {
     for (const { id, acl } of this.byId.values()) yield { id, acl };
   }
 
-  /** A list of a snapshot, used by no node so far. */
+  /** Adds an ACL read from a snapshot, with a reference count of zero. */
   restore(id: number, acl: ACL[]): void {
     this.lastId = Math.max(this.lastId, id);
     this.add(id, acl, keyOf(acl));
   }
 
-  /** Forgets lists that no node uses: a snapshot may hold some. */
+  /** Evicts unreferenced ACLs, which a snapshot may contain. */
   purgeUnused(): void {
     for (const entry of this.byId.values()) {
       if (entry.refCount === 0) this.drop(entry);
@@ -92,7 +93,7 @@ export class AclCache {
 
   private drop(entry: Entry): void {
     this.byId.delete(entry.id);
-    // a snapshot may hold the same list twice
+    // A snapshot may contain the same ACL under two ids.
     if (this.byKey.get(entry.key) === entry) this.byKey.delete(entry.key);
     if (this.lastUsed === entry) this.lastUsed = null;
   }
@@ -100,7 +101,7 @@ export class AclCache {
 
 const DENY_ALL: ACL[] = [{ perms: 0, id: { ...ANYONE_ID_UNSAFE } }];
 
-/** Different for different lists, whatever characters an identity is made of. */
+/** Length prefixes give distinct ACLs distinct keys, whatever characters their ids contain. */
 function keyOf(acl: readonly ACL[]): string {
   let key = '';
   for (const { perms, id } of acl) key += `${perms} ${keyPart(id.scheme)} ${keyPart(id.id)} `;

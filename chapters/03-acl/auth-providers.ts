@@ -1,5 +1,6 @@
 /**
- * The schemes: how an identity is proved, and which identities an entry of an ACL means.
+ * The built-in auth providers. Each one defines how clients authenticate with its scheme and which identities an ACL
+ * entry matches.
  *
  * @apache server.auth.AuthenticationProvider
  */
@@ -14,33 +15,33 @@ import type { Id } from '#05-jute/records/data.js';
 import { DerError } from '#security/tls/der.js';
 import { isX500Name, subjectOf } from '#security/tls/x500-name.js';
 
-/** Who has connected, as far as the connection shows it. */
+/** What the connection reveals about the client. */
 export interface PeerInfo extends Pick<Connection, 'peerCertificate'> {
   readonly remote: { readonly host: string };
 }
 
-/** Who somebody is; null when nothing is proved. */
+/** The authenticated identities, or null if authentication failed. */
 export type AuthResult = readonly Id[] | null;
 
 export interface AuthProvider {
   readonly scheme: string;
-  /** Whether the client had to prove it: only such identities stand for `auth:` in an ACL. */
+  /** Whether identities of this scheme require proof. Only those are substituted for `auth:` in an ACL. */
   readonly isAuthenticated: boolean;
   /**
-   * What a client has proved with an auth packet, or by the way in which it has connected.
-   * @returns null when it proves nothing; a promise only where somebody else has to be asked
+   * Authenticates a client from an auth packet or from its connection.
+   * @returns null if authentication fails; a promise only if the provider has to consult an external service
    */
   authenticate(auth: Buffer | null, peer: PeerInfo): AuthResult | Promise<AuthResult>;
-  /** Whether an ACL may name it. */
+  /** Whether this id may appear in an ACL. */
   isValid(aclId: string): boolean;
   matches(id: string, aclId: string): boolean;
   /** The only ACL ids that `matches` can accept for an identity, for lookup in an index. Null or absent: any id may match. */
   matchingIds?(id: string): readonly string[] | null;
-  /** The name of the user, without what is nobody's business. */
+  /** The user name in an id, without any secret part. */
   userName(id: string): string;
 }
 
-/** Everybody: no proof is needed, and none is taken. */
+/** Matches every client. Clients neither need to nor can authenticate with this scheme. */
 export const worldProvider: AuthProvider = {
   scheme: 'world',
   isAuthenticated: false,
@@ -50,7 +51,7 @@ export const worldProvider: AuthProvider = {
   userName: (id) => id,
 };
 
-/** Every connection has its address as an identity, asked or not. */
+/** Every connection automatically has its IP address as an identity. */
 export const ipProvider: AuthProvider = {
   scheme: 'ip',
   isAuthenticated: false,
@@ -67,10 +68,10 @@ export function ipIdentity(host: string): Id {
 export const SUPER_SCHEME = 'super';
 export const SASL_SCHEME = 'sasl';
 
-/** How a password is hashed, by the names that Java has for it. */
+/** The password hash algorithm, by its Java name. */
 export type DigestAlgorithm = 'SHA1' | `SHA-${1 | 224 | 256 | 384 | 512}` | `SHA3-${224 | 256 | 384 | 512}` | 'MD5';
 
-// Its type is written out since the declarations of the package reach it, and its users have no @noble/hashes.
+// The type is explicit because it appears in the package's declarations, and users do not have @noble/hashes installed.
 export const DIGEST_ALGORITHMS: Readonly<Record<DigestAlgorithm, (bytes: Uint8Array) => Uint8Array>> = {
   SHA1: sha1,
   'SHA-1': sha1,
@@ -86,9 +87,9 @@ export const DIGEST_ALGORITHMS: Readonly<Record<DigestAlgorithm, (bytes: Uint8Ar
 };
 
 /**
- * A user and a password, `user:password`. What an ACL holds, and what the server compares, is `user:hash`.
- * @param superDigest the `user:hash` of the one who may do everything; empty: nobody may
- * @param algorithm another one makes all hashes useless that lists hold already
+ * Password authentication. The client sends `user:password`; ACLs store, and the server compares, `user:hash`.
+ * @param superDigest the super user's `user:hash`, or empty if there is no super user
+ * @param algorithm changing it invalidates all hashes in existing ACLs
  */
 export function digestProvider(superDigest: string, algorithm: DigestAlgorithm = 'SHA1'): AuthProvider {
   return {
@@ -116,9 +117,9 @@ export function generateDigest(userAndPassword: string, algorithm: DigestAlgorit
 const userName = (id: string): string => id.split(':', 1)[0] ?? '';
 
 /**
- * The name in the certificate with which a client has connected by TLS: `CN=w1,OU=payout,O=Example`. It has this identity from
- * the start; an auth packet of this scheme adds nothing.
- * @param superUser the name of the one who may do everything; empty: nobody may
+ * Authenticates a TLS client by its certificate subject, such as `CN=w1,OU=payout,O=Example`. The client has this
+ * identity as soon as it connects, and an auth packet of this scheme adds nothing.
+ * @param superUser the super user's subject, or empty if there is no super user
  * @apache server.auth.X509AuthenticationProvider
  */
 export function x509Provider(superUser: string): AuthProvider {
@@ -138,7 +139,7 @@ export function x509Provider(superUser: string): AuthProvider {
   };
 }
 
-/** Null: it has a form that only whoever made it understands. */
+/** Returns null if the certificate cannot be parsed. */
 function certificateSubject(certificate: Buffer): string | null {
   try {
     return subjectOf(certificate);
@@ -149,9 +150,9 @@ function certificateSubject(certificate: Buffer): string | null {
 }
 
 /**
- * The name of a user who has logged in by SASL (sasl-login.ts); an auth packet of this scheme proves nothing. Kerberos has given
- * the names their form. The user `super` is whoever an entry of this scheme names.
- * @param anyUserName the name by which an entry means all of them; empty: none does
+ * Identifies a user who has logged in with SASL (sasl-login.ts). An auth packet of this scheme always fails. Ids have
+ * the form of Kerberos principals. The user `super` matches every entry of this scheme.
+ * @param anyUserName an ACL id that matches every SASL user, or empty if there is none
  * @apache server.auth.SASLAuthenticationProvider
  */
 export function saslProvider(anyUserName: string): AuthProvider {

@@ -1,6 +1,6 @@
 /**
- * A scheme of one's own: how a program says who its clients are, beside the schemes that every server has. Whatever goes wrong
- * in it refuses what was asked for, is in the log, and does the server no harm.
+ * Custom auth schemes, with which an application authenticates clients in addition to the built-in schemes. Any error
+ * in a custom scheme denies the request and is logged, without affecting the server.
  *
  * @apache server.auth.AuthenticationProvider
  */
@@ -10,8 +10,8 @@ import { type AuthProvider, ipIdentity, type PeerInfo, SUPER_SCHEME } from '#03-
 import { describeValue } from '#runtime/option-validation.js';
 
 /**
- * A way to say who somebody is, for `startServer({ authSchemes })`, or as the default export of a module that zoo.cfg names:
- * `authProvider.1=./token-scheme.mjs`. In an ensemble every server needs it.
+ * A custom authentication scheme. Pass it to `startServer({ authSchemes })`, or make it the default export of a module
+ * named in zoo.cfg: `authProvider.1=./token-scheme.mjs`. Every server in an ensemble needs it.
  * @example
  * ```ts
  * const tokens: AuthScheme = {
@@ -21,43 +21,43 @@ import { describeValue } from '#runtime/option-validation.js';
  * ```
  */
 export interface AuthScheme {
-  /** Its name: clients say it when they log in, and a list has it before an id, as in `token:w1:r`. */
+  /** The scheme name. Clients send it when they authenticate, and it precedes the id in an ACL, as in `token:w1:r`. */
   readonly scheme: string;
   /**
-   * Finds out who a client is. What it asks for next waits for the answer.
-   * @param credentials as the client has sent them
-   * @returns its id, or several; null when it has proved nothing, and is to be disconnected. Ids are no secrets: lists and
-   *   logs show them
+   * Authenticates a client. The client's later requests wait for the result.
+   * @param credentials the bytes that the client sent
+   * @returns one or more ids, or null to reject and disconnect the client. Ids must not be secret, because they appear
+   * in ACLs and logs
    */
   authenticate(credentials: Buffer, client: AuthClient): AuthIds | Promise<AuthIds>;
-  /** Whether a list may name this id. Default: any text that is not empty. */
+  /** Whether this id may appear in an ACL. By default, any non-empty string may. */
   isValid?(id: string): boolean;
-  /** Whether an entry of a list means a client. Default: when both have the same id. */
+  /** Whether an ACL entry matches a client. By default, the two ids must be equal. */
   matches?(clientId: string, entryId: string): boolean;
 }
 
 export type AuthIds = string | readonly string[] | null;
 
-/** What is known of a client before it logs in. */
+/** What is known about a client before it authenticates. */
 export interface AuthClient {
-  /** The IP address that it comes from. */
+  /** The client's IP address. */
   readonly address: string;
-  /** The certificate by which it has connected with TLS, in DER; null when there is none. */
+  /** The client's TLS certificate in DER format, or null if there is none. */
   readonly certificate: Buffer | null;
 }
 
-/** Those of every server, and those that mean something else. */
+/** The built-in schemes, and names with a special meaning. */
 const RESERVED_SCHEMES: readonly string[] = ['world', 'auth', 'ip', 'digest', 'x509', 'sasl', SUPER_SCHEME];
 
-/** @returns what keeps it from being a scheme, in words; null when nothing does */
+/** @returns a description of the problem, or null if `candidate` is a valid scheme */
 export function validateAuthScheme(candidate: unknown): string | null {
   if (typeof candidate !== 'object' || candidate === null)
-    return `a scheme has to be an object, not ${describeValue(candidate)}`;
+    return `an auth scheme must be an object, not ${describeValue(candidate)}`;
   const { scheme, authenticate, isValid, matches } = candidate as Partial<Record<keyof AuthScheme, unknown>>;
   if (typeof scheme !== 'string' || !/^[^\s:,\p{Cc}]+$/u.test(scheme)) {
-    return 'its scheme must be a name without spaces, colons and commas';
+    return 'scheme must be a non-empty string without whitespace, colons or commas';
   }
-  if (RESERVED_SCHEMES.includes(scheme)) return `the scheme ${scheme} is there already; choose another name`;
+  if (RESERVED_SCHEMES.includes(scheme)) return `the scheme name ${scheme} is reserved; choose another name`;
   if (typeof authenticate !== 'function') return `authenticate must be a function, not ${describeValue(authenticate)}`;
   for (const [name, value] of Object.entries({ isValid, matches })) {
     if (value !== undefined && typeof value !== 'function')
@@ -66,10 +66,10 @@ export function validateAuthScheme(candidate: unknown): string | null {
   return null;
 }
 
-/** A mistake in `matches` may show thousands of times in a second. */
+/** Rate-limits the log, because a bug in `matches` can occur thousands of times per second. */
 const ERROR_LOG_INTERVAL_MS = 1000;
 
-/** What the server makes of it. */
+/** Adapts a custom scheme to `AuthProvider`, and contains any errors that it throws. */
 export function createCustomProvider(custom: AuthScheme, { log, clock }: Pick<World, 'log' | 'clock'>): AuthProvider {
   const { scheme } = custom;
   let nextReportMs = Number.NEGATIVE_INFINITY;
@@ -77,12 +77,12 @@ export function createCustomProvider(custom: AuthScheme, { log, clock }: Pick<Wo
     try {
       const result = callback();
       if (typeof result === 'boolean') return result;
-      throw new TypeError(`it has to return true or false, not ${describeValue(result)}`);
+      throw new TypeError(`it must return a boolean, not ${describeValue(result)}`);
     } catch (error) {
       const nowMs = clock.monotonicMs();
       if (nowMs >= nextReportMs) {
         nextReportMs = nowMs + ERROR_LOG_INTERVAL_MS;
-        log.error(`${name} of the scheme "${scheme}" has failed, which counts as a no`, error);
+        log.error(`${name} of auth scheme "${scheme}" failed; treating the result as false`, error);
       }
       return false;
     }
@@ -95,12 +95,12 @@ export function createCustomProvider(custom: AuthScheme, { log, clock }: Pick<Wo
       try {
         ids = await custom.authenticate(auth ?? Buffer.alloc(0), toAuthClient(peer));
       } catch (error) {
-        log.error(`authenticate of the scheme "${scheme}" has failed, and its client is refused`, redactedStack(error));
+        log.error(`authenticate of auth scheme "${scheme}" failed; rejecting the client`, redactedStack(error));
         return null;
       }
       const list: unknown[] = ids === null || ids === undefined ? [] : Array.isArray(ids) ? ids : [ids];
       if (!list.every((id) => typeof id === 'string' && id !== '')) {
-        log.error(`authenticate of the scheme "${scheme}" has to return ids or null, not ${describeValue(ids)}`);
+        log.error(`authenticate of auth scheme "${scheme}" must return ids or null, not ${describeValue(ids)}`);
         return null;
       }
       return list.length === 0 ? null : list.map((id) => ({ scheme, id: id as string }));
@@ -117,7 +117,7 @@ const toAuthClient = ({ remote, peerCertificate }: PeerInfo): AuthClient => ({
   certificate: peerCertificate ?? null,
 });
 
-/** What went wrong and where, without the message of the error: it may quote the credentials. */
+/** The error's name and stack trace without its message, which may contain the credentials. */
 function redactedStack(error: unknown): string {
   if (!(error instanceof Error)) return `${describeValue(error)} was thrown`;
   const { name, message, stack = '' } = error;

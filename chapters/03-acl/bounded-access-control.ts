@@ -20,7 +20,7 @@ const MAX_SCANNED_IDENTITIES = 4;
 /** Keeps a narrowed list from being empty, which would permit everything. */
 const GRANTS_NOTHING: ACL = { perms: 0, id: ANYONE_ID_UNSAFE };
 
-/** What one client was found to be permitted by one ACL. */
+/** Cached results of checking one client against one ACL. */
 interface Decisions {
   readonly identities: Identities;
   readonly byPerms: Map<number, boolean>;

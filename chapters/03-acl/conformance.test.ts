@@ -1,6 +1,6 @@
 /**
- * Who may do what, on our server and on Apache's: schemes, permissions of every operation, and what others see of a
- * list.
+ * Conformance tests for access control, run against both Zoowalk and Apache ZooKeeper: the auth schemes, the permission
+ * that each operation requires, and ACL redaction.
  */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
@@ -35,7 +35,7 @@ const aclOf = async (session: RawSession, path: string): Promise<ACL[] | null> =
 describeServers('the digest scheme', (server) => {
   const running = useSharedServer(server);
 
-  test('what a user created with auth is open to him, and to nobody else', async () => {
+  test('a node created with an auth entry is accessible only to its creator', async () => {
     using w1 = await openSession(running.port);
     using w2 = await openSession(running.port);
     expect((await prove(w1, 'digest', 'w1:secret')).err).toBe(0);
@@ -43,14 +43,14 @@ describeServers('the digest scheme', (server) => {
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(NO_AUTH);
     expect((await w1.ok('getData', { path: '/private', watch: false })).data?.toString()).toBe('x');
     expect(await aclOf(w1, '/private')).toEqual([digest(ALL, generateDigest('w1:secret'))]);
-    expect((await prove(w2, 'digest', 'w1:wrong')).err, 'a wrong password proves another identity').toBe(0);
+    expect((await prove(w2, 'digest', 'w1:wrong')).err, 'a wrong password authenticates a different identity').toBe(0);
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(NO_AUTH);
     expect((await prove(w2, 'digest', 'w1:secret')).err).toBe(0);
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(0);
     proves('AU-1', 'AU-2', 'SC-2', 'SC-3', 'AL-02', 'XID-4', 'OP-23', 'JR-05');
   });
 
-  test('the hash is that of the bytes of user and password in UTF-8', async () => {
+  test('the hash covers the UTF-8 bytes of the user name and password', async () => {
     using session = await openSession(running.port);
     await prove(session, 'digest', 'jürgen:pässwörd:with:colons');
     await createNode(session, '/umlauts', { acl: [auth] });
@@ -58,7 +58,7 @@ describeServers('the digest scheme', (server) => {
     proves('AL-02');
   });
 
-  test('who proved several identities has the rights of all of them, and auth stands for each', async () => {
+  test('a client with several identities has the permissions of all of them, and auth expands to each', async () => {
     using session = await openSession(running.port);
     await prove(session, 'digest', 'a:1');
     await prove(session, 'digest', 'b:2');
@@ -73,7 +73,7 @@ describeServers('the digest scheme', (server) => {
     proves('AU-2', 'SC-2');
   });
 
-  test('who may read but not administer sees no hashes', async () => {
+  test('a client with READ but not ADMIN permission sees redacted hashes', async () => {
     using session = await openSession(running.port);
     const entries = [digest(ALL, generateDigest('boss:1')), world(READ)];
     await createNode(session, '/masked', { acl: entries });
@@ -83,7 +83,7 @@ describeServers('the digest scheme', (server) => {
     proves('AL-06');
   });
 
-  test('requests that were sent before the proof do not have its rights', async () => {
+  test('a request sent before the auth packet does not get the new identity', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/late', { acl: [digest(ALL, generateDigest('late:1'))] });
     session.send('setData', setDataRequest('/late', 'x'));
@@ -103,11 +103,11 @@ describeServers('the digest scheme', (server) => {
   });
 });
 
-describeServers('an auth packet that proves nothing', (server) => {
+describeServers('failed authentication', (server) => {
   const running = useSharedServer(server);
 
   for (const scheme of ['world', 'kerberos', '']) {
-    test(`scheme "${scheme}": −115, and the connection ends`, async () => {
+    test(`scheme "${scheme}" fails with −115 and closes the connection`, async () => {
       using session = await openSession(running.port);
       expect((await prove(session, scheme, 'anyone')).err).toBe(-115);
       await session.connection.closed;
@@ -115,7 +115,7 @@ describeServers('an auth packet that proves nothing', (server) => {
     });
   }
 
-  test('the scheme ip is there without asking', async () => {
+  test('the ip scheme succeeds, because every connection has an ip identity', async () => {
     using session = await openSession(running.port);
     expect((await prove(session, 'ip', '')).err).toBe(0);
     expect((await session.call('whoAmI', null)).response?.clientInfo).toEqual([
@@ -137,7 +137,7 @@ describeServers('the ip scheme', (server) => {
     ['10.0.0.0/8', NO_AUTH],
   ];
   for (const [id, expected] of cases) {
-    test(`${id} ${expected === 0 ? 'lets' : 'does not let'} 127.0.0.1 in`, async () => {
+    test(`${id} ${expected === 0 ? 'matches' : 'does not match'} 127.0.0.1`, async () => {
       using session = await openSession(running.port);
       const path = `/ip-${id.replace('/', '-')}`;
       await createNode(session, path, { acl: [ip(READ, id)] });
@@ -147,7 +147,7 @@ describeServers('the ip scheme', (server) => {
   }
 
   for (const id of ['localhost', '127.0.0', '127.0.0.256', '127.0.0.1/33', '127.0.0.1/-1', '']) {
-    test(`"${id}" is no address`, async () => {
+    test(`"${id}" is rejected as an invalid address`, async () => {
       using session = await openSession(running.port);
       const request = createRequest('/no-address', { acl: [ip(READ, id)] });
       expect((await session.call('create', request)).err).toBe(INVALID_ACL);
@@ -156,19 +156,19 @@ describeServers('the ip scheme', (server) => {
   }
 });
 
-describeServers('lists', (server) => {
+describeServers('ACL validation', (server) => {
   const running = useSharedServer(server);
   const invalid: [what: string, acl: ACL[] | null][] = [
-    ['no list', null],
-    ['an empty list', []],
+    ['a null ACL', null],
+    ['an empty ACL', []],
     ['an unknown scheme', [{ perms: ALL, id: { scheme: 'nobody', id: 'x' } }]],
-    ['no scheme', [{ perms: ALL, id: { scheme: null, id: 'anyone' } }]],
-    ['world without anyone', [{ perms: ALL, id: { scheme: 'world', id: 'me' } }]],
+    ['a null scheme', [{ perms: ALL, id: { scheme: null, id: 'anyone' } }]],
+    ['a world id other than anyone', [{ perms: ALL, id: { scheme: 'world', id: 'me' } }]],
     ['a digest without a colon', [digest(ALL, 'user')]],
-    ['auth of nobody', [auth]],
+    ['an auth entry from an unauthenticated client', [auth]],
   ];
   for (const [what, acl] of invalid) {
-    test(`${what} is refused`, async () => {
+    test(`${what} is rejected`, async () => {
       using session = await openSession(running.port);
       expect((await session.call('create', createRequest('/refused', { acl }))).err).toBe(INVALID_ACL);
       await createNode(session, '/is-there').catch(() => undefined);
@@ -177,7 +177,7 @@ describeServers('lists', (server) => {
     });
   }
 
-  test('an id that is missing can not be understood', async () => {
+  test('a null id causes MarshallingError if the scheme is known', async () => {
     using session = await openSession(running.port);
     for (const scheme of ['world', 'digest', 'ip']) {
       const acl = [{ perms: ALL, id: { scheme, id: null } }];
@@ -188,14 +188,14 @@ describeServers('lists', (server) => {
     proves('AL-03');
   });
 
-  test('duplicates go, the order stays', async () => {
+  test('duplicate entries are removed and the order is preserved', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/doubled', { acl: [world(READ), ip(ALL, '127.0.0.1'), world(READ), world(ADMIN)] });
     expect(await aclOf(session, '/doubled')).toEqual([world(READ), ip(ALL, '127.0.0.1'), world(ADMIN)]);
     proves('AL-03');
   });
 
-  test('a child has its own list, not that of its parent', async () => {
+  test("a child does not inherit its parent's ACL", async () => {
     using session = await openSession(running.port);
     await createNode(session, '/closed', { acl: [world(CREATE)] });
     await createNode(session, '/closed/open');
@@ -206,7 +206,7 @@ describeServers('lists', (server) => {
   });
 });
 
-describeServers('what each operation needs', (server) => {
+describeServers('the permission that each operation requires', (server) => {
   const running = useSharedServer(server);
   const node = '/needs/node';
   const operations: {
@@ -269,7 +269,7 @@ describeServers('what each operation needs', (server) => {
   const bits = [READ, WRITE, CREATE, DELETE, ADMIN];
 
   for (const { name, needs, of, run } of operations) {
-    test(`${name} needs ${needs === 0 ? 'nothing' : `${needs} of the ${of}`}`, async () => {
+    test(`${name} requires ${needs === 0 ? 'no permission' : `permission ${needs} on the ${of}`}`, async () => {
       using session = await openSession(running.port);
       await prove(session, 'digest', 'owner:1');
       const owner = digest(ALL, generateDigest('owner:1'));
@@ -286,7 +286,7 @@ describeServers('what each operation needs', (server) => {
     });
   }
 
-  test('setACL needs ADMIN, and counts aversion', async () => {
+  test('setACL requires ADMIN and increments aversion', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/administered', { acl: [world(ALL & ~ADMIN)] });
     const acl = [world(ALL)];
@@ -298,7 +298,7 @@ describeServers('what each operation needs', (server) => {
     proves('AL-05', 'AL-14', 'ST-4');
   });
 
-  test('in a multi, check needs READ', async () => {
+  test('a check in a multi requires READ', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/check-me', { acl: [world(WRITE)] });
     const steps = [{ type: OpCode.check, record: { path: '/check-me', version: 0 } }];
@@ -306,7 +306,7 @@ describeServers('what each operation needs', (server) => {
     proves('AL-05');
   });
 
-  test('ephemeral and sequential nodes need CREATE as well', async () => {
+  test('ephemeral and sequential creates also require CREATE', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/no-create', { acl: [world(ALL & ~CREATE)] });
     for (const flags of [CreateMode.ephemeral, CreateMode.persistentSequential]) {
@@ -323,7 +323,7 @@ describeServers('the super user', (server) => {
     properties: { 'zookeeper.DigestAuthenticationProvider.superDigest': superDigest },
   });
 
-  test('may do everything', async () => {
+  test('bypasses ACL checks', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/locked', { acl: [digest(READ, generateDigest('nobody:1'))] });
     expect((await session.call('setData', setDataRequest('/locked', 'x'))).err).toBe(NO_AUTH);
@@ -339,7 +339,7 @@ describeServers('the super user', (server) => {
 describeServers('skipACL=yes', (server) => {
   const running = useSharedServer(server, { config: { skipACL: 'yes' } });
 
-  test('nobody is refused anything', async () => {
+  test('disables ACL checks', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/unlocked', { acl: [digest(READ, generateDigest('nobody:1'))] });
     expect((await session.call('setData', setDataRequest('/unlocked', 'x'))).err).toBe(0);
@@ -347,12 +347,12 @@ describeServers('skipACL=yes', (server) => {
   });
 });
 
-describeServers('passwords that are hashed in another way', (server) => {
+describeServers('a non-default digest algorithm', (server) => {
   const running = useSharedServer(server, {
     properties: { 'zookeeper.DigestAuthenticationProvider.digestAlg': 'SHA3-256' },
   });
 
-  test('are known by it', async () => {
+  test('is used to hash passwords', async () => {
     using session = await openSession(running.port);
     await prove(session, 'digest', 'w1:secret');
     await createNode(session, '/hashed', { acl: [auth] });
@@ -366,7 +366,7 @@ describeServers('a server without the digest scheme', (server) => {
     properties: { 'zookeeper.DigestAuthenticationProvider.enabled': 'false' },
   });
 
-  test('takes neither such a proof nor such an entry', async () => {
+  test('rejects digest authentication and digest ACL entries', async () => {
     using session = await openSession(running.port);
     const request = createRequest('/by-digest', { acl: [digest(ALL, generateDigest('w1:secret'))] });
     expect((await session.call('create', request)).err).toBe(INVALID_ACL);
@@ -375,7 +375,7 @@ describeServers('a server without the digest scheme', (server) => {
   });
 });
 
-describeServers('a server that wants to know who asks', (server) => {
+describeServers('a server that enforces authentication', (server) => {
   const running = useSharedServer(server, {
     properties: { 'zookeeper.enforce.auth.enabled': 'true', 'zookeeper.enforce.auth.schemes': 'digest' },
   });
@@ -384,14 +384,14 @@ describeServers('a server that wants to know who asks', (server) => {
     ['a read', (session) => session.call('getData', { path: '/', watch: false })],
     ['a write', (session) => session.call('create', createRequest('/by-nobody'))],
     ['a ping', (session) => session.call('ping', null)],
-  ])('refuses %s before that, and hangs up', async (_what, ask) => {
+  ])('rejects %s from an unauthenticated client and closes the connection', async (_what, ask) => {
     using session = await openSession(running.port);
     expect((await ask(session)).err).toBe(-124);
     await session.connection.closed;
     proves('AU-6');
   });
 
-  test('serves who has said it', async () => {
+  test('serves an authenticated client', async () => {
     using session = await openSession(running.port);
     expect((await prove(session, 'digest', 'w1:secret')).err).toBe(0);
     await createNode(session, '/by-w1');

@@ -1,6 +1,6 @@
 /**
- * Every operation times every scheme, on our server and on Apache's. Who has just the permission that an operation needs may do
- * it, on a node that is closed to all others. Who has all but that one may not, whatever else is open.
+ * Tests every operation with every scheme, against both Zoowalk and Apache ZooKeeper. A client that has only the
+ * required permission succeeds, even if everything else is denied. A client that has every other permission is denied.
  */
 import { Buffer } from 'node:buffer';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -28,13 +28,13 @@ import { proves } from '#testing/harness/proves.js';
 // -------------------------------------------------------------------------------------------- the operations
 
 interface Operation {
-  /** One of these permissions is enough; 0: it asks nobody's list. */
+  /** Any one of these permissions is enough. 0 means that no ACL is checked. */
   readonly needs: number;
-  /** Whose list is asked. */
+  /** The node whose ACL is checked. */
   readonly of: 'node' | 'parent';
-  /** @returns the error that the client gets */
+  /** @returns the error code that the client receives */
   readonly ask: (session: RawSession, path: string) => Promise<number>;
-  /** What everybody gets who may do it. Default: no error. */
+  /** The error code that a permitted client receives. Defaults to OK. */
   readonly allowed?: ErrorCode;
 }
 
@@ -52,7 +52,7 @@ async function inMulti(session: RawSession, name: 'multi' | 'multiRead', step: M
 }
 
 const watches = (path: string) => ({
-  // None of them has anything to tell.
+  // The maximum zxid, so that none of the watches fires.
   relativeZxid: zxid(0x7fff_ffff_ffff_ffffn),
   dataWatches: [path],
   existWatches: [],
@@ -60,7 +60,7 @@ const watches = (path: string) => ({
 });
 const membership = { joiningServers: null, leavingServers: '9', newMembers: null, curConfigId: -1n };
 
-/** Those that ask for nothing at a node are missing: they are about the connection itself. */
+/** Excludes the operations that concern the connection instead of a node. */
 type AboutNodes = Exclude<OperationName, 'ping' | 'auth' | 'sasl' | 'whoAmI' | 'closeSession'>;
 
 const operationsOf = (server: Pick<ServerUnderTest, 'has'>): Readonly<Record<AboutNodes, Operation>> => ({
@@ -139,9 +139,9 @@ const NOBODY: ACL = { perms: Perms.all, id: digest('nobody:here') };
 interface Scheme {
   readonly name: string;
   readonly enter: (port: number) => Promise<RawSession>;
-  /** Who has entered. */
+  /** The client's identity. */
   readonly own: Id;
-  /** Somebody else, of the same scheme. */
+  /** A different identity of the same scheme. */
   readonly other?: Id;
 }
 
@@ -179,7 +179,7 @@ const schemes: readonly Scheme[] = [
   },
 ];
 
-test('the text of the chapter says of each what it needs', () => {
+test("the chapter's table lists the correct permission for each operation", () => {
   const rows = chapterText(import.meta.dirname).table('| operation | needs | of |');
   const told = rows.flatMap(([names = '', ...what]) => [...names.matchAll(/`(\w+)`/g)].map(([, name]) => [name, what]));
   const permission = (needs: number): string =>
@@ -188,7 +188,7 @@ test('the text of the chapter says of each what it needs', () => {
       .map(([name]) => name.toUpperCase())
       .join(' or ');
   const own = Object.entries(operationsOf({ has: () => true }))
-    // A sentence behind the table has these two.
+    // The text after the table covers these two.
     .filter(([name]) => name !== 'multi' && name !== 'reconfig')
     .map(([name, { needs, of }]) => [name, needs === 0 ? ['nothing', ''] : [permission(needs), `the ${of}`]]);
   expect(Object.fromEntries(told)).toEqual(Object.fromEntries(own));
@@ -196,7 +196,7 @@ test('the text of the chapter says of each what it needs', () => {
 
 let cells = 0;
 
-/** Makes a node below another one; the one that the operation asks has these entries, and the other one is closed. */
+/** Creates a parent and a child. The one whose ACL the operation checks gets `entries`, and the other denies access. */
 async function nodeWith(session: RawSession, { of }: Operation, entries: readonly ACL[]): Promise<string> {
   const parent = `/cell-${++cells}`;
   await createNode(session, parent);
@@ -234,23 +234,26 @@ describeServers('every operation', (server) => {
     },
   });
 
-  test.each(schemes)('for who is known by the scheme $name', async ({ enter, own, other }) => {
-    using session = await enter(running.port);
-    const table: Table = {};
-    for (const [name, operation] of Object.entries(operations)) {
-      const { needs, ask } = operation;
-      const just = [{ perms: needs || Perms.read, id: own }];
-      const others = [{ perms: Perms.all & ~needs, id: own }, other ? { perms: Perms.all, id: other } : NOBODY];
-      table[name] = {
-        allowed: await ask(session, await nodeWith(session, operation, just)),
-        refused: await ask(session, await nodeWith(session, operation, others)),
-      };
-    }
-    expect(table).toEqual(expected(operations));
-    proves('AL-01', 'AL-05', 'SC-1', 'SC-2', 'SC-3', 'SC-4', 'SC-5', 'SC-6');
-  });
+  test.each(schemes)(
+    'checks permissions for a client authenticated with the scheme $name',
+    async ({ enter, own, other }) => {
+      using session = await enter(running.port);
+      const table: Table = {};
+      for (const [name, operation] of Object.entries(operations)) {
+        const { needs, ask } = operation;
+        const just = [{ perms: needs || Perms.read, id: own }];
+        const others = [{ perms: Perms.all & ~needs, id: own }, other ? { perms: Perms.all, id: other } : NOBODY];
+        table[name] = {
+          allowed: await ask(session, await nodeWith(session, operation, just)),
+          refused: await ask(session, await nodeWith(session, operation, others)),
+        };
+      }
+      expect(table).toEqual(expected(operations));
+      proves('AL-01', 'AL-05', 'SC-1', 'SC-2', 'SC-3', 'SC-4', 'SC-5', 'SC-6');
+    },
+  );
 
-  test('for the super user, and for one who has mistyped his password', async () => {
+  test('permits the super user, but not with a mistyped password', async () => {
     using admin = await loggedIn(running.port, 'super:admin');
     using mistyped = await loggedIn(running.port, 'super:adnim');
     const table: Table = {};

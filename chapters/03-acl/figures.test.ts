@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that they describe. */
 import { Buffer } from 'node:buffer';
 import { afterEach, expect, test } from 'vitest';
 import { generateDigest } from '#03-acl/auth-providers.js';
@@ -27,14 +27,14 @@ async function start(superDigest = ''): Promise<void> {
   await zoo.settle(zoo.start());
 }
 
-/** A client that has said these things to be somebody. */
+/** Connects a client and authenticates it with each of the digest credentials. */
 async function client(name: string, ...logins: readonly string[]): Promise<ZooKeeper> {
   const connected = await zoo.settle(zoo.connect(name));
   for (const login of logins) connected.addAuthInfo('digest', login);
   return connected;
 }
 
-/** @returns `yes`, or the error */
+/** @returns `yes` on success, or the name of the error */
 async function tried(request: Promise<unknown>): Promise<string> {
   try {
     await zoo.settle(request);
@@ -45,16 +45,16 @@ async function tried(request: Promise<unknown>): Promise<string> {
   }
 }
 
-/** An entry a line. */
+/** One line per entry. */
 const lines = (acl: readonly ACL[]): string[] => acl.map(formatAclEntry);
 
 const forAudit: ACL = { perms: Perms.read, id: { scheme: 'digest', id: generateDigest('audit:ledger') } };
 
-test('two teams at one node', async () => {
+test('two teams share a node', async () => {
   await start();
   const w1 = await client('w1', 'payout:tonight');
   const auditor = await client('auditor', 'audit:ledger');
-  // Whoever may do it comes last, so that there is something left to do.
+  // The permitted client goes last, so that its writes do not affect the others' results.
   const askers = [await client('guest'), auditor, w1];
   await zoo.settle(w1.create('/payout', 'batch=7', { acl: [...CREATOR_ALL_ACL, forAudit] }));
   const { acl } = await zoo.settle(w1.getACL('/payout'));
@@ -78,7 +78,7 @@ test('two teams at one node', async () => {
   expect(TEXT.fenceAfter('An auditor sees')).toEqual(lines((await zoo.settle(auditor.getACL('/payout'))).acl));
 });
 
-test('below a closed node', async () => {
+test('an open node below a protected node', async () => {
   await start();
   const w1 = await client('w1', 'payout:tonight');
   const guest = await client('guest');
@@ -96,7 +96,7 @@ test('below a closed node', async () => {
   expect(TEXT.answerTo('Somebody who has logged in nowhere')).toMatch(/^Read it, change it, and lock w1 out/);
 });
 
-test('logged in twice', async () => {
+test('a client with two identities', async () => {
   await start();
   const w1 = await client('w1', 'w1:mine', 'payout:tonight');
   await zoo.settle(w1.create('/notes', '', { acl: CREATOR_ALL_ACL }));
@@ -117,7 +117,7 @@ test('a wrong password', async () => {
   expect(TEXT.answerTo('w1 mistypes its password')).toBe('OK, and then NoAuth for its own node');
 });
 
-test('what travels', () => {
+test('the bytes of an auth packet', () => {
   const archive = new BinaryOutputArchive(64);
   AuthPacket.write(archive, { type: 0, scheme: 'digest', auth: Buffer.from('w1:mine') });
   const bytes = Buffer.from(archive.bytes());
@@ -126,7 +126,7 @@ test('what travels', () => {
   expect(bytes.toString('latin1')).toContain('w1:mine');
 });
 
-test('a lock that its holder can not let go', async () => {
+test('a lock node that its holder cannot delete', async () => {
   await start();
   const w1 = await client('w1', 'payout:tonight');
   const acl = [...CREATOR_ALL_ACL, { perms: Perms.read | Perms.create, id: { scheme: 'world', id: 'anyone' } }];
@@ -138,7 +138,7 @@ test('a lock that its holder can not let go', async () => {
   expect((await zoo.settle(w1.getChildren('/lock'))).children).toEqual([]);
 });
 
-test('who was it', async () => {
+test('the audit log', async () => {
   const told: string[] = [];
   const log = new RealLog({ level: 'error', write: (entry) => told.push(entry) });
   await using server = await startServer({ log, config: { 'audit.enable': true } });
@@ -156,7 +156,7 @@ test('who was it', async () => {
   await Promise.all([w1.close(), guest.close()]);
 });
 
-/** The sessions by their order, since each run has other ones. */
+/** Replaces session ids, which differ between runs, with their order of appearance. */
 function withoutIds(entries: readonly string[]): string[] {
   const ids: string[] = [];
   return entries.map((entry) =>
@@ -167,13 +167,13 @@ function withoutIds(entries: readonly string[]): string[] {
   );
 }
 
-test('the limits, and their defaults', () => {
+test('the limits and their defaults', () => {
   for (const [key, standard] of TEXT.table('| key | default | what has a limit | who is above it |')) {
     expect(settings().find(([, setting]) => `\`${setting.key}\`` === key)?.[1].default, key).toBe(standard);
   }
 });
 
-test('the way back', async () => {
+test('the super user recovers from a lockout', async () => {
   const superDigest = generateDigest('super:way-back');
   expect(TEXT.prose).toContain(`base64 \`\`\` \`\`\`text ${superDigest.slice('super:'.length)} \`\`\``);
   expect(TEXT.prose).toContain(`DigestAuthenticationProvider.superDigest=${superDigest} `);

@@ -1,17 +1,18 @@
 /**
- * Addresses and networks, as the scheme `ip` writes them: `10.0.0.7`, `10.0.0.0/8`, `fe80::1`, `2001:db8::/32`.
+ * Parses and matches the addresses and CIDR networks of the `ip` scheme: `10.0.0.7`, `10.0.0.0/8`, `fe80::1`,
+ * `2001:db8::/32`.
  */
 
-/** An address as its bytes, 4 or 16 of them. */
+/** The 4 or 16 bytes of an address. */
 type AddressBytes = readonly number[];
 
 const IPV6_GROUPS = 8;
 const BYTE_DIGITS: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(2).padStart(8, '0'));
 
-/** Whether an ACL may name it: an address, with or without a number of bits. */
+/** Whether the string is a valid `ip` ACL id: an address with an optional prefix length. */
 export const isNetwork = (text: string): boolean => parseNetwork(text) !== null;
 
-/** Whether an address lies in a network. What can't be read matches nothing. */
+/** Whether an address is in a network. Invalid input matches nothing. */
 export function isInNetwork(addressText: string, networkText: string): boolean {
   const address = parseAddress(addressText);
   const network = parseNetwork(networkText);
@@ -39,15 +40,17 @@ function leadingBits(address: AddressBytes, count: number): string {
   return [family, ...address.map((byte) => BYTE_DIGITS[byte])].join('').slice(0, family.length + count);
 }
 
-/** Whether these are two addresses. What is a name may stand for any address, so it differs from none. */
+/**
+ * Whether both strings are IP addresses and they differ. A host name may resolve to any address, so it never differs.
+ */
 export function areDifferentAddresses(text: string, other: string): boolean {
   const [address, otherAddress] = [parseAddress(text), parseAddress(other)];
   return address !== null && otherAddress !== null && address.join() !== otherAddress.join();
 }
 
 /**
- * An IPv6 address as Java prints it: eight groups, none left out, no zeroes in front.
- * @returns null when the text is no such address
+ * Formats an IPv6 address as Java does: all eight groups, without `::` or leading zeros.
+ * @returns null if the string is not an IPv6 address
  */
 export function canonicalIpv6(text: string): string | null {
   const bytes = text.includes(':') ? parseIpv6(text) : null;

@@ -1,4 +1,4 @@
-/** Logging in by SASL, on our server and on Apache's: who is let in, who is not, and who he is then. */
+/** Conformance tests for SASL authentication, run against both Zoowalk and Apache ZooKeeper. */
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -53,7 +53,7 @@ const options = {
 
 const sasl = (id: string): ACL => ({ perms: ALL, id: { scheme: 'sasl', id } });
 
-/** @returns the error of the last step; 0: the server and the client know the password */
+/** @returns the error code of the last step; 0 means that mutual authentication succeeded */
 async function logIn(session: RawSession, username: string, password: string): Promise<number> {
   const client = new DigestMd5Client(CLIENT_SERVICE, { username, password }, new RealRandom());
   let step: Buffer | null = EMPTY;
@@ -69,10 +69,10 @@ async function logIn(session: RawSession, username: string, password: string): P
 const read = async (session: RawSession, path: string): Promise<number> =>
   (await session.call('getData', { path, watch: false })).err;
 
-describeServers('logging in by SASL', (server) => {
+describeServers('SASL authentication', (server) => {
   const running = useSharedServer(server, options);
 
-  test('makes a client who he is: others have no access to what is his', async () => {
+  test('gives the client a sasl identity that protects its nodes from other clients', async () => {
     using bob = await openSession(running.port);
     using other = await openSession(running.port);
     expect(await logIn(bob, 'bob', 'secret')).toBe(0);
@@ -90,30 +90,30 @@ describeServers('logging in by SASL', (server) => {
     ['jürgen', 'pässwörd'],
     ['kim', 'Au0041 тест'],
     ['super', 's"uper'],
-  ])('finds %s and the password in the file as Java does', async (username, password) => {
+  ])('parses user %s and the password from the JAAS file as Java does', async (username, password) => {
     using session = await openSession(running.port);
     expect(await logIn(session, username, password)).toBe(0);
   });
 
   test.each([
-    ['another password', 'bob', 'Secret'],
-    ['the password of another one', 'bob', 'wonderland'],
-    // Until 3.9.2, Apache's server takes here the password of whoever has logged in last.
-    ['an unknown name', 'nobody', 'no password of anybody'],
-  ])('fails with %s, and the connection ends', async (_, username, password) => {
+    ['a wrong password', 'bob', 'Secret'],
+    ["another user's password", 'bob', 'wonderland'],
+    // Until 3.9.2, Apache's server accepts the password of the last authenticated user here.
+    ['an unknown user', 'nobody', 'no password of anybody'],
+  ])('fails with %s and closes the connection', async (_, username, password) => {
     using session = await openSession(running.port);
     expect(await logIn(session, username, password)).toBe(AUTH_FAILED);
     await session.connection.closed;
     proves('AU-5');
   });
 
-  test('needs every step, in its order, once', async () => {
+  test('rejects a replayed response', async () => {
     using recorded = await openSession(running.port);
     const client = new DigestMd5Client(CLIENT_SERVICE, { username: 'bob', password: 'secret' }, new RealRandom());
     const challenge = (await recorded.ok('sasl', { token: EMPTY })).token as Buffer;
     const response = client.next(challenge) as Buffer;
     await recorded.ok('sasl', { token: response });
-    // The same once more, where he is logged in already, and on a connection of somebody else.
+    // Replay the response, first on the authenticated connection and then on a different one.
     recorded.send('sasl', { token: response });
     expect((await recorded.reply()).header.err).toBe(AUTH_FAILED);
     await recorded.connection.closed;
@@ -127,14 +127,14 @@ describeServers('logging in by SASL', (server) => {
     await thief.connection.closed;
   });
 
-  test('nobody becomes somebody else on the same connection', async () => {
+  test('rejects a second login on the same connection', async () => {
     using session = await openSession(running.port);
     expect(await logIn(session, 'alice', 'wonderland')).toBe(0);
     expect(await logIn(session, 'bob', 'secret')).toBe(AUTH_FAILED);
     await session.connection.closed;
   });
 
-  test('who acts for another one is himself', async () => {
+  test('ignores the authorization id (authzid)', async () => {
     using session = await openSession(running.port);
     const { token } = await session.ok('sasl', { token: EMPTY });
     const nonce = /nonce="(.*?)"/.exec(String(token))?.[1];
@@ -147,14 +147,14 @@ describeServers('logging in by SASL', (server) => {
     expect(who.map(({ user }) => user).sort()).toEqual(['127.0.0.1', 'bob']);
   });
 
-  test('an auth packet is no log-in', async () => {
+  test('cannot be done with an auth packet', async () => {
     using session = await openSession(running.port);
     expect((await session.call('auth', { type: 0, scheme: 'sasl', auth: Buffer.from('bob:secret') })).err).toBe(
       AUTH_FAILED,
     );
   });
 
-  test('a superUser may do everything; super, what any sasl entry allows; and a name can mean everybody', async () => {
+  test('a superUser bypasses all ACLs, the user super matches every sasl entry, and a wildcard id matches every user', async () => {
     using bob = await openSession(running.port);
     await logIn(bob, 'bob', 'secret');
     await createNode(bob, '/private', { acl: [sasl('bob')] });
@@ -173,7 +173,7 @@ describeServers('logging in by SASL', (server) => {
     proves('AU-4', 'SC-6', 'SC-7', 'CF-55');
   });
 
-  test('an access list can name whoever could be a user of Kerberos', async () => {
+  test('a sasl ACL id must have the form of a Kerberos principal', async () => {
     using session = await openSession(running.port);
     for (const [id, err] of [
       ['a', 0],
@@ -189,7 +189,7 @@ describeServers('logging in by SASL', (server) => {
   });
 
   describeWithPeers([peers.zkCli], "Apache's shell", () => {
-    test('logs in as its file says', async () => {
+    test('authenticates with the credentials in its JAAS file', async () => {
       const file = join(folder, 'client.conf');
       writeFileSync(
         file,
@@ -205,7 +205,7 @@ describeServers('logging in by SASL', (server) => {
   });
 
   describeWithPeers([peers.kazoo], 'kazoo', () => {
-    test('logs in, and is told when it may not', async () => {
+    test('authenticates, and reports AUTH_FAILED for a wrong password', async () => {
       const { stdout } = await runKazoo(
         running.port,
         `
@@ -224,7 +224,7 @@ try:
     client.get('/of-kazoo')
 except NoAuthError as error:
     say(type(error).__name__)
-# Only a listener learns why: a moment later kazoo says of itself that it is closed.
+# Only a listener sees the reason, because kazoo reports the state CLOSED immediately afterward.
 wrong, reasons = user('Wonderland'), Queue()
 wrong.add_listener(lambda state: state == 'LOST' and reasons.put(wrong.client_state))
 wrong.start_async()
@@ -236,7 +236,7 @@ say(reasons.get())
   });
 });
 
-describeServers('a server that is only for those who log in by SASL', (server) => {
+describeServers('a server that requires SASL authentication', (server) => {
   const running = useSharedServer(server, {
     ...options,
     properties: {
@@ -246,7 +246,7 @@ describeServers('a server that is only for those who log in by SASL', (server) =
     },
   });
 
-  test('refuses all others, and those who fail', async () => {
+  test('rejects clients that skip or fail SASL authentication', async () => {
     using bob = await openSession(running.port);
     expect(await logIn(bob, 'bob', 'secret')).toBe(0);
     expect(await read(bob, '/')).toBe(0);

@@ -1,8 +1,8 @@
 /**
- * How a connection logs in by SASL, with requests of its own (`sasl`), and what it is then.
+ * The server side of a connection's SASL login, which uses `sasl` requests, and the identities that it yields.
  *
- * There is one log-in for a connection. Who has failed, or was let in, can't begin another one there: so nobody becomes somebody
- * else halfway.
+ * A connection gets one login attempt. After it succeeds or fails, no other can start, so a client cannot switch
+ * identities in the middle of a connection.
  *
  * @apache server.ZooKeeperServer#processSasl, server.auth.SaslServerCallbackHandler
  */
@@ -14,35 +14,35 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CLIENT_SERVICE, DigestMd5Server, SaslError } from '#security/sasl/digest-md5.js';
 
 export interface SaslSettings extends Pick<AccessSettings, 'enforceAuthEnabled' | 'enforceAuthSchemes'> {
-  /** Users and their passwords. Null: nobody can log in. */
+  /** Passwords by user name. Null disables SASL. */
   readonly saslUsers: ReadonlyMap<string, string> | null;
-  /** Those of them who may do everything. */
+  /** The users who bypass ACL checks. */
   readonly saslSuperUsers: readonly string[];
-  /** The name by which an access list means all of them; empty: none does. */
+  /** An ACL id that matches every SASL user, or empty if there is none. */
   readonly saslAnyUserName: string;
-  /** Whether somebody who has failed may go on as nobody. */
+  /** Whether a client that fails to authenticate may continue unauthenticated. */
   readonly allowSaslFailedClients: boolean;
 }
 
 export interface SaslResult {
-  /** Null: there is nothing more to say. */
+  /** The token to send to the client, or null if there is none. */
   readonly token: Buffer | null;
-  /** Unless it is OK, the connection ends with this answer. */
+  /** Any code other than OK closes the connection after the reply. */
   readonly error: ErrorCode;
-  /** What the client has proved to be with this step. */
+  /** The identities that this step authenticated. */
   readonly authenticatedIds: Identities;
-  /** Why it has failed, for the log. */
+  /** The reason for a failure, for the log. */
   readonly failure: SaslError | null;
 }
 
-/** Where nobody can log in. The client is told so; after an error it would come back and try for ever. */
+/** The reply when SASL is disabled. It is not an error, which would make the client reconnect and retry forever. */
 export const SASL_DISABLED: SaslResult = { token: null, error: ErrorCode.OK, authenticatedIds: [], failure: null };
 
-const NO_USERS = new SaslError('this server has no users');
+const NO_USERS = new SaslError('no SASL users are configured on this server');
 
 export class SaslLogin {
   private readonly settings: SaslSettings;
-  /** Null: this server has no users. */
+  /** Null if SASL is disabled. */
   private readonly exchange: DigestMd5Server | null;
   private hasStarted = false;
 
@@ -52,10 +52,10 @@ export class SaslLogin {
     this.exchange = users && new DigestMd5Server(CLIENT_SERVICE, (name) => users.get(name) ?? null, random);
   }
 
-  /** @param token what the client sends */
+  /** @param token the token received from the client */
   next(token: Buffer): SaslResult {
     if (this.exchange === null) {
-      // kazoo does not take the hint, and would ask again without end.
+      // kazoo ignores the null token and would retry forever, so a second attempt fails.
       const isRepeated = this.hasStarted;
       this.hasStarted = true;
       return isRepeated ? { ...SASL_DISABLED, error: ErrorCode.AuthFailed, failure: NO_USERS } : SASL_DISABLED;

@@ -1,6 +1,7 @@
 /**
- * Frames, headers, opcodes, error codes and multi, as bytes on a bare connection, on our server and on Apache's.
- * What the data tree does with a request is tested beside chapter 01, watches beside 02, sessions beside 09.
+ * Conformance tests for the wire protocol (frames, headers, opcodes, error codes and multi), run over a raw connection
+ * against both Zoowalk and Apache ZooKeeper. Chapter 01 tests the data tree's behavior, chapter 02 watches, and chapter
+ * 09 sessions.
  */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
@@ -23,11 +24,11 @@ import { describeServers, useSharedServer } from '#testing/harness/describe-serv
 import { readFacts } from '#testing/harness/facts.node.js';
 import { proves } from '#testing/harness/proves.js';
 
-describe('tables of constants', () => {
+describe('protocol constants', () => {
   const facts = [...readFacts().values()];
   const numberIn = (cell: string | undefined) => Number(cell?.replace('−', '-'));
 
-  test('every error code has the number that the facts give', () => {
+  test('the error codes match facts.md', () => {
     const rows = facts
       .filter((fact) => fact.id.startsWith('ER-'))
       .map((fact) => ({ id: fact.id, cells: fact.text.split(' · ') }));
@@ -36,12 +37,12 @@ describe('tables of constants', () => {
     proves(...rows.map((row) => row.id));
   });
 
-  test('every opcode has the number that the facts give', () => {
+  test('the opcodes match facts.md', () => {
     const rows = facts.filter((fact) => fact.id.startsWith('OP-')).map((fact) => fact.text.split(' · '));
     expect(Object.fromEntries(rows.map((cells) => [cells[0], numberIn(cells[1])]))).toEqual(OpCode);
   });
 
-  test('every create mode has the flags that the facts give', () => {
+  test('the create mode flags match facts.md', () => {
     const rows = facts.filter((fact) => /^CM-[1-7]$/.test(fact.id)).map((fact) => fact.text.split(' · '));
     const plain = (name: string | undefined) => name?.replaceAll('_', '').toLowerCase();
     expect(Object.fromEntries(rows.map((cells) => [plain(cells[0]), numberIn(cells[1])]))).toEqual(
@@ -53,17 +54,17 @@ describe('tables of constants', () => {
 describeServers('frames', (server) => {
   const running = useSharedServer(server);
 
-  test('a length below zero closes the connection without a reply', async () => {
+  test('a negative length closes the connection without a reply', async () => {
     using session = await openSession(running.port);
     session.connection.sendBytes(Buffer.from('ffffffff', 'hex'));
     expect(await session.connection.receiveRemaining()).toHaveLength(0);
     proves('FR-02');
   });
 
-  test('a frame of 1048575 bytes is taken, a length above that closes the connection', async () => {
+  test('a frame of 1048575 bytes is accepted, and a longer one closes the connection', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/large');
-    // 8 bytes of header, the path with its length, the length of the data, the version.
+    // Subtract the 8-byte header, the length-prefixed path, the data length and the version.
     const data = Buffer.alloc(0xfffff - 8 - 10 - 4 - 4, 'x');
     const { stat } = await session.ok('setData', { path: '/large', data, version: -1 });
     expect(stat.dataLength).toBe(data.length);
@@ -72,21 +73,21 @@ describeServers('frames', (server) => {
     proves('FR-01', 'FR-02');
   });
 
-  test('a first frame that is too long closes the connection without a reply', async () => {
+  test('an oversized first frame closes the connection without a reply', async () => {
     using connection = await connectRaw(running.port);
     connection.sendBytes(Buffer.from('00100000', 'hex'));
     expect(await connection.receiveRemaining()).toHaveLength(0);
     proves('FR-02');
   });
 
-  test('a frame may come in single bytes', async () => {
+  test('a frame may arrive one byte at a time', async () => {
     using session = await openSession(running.port);
     for (const byte of framed(Buffer.from('fffffffe0000000b', 'hex'))) session.connection.sendBytes(Buffer.of(byte));
     expect((await session.reply()).header).toMatchObject({ xid: -2, err: 0 });
     proves('FR-01');
   });
 
-  test('an empty frame, or half a header, closes the connection', async () => {
+  test('an empty frame or a truncated header closes the connection', async () => {
     for (const bytes of ['', '000000']) {
       using session = await openSession(running.port);
       session.connection.send(Buffer.from(bytes, 'hex'));
@@ -94,7 +95,7 @@ describeServers('frames', (server) => {
     }
   });
 
-  test('in place of a first frame a four-letter word is answered with text', async () => {
+  test('a four-letter word in place of the first frame gets a plain-text reply', async () => {
     expect(await sendFourLetterWord(running.port, 'ruok')).toBe('imok');
     const srvr = await sendFourLetterWord(running.port, 'srvr');
     expect(srvr).toMatch(
@@ -112,26 +113,26 @@ describeServers('frames', (server) => {
     proves('FR-01', 'FL-09', 'FL-10', 'FL-11', 'FL-06');
   });
 
-  test("telnet's close ends the connection", async () => {
+  test('the telnet close sequence closes the connection', async () => {
     using connection = await connectRaw(running.port);
     connection.sendBytes(Buffer.from('fff4fffd', 'hex'));
     expect(await connection.receiveRemaining()).toHaveLength(0);
     proves('FL-18', 'FR-01');
   });
 
-  test('a four-letter word is only one before there is a session', async () => {
+  test('a four-letter word is not recognized after the handshake', async () => {
     using session = await openSession(running.port);
     session.connection.sendBytes(Buffer.from('ruok'));
-    // As a length it is too large.
+    // Read as a frame length, these bytes exceed the limit.
     expect(await session.connection.receiveRemaining()).toHaveLength(0);
     proves('FR-01');
   });
 });
 
-describeServers('four-letter words off the white list', (server) => {
+describeServers('four-letter words that are not whitelisted', (server) => {
   const running = useSharedServer(server, { config: { '4lw.commands.whitelist': 'srvr' } });
 
-  test('are refused in words', async () => {
+  test('are rejected with a message', async () => {
     expect(await sendFourLetterWord(running.port, 'ruok')).toBe(
       'ruok is not executed because it is not in the whitelist.\n',
     );
@@ -143,7 +144,7 @@ describeServers('four-letter words off the white list', (server) => {
 describeServers('headers', (server) => {
   const running = useSharedServer(server);
 
-  test('replies come in the order of the requests, however many are under way', async () => {
+  test('pipelined requests are answered in FIFO order', async () => {
     using session = await openSession(running.port);
     const sent: number[] = [];
     for (let i = 0; i < 50; i++) {
@@ -160,12 +161,13 @@ describeServers('headers', (server) => {
       errors.push(header.err);
     }
     expect(received).toEqual(sent);
-    // A session sees its own writes, and a failure carries no body: a longer one would have been read as a header.
+    // A session reads its own writes. An error reply has no body; if it had one, it would be misread as the next
+    // header.
     expect(errors.slice(0, 4)).toEqual([0, 0, -101, 0]);
     proves('FR-05', 'FR-03', 'FR-04', 'PR-18');
   });
 
-  test('a reply carries the last transaction that the server has applied', async () => {
+  test('a reply carries the last zxid that the server has applied', async () => {
     using writer = await openSession(running.port);
     using reader = await openSession(running.port);
     const { zxid } = await writer.call('create', createRequest('/counted'));
@@ -177,7 +179,7 @@ describeServers('headers', (server) => {
     proves('FR-04');
   });
 
-  test('a write that fails takes a zxid too', async () => {
+  test('a failed write also consumes a zxid', async () => {
     using session = await openSession(running.port);
     const { zxid: before } = await session.call('create', createRequest('/taken'));
     const failed = await session.call('create', createRequest('/taken'));
@@ -186,7 +188,7 @@ describeServers('headers', (server) => {
     proves('PR-03');
   });
 
-  test('any xid is given back as it came', async () => {
+  test('any xid is echoed unchanged', async () => {
     using session = await openSession(running.port);
     for (const xid of [1, 2_147_483_647, 1, 0, 77, 5, -7, -2_147_483_648]) {
       session.send('exists', { path: '/', watch: false }, xid);
@@ -195,7 +197,7 @@ describeServers('headers', (server) => {
     proves('XID-5');
   });
 
-  test('setWatches is answered with the -8 that the C client sends, or with another number', async () => {
+  test("the setWatches reply echoes the xid, whether it is the C client's -8 or another value", async () => {
     using session = await openSession(running.port);
     const nothing = {
       relativeZxid: (await session.call('ping', null)).zxid,
@@ -211,7 +213,7 @@ describeServers('headers', (server) => {
     proves('XID-4', 'OP-24');
   });
 
-  test('a ping has the number -2, and so has its reply', async () => {
+  test('a ping and its reply have xid -2', async () => {
     using session = await openSession(running.port);
     session.sendRaw(OpCode.ping, Buffer.alloc(0), -2);
     const { header, body } = await session.reply();
@@ -220,7 +222,7 @@ describeServers('headers', (server) => {
     proves('XID-2', 'OP-11', 'FR-03');
   });
 
-  test('an auth packet has the number -4; world is no scheme to log in with', async () => {
+  test('an auth packet has xid -4, and the world scheme fails authentication', async () => {
     using session = await openSession(running.port);
     const digest = Buffer.from(
       '00000000 00000006 646967657374 00000009 7573 65723a70617373'.replaceAll(' ', ''),
@@ -234,7 +236,7 @@ describeServers('headers', (server) => {
     proves('XID-3', 'OP-23', 'AU-1');
   });
 
-  test('an unknown operation is answered with -6, then the connection ends', async () => {
+  test('an unknown opcode gets error -6 and closes the connection', async () => {
     for (const type of [0, 10, 23, 99, 1000, -2, -1]) {
       using session = await openSession(running.port);
       session.sendRaw(type, Buffer.alloc(0));
@@ -254,7 +256,7 @@ describeServers('headers', (server) => {
     { type: OpCode.multi, what: 'a multi' },
   ];
   for (const { type, what } of undecodable) {
-    test(`${what} with a body that ends early (opcode ${type}) is answered with -5; the session goes on`, async () => {
+    test(`${what} with a truncated body (opcode ${type}) gets error -5, and the session continues`, async () => {
       using session = await openSession(running.port);
       session.sendRaw(type, Buffer.from('00', 'hex'));
       expect((await session.reply()).header).toMatchObject({ xid: 1, err: -5 });
@@ -269,7 +271,7 @@ describeServers('headers', (server) => {
 describeServers('operations', (server) => {
   const running = useSharedServer(server, { config: { extendedTypesEnabled: 'true' } });
 
-  test('every operation on nodes has its reply', async () => {
+  test('every node operation returns its response record', async () => {
     using session = await openSession(running.port);
     expect(await session.ok('create', createRequest('/a', { data: 'one' }))).toEqual({ path: '/a' });
     expect(await session.ok('create2', createRequest('/b'))).toMatchObject({
@@ -297,14 +299,14 @@ describeServers('operations', (server) => {
     proves('JR-33', 'JR-34', 'JR-35', 'JR-39', 'JR-40', 'JR-41', 'JR-42', 'JR-43', 'JR-44', 'JR-46', 'JR-47');
   });
 
-  test('sync gives back any path, looked up or not', async () => {
+  test('sync echoes any path without validating it', async () => {
     using session = await openSession(running.port);
     for (const path of ['/', '/not-there', 'no path at all'])
       expect(await session.ok('sync', { path })).toEqual({ path });
     proves('OP-10', 'JR-31', 'JR-32');
   });
 
-  test('a login by SASL, which is not set up, gets no token, and the session goes on', async () => {
+  test('a SASL request gets a null token when SASL is not configured, and the session continues', async () => {
     using session = await openSession(running.port);
     expect(await session.ok('sasl', { token: Buffer.from('') })).toEqual({ token: null });
     await session.ok('exists', { path: '/', watch: false });
@@ -313,13 +315,13 @@ describeServers('operations', (server) => {
     proves('OP-25', 'JR-18', 'JR-20');
   });
 
-  test('whoAmI tells the identities of the connection', async () => {
+  test("whoAmI returns the connection's identities", async () => {
     using session = await openSession(running.port);
     expect(await session.ok('whoAmI', null)).toEqual({ clientInfo: [{ authScheme: 'ip', user: '127.0.0.1' }] });
     proves('OP-30', 'JR-52', 'JR-05');
   });
 
-  test('getEphemerals lists those of the own session below a prefix', async () => {
+  test("getEphemerals lists the session's own ephemeral nodes with a given prefix", async () => {
     using session = await openSession(running.port);
     using other = await openSession(running.port);
     await createNode(session, '/mine-1', { flags: CreateMode.ephemeral });
@@ -340,9 +342,9 @@ describeServers('operations', (server) => {
     proves('OP-27', 'JR-25', 'JR-45');
   });
 
-  test('check stands only inside a multi', async () => {
+  test('check is valid only inside a multi', async () => {
     if (!server.has('3.8.6/3.9.3')) {
-      // 3.8.0 makes a transaction of it and then fails to answer; what comes after it is answered.
+      // 3.8.0 turns it into a transaction and never replies, but it does answer later requests.
       using session = await openSession(running.port);
       const { zxid: before } = await session.call('ping', null);
       session.send('check', { path: '/', version: 0 });
@@ -357,7 +359,7 @@ describeServers('operations', (server) => {
     proves('OP-13', 'DV-03');
   });
 
-  test('reconfig is refused: there is no ensemble', async () => {
+  test('reconfig is rejected by a standalone server', async () => {
     using session = await openSession(running.port);
     const request = Buffer.alloc(4 + 4 + 4 + 8, 0xff);
     session.sendRaw(OpCode.reconfig, request);
@@ -372,7 +374,7 @@ describeServers('operations', (server) => {
     { row: 'CM-4', flags: CreateMode.ephemeralSequential, sequential: true },
   ];
   for (const { row, flags, sequential } of kinds) {
-    test(`flags ${flags} make their kind of node`, async () => {
+    test(`flags ${flags} create the corresponding kind of node`, async () => {
       using session = await openSession(running.port);
       await createNode(session, `/kind-${flags}`);
       await createNode(session, `/kind-${flags}/before`).catch(() => null);
@@ -384,17 +386,17 @@ describeServers('operations', (server) => {
     });
   }
 
-  test('a container has an operation of its own, and shows no owner', async () => {
+  test('createContainer creates a node that reports no ephemeral owner', async () => {
     using session = await openSession(running.port);
     const request = createRequest('/container', { flags: CreateMode.container });
     const { path, stat } = await session.ok('createContainer', request);
     expect({ path, owner: stat.ephemeralOwner }).toEqual({ path: '/container', owner: 0n });
-    // It may have children, as no ephemeral node may.
+    // Unlike an ephemeral node, a container may have children.
     await createNode(session, '/container/child');
     proves('CM-5', 'OP-19', 'EO-5', 'DT-03');
   });
 
-  test('the operation makes the container, not the flags', async () => {
+  test('the opcode, not the flags, determines whether a node is a container', async () => {
     using session = await openSession(running.port);
     const request = createRequest('/by-opcode', { flags: CreateMode.persistentSequential });
     expect((await session.ok('createContainer', request)).path).toMatch(/^\/by-opcode\d{10}$/);
@@ -406,7 +408,7 @@ describeServers('operations', (server) => {
     proves('CM-5');
   });
 
-  test('a node with a time to live has an operation of its own, and shows no owner', async () => {
+  test('createTTL creates a node that reports no ephemeral owner', async () => {
     using session = await openSession(running.port);
     const request = { ...createRequest('/ttl', { flags: CreateMode.persistentWithTtl }), ttl: 100_000_000 };
     const { path, stat } = await session.ok('createTTL', request);
@@ -416,7 +418,7 @@ describeServers('operations', (server) => {
     proves('CM-6', 'CM-7', 'OP-21', 'JR-22', 'EO-5', 'DT-03');
   });
 
-  test('a time to live must be 1 ms to 2^40 - 1 ms', async () => {
+  test('a TTL must be between 1 ms and 2^40 - 1 ms', async () => {
     using session = await openSession(running.port);
     const request = createRequest('/ttl-limit', { flags: CreateMode.persistentWithTtl });
     for (const ttl of [0, -1, 2 ** 40])
@@ -425,7 +427,7 @@ describeServers('operations', (server) => {
     proves('EO-1');
   });
 
-  test('flags that mean nothing are refused with -8', async () => {
+  test('unknown flags are rejected with -8', async () => {
     using session = await openSession(running.port);
     for (const flags of [7, -1, 100])
       expect((await session.call('create', createRequest('/flags', { flags }))).err).toBe(-8);
@@ -433,10 +435,10 @@ describeServers('operations', (server) => {
   });
 });
 
-describeServers('nodes with a time to live where they are not enabled', (server) => {
+describeServers('TTL nodes without extendedTypesEnabled', (server) => {
   const running = useSharedServer(server);
 
-  test('are refused with -6', async () => {
+  test('are rejected with -6', async () => {
     using session = await openSession(running.port);
     const request = createRequest('/ttl', { flags: CreateMode.persistentWithTtl });
     expect((await session.call('createTTL', { ...request, ttl: 1000 })).err).toBe(-6);
@@ -463,7 +465,7 @@ describeServers('multi', (server) => {
     record: { path, version },
   });
 
-  test('all steps succeed, in one transaction', async () => {
+  test('all steps succeed in a single transaction', async () => {
     using session = await openSession(running.port);
     const steps = [create('/m'), create('/m/s', 2), set('/m', 'x', 0), check('/m', 1), remove('/m/s0000000000', 0)];
     const { err, zxid, response } = await session.call('multi', steps);
@@ -480,7 +482,7 @@ describeServers('multi', (server) => {
     proves('MU-1', 'MU-2', 'MU-3', 'OP-14', 'PR-04', 'JR-11', 'JR-27');
   });
 
-  test('one step fails: nothing happens, and each step says how it went', async () => {
+  test('if one step fails, nothing changes and every step reports an error code', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/f');
     const { zxid: before } = await session.call('ping', null);
@@ -501,7 +503,7 @@ describeServers('multi', (server) => {
     proves('MU-6', 'MU-7', 'MU-3', 'JR-38', 'PR-04');
   });
 
-  test('the bytes of a failed step: a header with its code, and the code again', async () => {
+  test('a failed step is encoded with its error code in both the header and the record', async () => {
     using session = await openSession(running.port);
     session.send('multi', [remove('/none')]);
     const { body } = await session.reply();
@@ -513,13 +515,13 @@ describeServers('multi', (server) => {
   });
 
   const failures: { what: string; step: (base: string) => MultiStep; error: number }[] = [
-    { what: 'a check of another version', step: (base) => check(base, 5), error: -103 },
-    { what: 'a check of a node that is not there', step: (base) => check(`${base}/none`, 0), error: -101 },
-    { what: 'a create of a node that is there', step: (base) => create(base), error: -110 },
-    { what: 'a create below a node that is not there', step: (base) => create(`${base}/none/x`), error: -101 },
+    { what: 'a check with the wrong version', step: (base) => check(base, 5), error: -103 },
+    { what: 'a check of a missing node', step: (base) => check(`${base}/none`, 0), error: -101 },
+    { what: 'a create of an existing node', step: (base) => create(base), error: -110 },
+    { what: 'a create under a missing parent', step: (base) => create(`${base}/none/x`), error: -101 },
     { what: 'a delete of a node with children', step: (base) => remove(base), error: -111 },
-    { what: 'a delete of another version', step: (base) => remove(`${base}/kid`, 3), error: -103 },
-    { what: 'a setData of another version', step: (base) => set(base, '', 9), error: -103 },
+    { what: 'a delete with the wrong version', step: (base) => remove(`${base}/kid`, 3), error: -103 },
+    { what: 'a setData with the wrong version', step: (base) => set(base, '', 9), error: -103 },
   ];
   for (const [number, { what, step, error }] of failures.entries()) {
     test(`${what} fails a multi with ${error}`, async () => {
@@ -536,7 +538,7 @@ describeServers('multi', (server) => {
     });
   }
 
-  test('steps see what earlier steps did', async () => {
+  test('a step sees the effects of earlier steps', async () => {
     using session = await openSession(running.port);
     const steps = [
       create('/seen'),
@@ -551,7 +553,7 @@ describeServers('multi', (server) => {
     proves('PR-04');
   });
 
-  test('create2 in a multi', async () => {
+  test('a create2 step returns a stat, except on older servers', async () => {
     using session = await openSession(running.port);
     const steps: MultiStep[] = [{ type: OpCode.create2, record: createRequest('/create2-in-multi') }];
     const [result] = await session.ok('multi', steps);
@@ -563,7 +565,7 @@ describeServers('multi', (server) => {
     proves('MU-5', 'DV-04');
   });
 
-  test('flags count in a multi: those of a container make one, and createTTL needs its own', async () => {
+  test('in a multi, the flags determine whether a node is a container or a TTL node', async () => {
     using session = await openSession(running.port);
     const { flags: _, ...plain } = createRequest('/flags-in-multi');
     const results = await session.ok('multi', [
@@ -581,9 +583,9 @@ describeServers('multi', (server) => {
     proves('CM-8');
   });
 
-  test('a step without a path, or with an id that is missing, fails the whole with -5', async () => {
+  test('a step with a null path or a null ACL id fails the whole request with -5', async () => {
     using session = await openSession(running.port);
-    // Not `call`: 3.8.0 sends bytes behind the error.
+    // Avoid `call`, because 3.8.0 sends extra bytes after the error.
     session.send('multi', [create('/whole'), check(null, -1)]);
     expect((await session.reply()).header.err).toBe(-5);
     const acl = [{ perms: 31, id: { scheme: 'world', id: null } }];
@@ -596,7 +598,7 @@ describeServers('multi', (server) => {
     proves('MU-11');
   });
 
-  test('a container in a multi is answered as create2 is', async () => {
+  test('a createContainer step returns a create2 result', async () => {
     using session = await openSession(running.port);
     const record = createRequest('/container-in-multi', { flags: CreateMode.container });
     const [result] = await session.ok('multi', [{ type: OpCode.createContainer, record }]);
@@ -604,13 +606,13 @@ describeServers('multi', (server) => {
     proves('MU-4');
   });
 
-  test('a multi without steps does nothing', async () => {
+  test('an empty multi has no effect', async () => {
     using session = await openSession(running.port);
     expect(await session.ok('multi', [])).toEqual([]);
     proves('MU-9');
   });
 
-  test('reads in one request: each succeeds or fails for itself', async () => {
+  test('the steps of a multiRead succeed or fail independently', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/read', { data: 'abc' });
     await createNode(session, '/read/kid');
@@ -627,7 +629,7 @@ describeServers('multi', (server) => {
     proves('MU-8', 'MU-3', 'OP-22');
   });
 
-  test('reads in one request set no watches, asked or not', async () => {
+  test('a multiRead ignores the watch flag', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/unwatched');
     const steps: MultiStep[] = [OpCode.getData, OpCode.getChildren].map((type) => ({
@@ -641,14 +643,14 @@ describeServers('multi', (server) => {
     proves('MU-8');
   });
 
-  test('a read among writes is refused with -5', async () => {
+  test('a multi that mixes reads and writes is rejected with -5', async () => {
     using session = await openSession(running.port);
     const steps: MultiStep[] = [create('/mixed'), { type: OpCode.getData, record: { path: '/', watch: false } }];
     expect((await session.call('multi', steps)).err).toBe(-5);
     proves('MU-2');
   });
 
-  test('a step of another kind is refused with -5', async () => {
+  test('a step with an unsupported opcode is rejected with -5', async () => {
     using session = await openSession(running.port);
     const header = (type: number, done: boolean) =>
       `${(type >>> 0).toString(16).padStart(8, '0')}${done ? '01' : '00'}ffffffff`;

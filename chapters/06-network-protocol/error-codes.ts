@@ -1,5 +1,5 @@
 /**
- * How a request went, as the number in the header of its reply.
+ * The error codes in a reply header, and the exception that carries one.
  *
  * @apache KeeperException.Code
  */
@@ -42,20 +42,20 @@ export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 
 const names = new Map<number, string>(Object.entries(ErrorCode).map(([name, code]) => [code, name]));
 
-/** The name of an error code, for people. Unknown ones are shown as their number. */
+/** The display name of an error code. An unknown code is shown as its number. */
 export const errorCodeName = (code: number): string => names.get(code) ?? `error ${code}`;
 
 /**
- * A request that failed, with the code that goes into its reply. Such failures are ordinary (a node is not there, a
- * version is not the one expected), so on the server there is one object per code: throwing it costs no stack trace.
+ * A failed request, with the error code for its reply. Such failures are routine (a missing node, a version mismatch),
+ * so the server shares one instance per code and avoids capturing a stack trace on every throw.
  */
 export class KeeperException extends Error {
   override readonly name = 'KeeperException';
   readonly code: ErrorCode;
-  /** The path it is about, where the thrower knows it. */
+  /** The path that the error concerns, if known. */
   readonly path: string | undefined;
 
-  /** @param reason what the code does not say */
+  /** @param reason additional detail for the message */
   constructor(code: ErrorCode, path?: string, reason?: string) {
     const summary = path === undefined ? errorCodeName(code) : `${errorCodeName(code)} for ${path}`;
     super(reason === undefined ? summary : `${summary}: ${reason}`);
@@ -65,7 +65,7 @@ export class KeeperException extends Error {
 
   private static readonly shared = new Map<ErrorCode, KeeperException>();
 
-  /** The one shared exception of a code. */
+  /** The shared instance for an error code. */
   static of(code: ErrorCode): KeeperException {
     let exception = KeeperException.shared.get(code);
     if (!exception) {

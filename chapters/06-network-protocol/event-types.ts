@@ -1,13 +1,13 @@
 /**
- * What a watch event tells, and how a client stands with the ensemble: the two numbers of a WatcherEvent. The names
- * are Apache's, since they are what people write in their programs and read in logs.
+ * The two enums of a WatcherEvent: the event type and the connection state. The names are Apache's, because those are
+ * what users write in programs and see in logs.
  *
  * @apache Watcher.Event
  */
 
-/** What happened. The last three never travel: a client makes them when it takes a watch away. */
+/** The last three are never sent over the network. The client generates them when it removes a watch. */
 export const EventType = {
-  /** Nothing happened to a node: the state of the connection has changed. */
+  /** Not a node event: the connection state has changed. */
   None: -1,
   NodeCreated: 1,
   NodeDeleted: 2,
@@ -21,15 +21,15 @@ export const EventType = {
 export type EventType = (typeof EventType)[keyof typeof EventType];
 export type EventTypeName = keyof typeof EventType;
 
-/** How a client stands with the ensemble. A server only ever sends SyncConnected. */
+/** The state of a client's connection. A server only ever sends SyncConnected. */
 export const KeeperState = {
   Disconnected: 0,
   SyncConnected: 3,
   AuthFailed: 4,
-  /** Connected to a server that is cut off from its ensemble, and that can only be read from. */
+  /** Connected to a read-only server that is partitioned from its ensemble. */
   ConnectedReadOnly: 5,
   SaslAuthenticated: 6,
-  /** The session is over: its ephemeral nodes are gone, and this client is of no more use. */
+  /** The session has expired. Its ephemeral nodes are deleted, and this client cannot be used again. */
   Expired: -112,
   Closed: 7,
 } as const;
@@ -39,5 +39,5 @@ export type KeeperStateName = keyof typeof KeeperState;
 
 const eventTypes = new Map(Object.entries(EventType).map(([name, code]) => [code as number, name as EventTypeName]));
 
-/** The name of an event type; undefined for a number that no version sends. */
+/** The name of an event type, or undefined for an unknown code. */
 export const eventTypeName = (code: number): EventTypeName | undefined => eventTypes.get(code);

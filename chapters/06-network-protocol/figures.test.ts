@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that they describe. */
 import { Buffer } from 'node:buffer';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -43,7 +43,7 @@ async function createConfig(zoo: SimulatedServer, client: ZooKeeper): Promise<vo
 const threeReads = (client: ZooKeeper): Promise<unknown> =>
   Promise.all([client.getData(CONFIG), client.exists(LEADER), client.getChildren('/payout')]);
 
-/** How a request went: 0 or the code of the error. */
+/** The request's error code, or 0 on success. */
 const codeOf = (answer: Promise<unknown>): Promise<number> =>
   answer.then(
     () => 0,
@@ -53,7 +53,7 @@ const codeOf = (answer: Promise<unknown>): Promise<number> =>
     },
   );
 
-/** Sends bytes to a server over a connection of their own. @returns all that comes back */
+/** Sends raw bytes to the server on a new connection and returns everything that it sends back. */
 async function answerTo(zoo: SimulatedServer, ...bytes: Buffer[]): Promise<Buffer> {
   const chunks: Buffer[] = [];
   const { network } = zoo.simulation.machine('bare').world;
@@ -63,7 +63,7 @@ async function answerTo(zoo: SimulatedServer, ...bytes: Buffer[]): Promise<Buffe
   return Buffer.concat(chunks);
 }
 
-/** Bytes in lines of 16, with what they are as text. */
+/** A hex dump with 16 bytes per line and an ASCII column. */
 function dump(bytes: Buffer, offsetDigits = 4, groupBytes = 1): string {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += 16) {
@@ -76,13 +76,13 @@ function dump(bytes: Buffer, offsetDigits = 4, groupBytes = 1): string {
   return lines.join('\n');
 }
 
-describe('the conversation of two workers', () => {
+describe('the exchange between two workers and the server', () => {
   let zoo: SimulatedServer;
-  /** What was written, with the last packet in it. */
+  /** Each network write, with the last packet that it contained. */
   const sent: { readonly packet: string; readonly at: string; readonly bytes: Buffer }[] = [];
   const written = (start: string): (typeof sent)[0] => {
     const found = sent.find(({ packet }) => packet.startsWith(start));
-    if (!found) throw new Error(`nobody sent ${start}`);
+    if (!found) throw new Error(`no packet starts with ${start}`);
     return found;
   };
 
@@ -111,7 +111,7 @@ describe('the conversation of two workers', () => {
     await zoo.settle(takeOver());
   });
 
-  it('is that of the text', () => {
+  it('matches the transcript in the text', () => {
     const lines = zoo.transcript.entries.flatMap((entry) => {
       if (entry.kind !== 'packet') return [];
       const { atMs, from, to, text, packet } = entry;
@@ -120,13 +120,13 @@ describe('the conversation of two workers', () => {
     expect(TEXT.source).toContain(`\`\`\`text\n${lines.join('')}\`\`\``);
   });
 
-  it('has the bytes of the text', () => {
+  it('matches the hex dumps in the text', () => {
     const dumps = [...TEXT.source.matchAll(/```text\n(0000 {2}[\s\S]*?)\n```/g)].map(([, text]) => text);
     const packets = ['getData', 'reply #3 getData', 'reply #2 create NodeExists', 'event', 'multi', 'reply #3 multi'];
     expect(dumps).toEqual(packets.map((packet) => dump(written(packet).bytes)));
   });
 
-  it('begins with the handshake of the text', () => {
+  it('begins with the handshake shown in the text', () => {
     const [request, response] = [written('connect '), written('connected ')];
     const fields = 'length|protocolVersion|lastZxidSeen|timeOut|sessionId|passwd|readOnly';
     const rows = [...TEXT.source.matchAll(new RegExp(`^\\| (.*) \\| (?:${fields}) \\| (.*) \\|$`, 'gm'))];
@@ -136,7 +136,7 @@ describe('the conversation of two workers', () => {
     expect(TEXT.prose).toContain(`The answer at ${response.at}, ${response.bytes.length} bytes:`);
   });
 
-  it('has the times and sizes that are told of it', () => {
+  it('matches the times and sizes in the text', () => {
     const [reads, replies, multi] = [written('getChildren2'), written('reply #7'), written('multi')];
     const [byW1, byW2] = [written('create /payout/leader "w1"'), written('create /payout/leader "w2"')];
     const header = ({ bytes }: { bytes: Buffer }, then: string): string =>
@@ -161,7 +161,7 @@ describe('the conversation of two workers', () => {
     }
   });
 
-  it('has a multi with its parts where the text says', () => {
+  it('contains a multi with the offsets given in the text', () => {
     const archive = new BinaryInputArchive(written('multi').bytes);
     const parts = [RequestHeader, MultiHeader, CheckVersionRequest, MultiHeader, CreateRequest, MultiHeader];
     archive.readInt();
@@ -173,7 +173,7 @@ describe('the conversation of two workers', () => {
     expect(starts).toEqual(['`0000`', ...ends.slice(0, -1)]);
   });
 
-  it('has three frames that arrive in the chunks of the text', () => {
+  it("contains three frames that parse as the text's chunk table shows", () => {
     const { bytes } = written('getChildren2');
     const parser = new FrameParser(1000);
     let at = 0;
@@ -191,7 +191,7 @@ describe('the conversation of two workers', () => {
     expect(at).toBe(bytes.length);
   });
 
-  it('can be had with a request that nobody knows', async () => {
+  it('ends at a request with an unknown opcode', async () => {
     const other = await start();
     await createConfig(other, await connect(other, 'w1'));
     const unknown = Buffer.from([0, 0, 0, 8, 0, 0, 0, 7, 0, 0, 0, 10]);
@@ -205,21 +205,21 @@ describe('the conversation of two workers', () => {
   });
 });
 
-it('the conversation by hand', async () => {
+it('the handwritten exchange', async () => {
   const frames = [...TEXT.source.matchAll(/^echo '([0-9a-f ]+)' \| xxd/gm)];
   const lines = TEXT.source.matchAll(/^0{6}\d0: ((?:[0-9a-f]+ )+)/gm);
   const [sent, theirs] = [frames, [...lines]].map((found) =>
     Buffer.from(found.map(([, hex]) => hex?.replaceAll(' ', '')).join(''), 'hex'),
   ) as [Buffer, Buffer];
   const answer = await answerTo(await start(), sent);
-  // The number and the password of a session are others each time.
+  // The session id and password differ in every run.
   theirs.copy(answer, 12, 12, 20);
   theirs.copy(answer, 24, 24, 40);
   expect(TEXT.source).toContain(`\n${dump(answer, 8, 4)}\n`);
   expect(TEXT.prose).toContain(`Apache's server gave the same ${answer.length} bytes`);
 });
 
-it('a hundred times three frames on the ordinary network', async () => {
+it('the chunk counts for 100 batches of three reads on the default network', async () => {
   const zoo = await start(DEFAULT_NETWORK);
   const chunks: number[] = [];
   let writes = 0;
@@ -234,7 +234,7 @@ it('a hundred times three frames on the ordinary network', async () => {
   expect(TEXT.prose).toContain(`${writes} writes arrived in ${chunks.length} chunks, ${single} of them of one byte`);
 });
 
-describe('answers', () => {
+describe('the quiz answers', () => {
   let zoo: SimulatedServer;
   let w1: ZooKeeper;
 
@@ -244,7 +244,7 @@ describe('answers', () => {
     await createConfig(zoo, w1);
   });
 
-  it('a longer multi that fails', async () => {
+  it('a four-step multi that fails', async () => {
     const multi = w1.multi([
       { op: 'check', path: CONFIG, version: 0 },
       { op: 'setData', path: CONFIG, data: 'batch=200', version: 0 },
@@ -256,12 +256,12 @@ describe('answers', () => {
     expect(TEXT.prose).toContain(`the results were ${codes.join(', ').replace(/, (\S+)$/, ' and $1')}.`);
   });
 
-  it('what a server that is alone does not serve', async () => {
+  it('an operation that is disabled by default', async () => {
     const error = await zoo.settle(codeOf(w1.create('/ttl', '', { mode: CreateMode.persistentWithTtl, ttlMs: 1000 })));
     expect(TEXT.prose).toContain(`createTTL with ${formatSigned(error)} (${errorCodeName(error)}) until`);
   });
 
-  it('a node that can be written and not be read', async () => {
+  it('a node that can be written but not read', async () => {
     const told = async (answer: Promise<unknown>): Promise<string> => {
       const code = await zoo.settle(codeOf(answer));
       return code === 0 ? 'ok' : errorCodeName(code);
@@ -272,7 +272,7 @@ describe('answers', () => {
       expect(write).toBe(await told(w1.setData(CONFIG, Buffer.alloc(sizes[index] as number))));
       expect(read?.replace(/:.*/, '')).toBe(await told(w1.getData(CONFIG)));
     }
-    // Each limit is told by the last size below it and the first above.
+    // The table shows each limit as the last size that works and the first that fails.
     const [readable = 0, , writable = 0] = sizes;
     expect(sizes).toEqual([readable, readable + 1, writable, writable + 1]);
     await told(w1.setData(CONFIG, Buffer.alloc(1_048_500)));
@@ -282,7 +282,7 @@ describe('answers', () => {
     expect(TEXT.source).toContain(`\n${log.find((line) => line !== undefined)}\n`);
   });
 
-  it('a list that has grown', () => {
+  it('an oversized list of children', () => {
     const archive = new BinaryOutputArchive();
     ReplyHeader.write(archive, { xid: 1, zxid: NO_ZXID, err: 0 });
     const stat = Stat.read(new BinaryInputArchive(Buffer.alloc(100)));
@@ -290,7 +290,7 @@ describe('answers', () => {
     expect(TEXT.prose).toContain(`the reply of getChildren was ${formatThousands(archive.position)} bytes long`);
   });
 
-  it('somebody else speaks', async () => {
+  it('a client that speaks another protocol', async () => {
     const lengthOf = (hex: string): string => formatThousands(Buffer.from(hex, 'hex').readInt32BE());
     expect(TEXT.prose).toContain(`at least \`0x61616161\`, which is ${lengthOf('61616161')} bytes`);
     await answerTo(zoo, Buffer.from('GET / HTTP/1.1\r\n\r\n'));

@@ -12,7 +12,9 @@ const frame = (body: Uint8Array): Buffer => {
   return Buffer.concat([length, body]);
 };
 
-/** Every frame that is found in the chunks, copied. A chunk is overwritten after its call, as a network may do. */
+/**
+ * Returns copies of all frames in the chunks. Each chunk is overwritten after use, as a reused read buffer would be.
+ */
 function parse(chunks: readonly Uint8Array[], parser = new FrameParser(MAX_FRAME_BYTES)): Buffer[] {
   const frames: Buffer[] = [];
   for (const chunk of chunks) {
@@ -25,7 +27,7 @@ function parse(chunks: readonly Uint8Array[], parser = new FrameParser(MAX_FRAME
   return frames;
 }
 
-/** Cuts bytes into chunks; the numbers say how long each is. */
+/** Splits bytes into chunks of the given lengths. */
 function cut(bytes: Buffer, lengths: readonly number[]): Buffer[] {
   const chunks: Buffer[] = [];
   let at = 0;
@@ -43,7 +45,7 @@ const chunkLengths = fc.array(fc.oneof(fc.integer({ min: 0, max: 8 }), fc.intege
 });
 
 describe('frames', () => {
-  test('come out as they went in, wherever the stream is cut', () => {
+  test('are reassembled wherever the stream is split', () => {
     fc.assert(
       fc.property(bodies, chunkLengths, (sent, lengths) => {
         const stream = Buffer.concat(sent.map(frame));
@@ -53,13 +55,13 @@ describe('frames', () => {
     proves('FR-01');
   });
 
-  test('come out of single bytes', () => {
+  test('are reassembled from single bytes', () => {
     const sent = [Buffer.from('one'), Buffer.alloc(0), Buffer.from('three')];
     const stream = Buffer.concat(sent.map(frame));
     expect(parse(cut(stream, new Array(stream.length).fill(1)))).toEqual(sent);
   });
 
-  test('a frame that lies whole in one chunk is not copied', () => {
+  test('a frame that is entirely within one chunk is not copied', () => {
     const parser = new FrameParser(MAX_FRAME_BYTES);
     const chunk = frame(Buffer.from('whole'));
     parser.push(chunk);
@@ -68,7 +70,7 @@ describe('frames', () => {
     expect([parser.start, parser.end]).toEqual([4, 9]);
   });
 
-  test('a reader may stop early and go on with the next chunk', () => {
+  test('a reader may stop early and resume with the next chunk', () => {
     fc.assert(
       fc.property(bodies, chunkLengths, fc.array(fc.integer({ min: 0, max: 3 })), (sent, lengths, stops) => {
         const parser = new FrameParser(MAX_FRAME_BYTES);
@@ -89,10 +91,10 @@ describe('frames', () => {
   });
 });
 
-describe('bytes that are held', () => {
+describe('buffered bytes', () => {
   const LARGE = 20_000;
 
-  /** A parser that was given the first bytes of a large frame, and holds them. */
+  /** Returns a parser that has buffered the first bytes of a large frame. */
   function holding(bytes: Buffer): FrameParser {
     const parser = new FrameParser(LARGE);
     parser.push(bytes);
@@ -102,17 +104,17 @@ describe('bytes that are held', () => {
     return parser;
   }
 
-  test('are a frame once the rest has come, wherever it was cut', () => {
+  test('form a frame once the rest arrives, wherever the split is', () => {
     const sent = [Buffer.from('ab'), Buffer.alloc(0), Buffer.from('cde')];
     const stream = Buffer.concat(sent.map(frame));
     for (let first = 0; first <= stream.length; first++) {
       for (let second = first; second <= stream.length; second++) {
-        expect(parse(cut(stream, [first, second - first])), `cut at ${first} and ${second}`).toEqual(sent);
+        expect(parse(cut(stream, [first, second - first])), `split at ${first} and ${second}`).toEqual(sent);
       }
     }
   });
 
-  test('stay when nothing comes, or nothing was pushed in between', () => {
+  test('survive an empty push and a repeated saveRemainder', () => {
     const body = Buffer.alloc(LARGE, 7);
     const stream = frame(body);
     const parser = holding(stream.subarray(0, 15_000));
@@ -123,7 +125,7 @@ describe('bytes that are held', () => {
     expect(parser.bufferedBytes).toBe(0);
   });
 
-  test('may be whole frames, and come out with an empty push', () => {
+  test('may be complete frames, which an empty push delivers', () => {
     const sent = [Buffer.alloc(LARGE, 1), Buffer.alloc(LARGE, 2), Buffer.alloc(9, 3)];
     const parser = new FrameParser(LARGE);
     parser.push(Buffer.concat(sent.map(frame)));
@@ -134,27 +136,27 @@ describe('bytes that are held', () => {
     expect(parse([frame(sent[2] as Buffer)], parser)).toEqual([sent[2]]);
   });
 
-  test('do not hide a false length', () => {
+  test('are validated once they complete a length prefix', () => {
     const parser = holding(Buffer.from([0x7f, 0xff]));
     parser.push(Buffer.from([0xff, 0xff]));
     expect(() => parser.next()).toThrow(FrameLengthError);
   });
 });
 
-describe('lengths', () => {
-  test.each([-1, -2_147_483_648, MAX_FRAME_BYTES + 1, 0x7fff_ffff])('%i is refused', (lengthBytes) => {
+describe('frame lengths', () => {
+  test.each([-1, -2_147_483_648, MAX_FRAME_BYTES + 1, 0x7fff_ffff])('%i is rejected', (lengthBytes) => {
     const bytes = Buffer.alloc(4);
     bytes.writeInt32BE(lengthBytes);
     expect(() => parse([bytes])).toThrow(FrameLengthError);
     proves('FR-02');
   });
 
-  test('the longest that is allowed, and none at all, are taken', () => {
+  test('the maximum and zero are accepted', () => {
     const longest = Buffer.alloc(MAX_FRAME_BYTES, 1);
     expect(parse([frame(longest), frame(Buffer.alloc(0))])).toEqual([longest, Buffer.alloc(0)]);
   });
 
-  test('the error says how long it was, and what is allowed', () => {
+  test('the error reports the length and the allowed range', () => {
     const error = new FrameLengthError(-5, MAX_FRAME_BYTES);
     expect(error.lengthBytes).toBe(-5);
     expect(error.message).toContain('-5 bytes; 0 to 1000');

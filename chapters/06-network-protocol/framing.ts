@@ -1,8 +1,8 @@
 /**
- * Where something ends: a message among the bytes of a connection, and a step among the steps of a multi.
+ * Framing: finding the boundaries of messages in a connection's byte stream, and of the steps in a multi.
  *
- * A message is a *frame*: an int with the length of what follows, and that. The steps of a multi have no length. Before
- * each stands a small header, and a last header says that no more come:
+ * A message is sent as a *frame*: an int that holds the payload length, followed by the payload. The steps of a multi
+ * have no length prefix. Instead, a small header precedes each step, and a terminating header marks the end:
  *
  *     { MultiHeader{type, false, err} · record }*  · MultiHeader{-1, true, -1}
  */
@@ -14,7 +14,7 @@ const LENGTH_BYTES = 4;
 const MAX_RETAINED_BYTES = 4096;
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 
-/** A length that no well-behaved peer sends. The connection can't be read any further. */
+/** An invalid frame length. The rest of the stream cannot be parsed. */
 export class FrameLengthError extends Error {
   override readonly name = 'FrameLengthError';
   readonly lengthBytes: number;
@@ -25,36 +25,37 @@ export class FrameLengthError extends Error {
 }
 
 /**
- * TCP carries bytes, not messages. This parser finds the frames in chunks that may hold half of one or a hundred:
+ * TCP delivers a byte stream without message boundaries. This parser extracts frames from chunks, each of which may
+ * contain part of a frame or many frames:
  *
  *     parser.push(chunk);
- *     while (parser.next()) handle(parser.memory, parser.start, parser.end);
+ *     while (parser.next()) handle(parser.buffer, parser.start, parser.end);
  *     parser.saveRemainder();
  *
- * Invariants: a frame that lies whole in one chunk is not copied; what is held between two chunks is less than one
- * frame, unless the caller stopped early, and then at most a chunk more.
+ * Invariants: a frame that is entirely within one chunk is not copied. Less than one frame is buffered between chunks,
+ * unless the caller stopped early, in which case at most one more chunk is.
  */
 export class FrameParser {
-  /** Where the frame is that `next` found: `start` to `end` of `buffer`, without its length. */
+  /** The payload of the frame that `next` found is `start` to `end` of `buffer`. It excludes the length prefix. */
   buffer: Buffer = EMPTY_BUFFER;
   start = 0;
   end = 0;
 
   private readonly maxFrameBytes: number;
-  /** The next byte that was not looked at, and the end of the bytes, in `buffer`. */
+  /** The offsets in `buffer` of the next unread byte and of the end of the valid bytes. */
   private position = 0;
   private limit = 0;
   private pending: Buffer = EMPTY_BUFFER;
   private pendingBytes = 0;
 
-  /** @param maxFrameBytes `jute.maxbuffer`: a longer frame is refused before it is read */
+  /** @param maxFrameBytes `jute.maxbuffer`; a longer frame is rejected before its payload is read */
   constructor(maxFrameBytes: number) {
     this.maxFrameBytes = maxFrameBytes;
   }
 
   /**
-   * Hands over bytes that arrived, maybe none. They stay as they are until `saveRemainder`; then their memory is used for
-   * something else. With what was held before, they are one row of bytes.
+   * Supplies the next chunk, which may be empty. It continues any buffered bytes as one stream. The chunk stays
+   * unchanged until `saveRemainder` returns; after that, the caller reuses its memory.
    */
   push(chunk: Buffer): void {
     this.position = 0;
@@ -69,10 +70,11 @@ export class FrameParser {
   }
 
   /**
-   * Finds the next whole frame, and moves past it: `start` to `end` of `buffer` is its content.
+   * Finds the next complete frame and advances past it. Its payload is `start` to `end` of `buffer`.
    *
-   * @returns false when there is none, and nothing has moved
-   * @throws {FrameLengthError} when what should be a length is negative or above `maxFrameBytes`, as soon as it is there
+   * @returns false if no complete frame is available, in which case no state changes
+   * @throws {FrameLengthError} if the length prefix is negative or greater than `maxFrameBytes`, as soon as the prefix
+   * has arrived
    * @lab 06.1
    */
   next(): boolean {
@@ -88,14 +90,14 @@ export class FrameParser {
     return true;
   }
 
-  /** Bytes that were held for the next `push`: half a frame, or whole ones after an early stop. */
+  /** The number of bytes saved for the next `push`: a partial frame, or complete frames if the caller stopped early. */
   get bufferedBytes(): number {
     return this.pendingBytes;
   }
 
   /**
-   * Keeps the bytes that were not read yet, for the next `push`: a copy, since the chunk is not ours. A large frame that
-   * comes in many small chunks costs no more for each byte than one that comes in two.
+   * Saves the unread bytes for the next `push`. They must be copied, because the caller owns the chunk. The cost per
+   * byte of a large frame must be no higher when it arrives in many small chunks than when it arrives in two.
    *
    * @lab 06.2
    */
@@ -114,7 +116,7 @@ export class FrameParser {
   }
 
   /**
-   * Puts a copy of a chunk, from an offset on, behind what is held.
+   * Appends a copy of `chunk`, starting at offset `from`, to the buffered bytes.
    *
    * @lab 06.2
    */
@@ -131,10 +133,11 @@ export class FrameParser {
 }
 
 /**
- * Writes steps, each behind its header, and the last header. No steps are a last header alone.
+ * Writes each step preceded by its header, and then the terminating header. An empty list is just the terminating
+ * header.
  *
- * @param errOf what the header of a step says: -1 in a request; in a reply how the step went
- * @param writeStep writes the record of a step; it may write nothing
+ * @param errOf the `err` field of a step's header: -1 in a request, or the step's result code in a reply
+ * @param writeStep writes a step's record, which may be empty
  * @lab 06.3
  */
 export function writeSteps<S extends { readonly type: number }>(
@@ -151,10 +154,10 @@ export function writeSteps<S extends { readonly type: number }>(
 }
 
 /**
- * Reads what `writeSteps` wrote, up to and with the last header. What stands behind it is not touched.
+ * Reads what `writeSteps` wrote, up to and including the terminating header. Any bytes after it are left unread.
  *
- * @param readStep reads the record of a step of that type; `previousSteps` are the steps before it
- * @throws {ArchiveError} the bytes end before the last header; what `readStep` throws
+ * @param readStep reads the record of a step of the given type; `previousSteps` are all the steps before it
+ * @throws {ArchiveError} if the input ends before the terminating header; errors from `readStep` also propagate
  * @lab 06.4
  */
 export function readSteps<S>(

@@ -34,40 +34,40 @@ function responseBytes(knowsReadOnly: boolean): Buffer {
   return archive.bytes();
 }
 
-describe('the request', () => {
-  test('with the last byte', () => {
+describe('a ConnectRequest', () => {
+  test('is decoded with the readOnly byte', () => {
     expect(requestBytes()).toHaveLength(45);
     expect(readConnectRequest(new BinaryInputArchive(requestBytes()))).toEqual({ request, hasReadOnlyField: true });
     proves('HS-1');
   });
 
-  test('of an old client, without it', () => {
+  test('from an old client is decoded without the readOnly byte', () => {
     const archive = new BinaryInputArchive(requestBytes().subarray(0, -1));
     expect(readConnectRequest(archive)).toEqual({ request: { ...request, readOnly: false }, hasReadOnlyField: false });
     proves('HS-1');
   });
 
-  test('cut short is an error', () => {
+  test('that is truncated is an error', () => {
     const archive = new BinaryInputArchive(requestBytes().subarray(0, -2));
     expect(() => readConnectRequest(archive)).toThrow(ArchiveError);
   });
 });
 
-describe('the answer', () => {
-  test('to who sent the last byte has it too', () => {
+describe('a ConnectResponse', () => {
+  test('includes the readOnly byte if the client sent one', () => {
     expect(responseBytes(true)).toHaveLength(37);
     expect(readConnectResponse(new BinaryInputArchive(responseBytes(true)))).toEqual(response);
     proves('HS-2');
   });
 
-  test('to an old client ends before it', () => {
+  test('to an old client omits the readOnly byte', () => {
     expect(responseBytes(false)).toHaveLength(36);
     const expected = { ...response, readOnly: false };
     expect(readConnectResponse(new BinaryInputArchive(responseBytes(false)))).toEqual(expected);
     proves('HS-2');
   });
 
-  test('cut short is an error', () => {
+  test('that is truncated is an error', () => {
     const archive = new BinaryInputArchive(responseBytes(false).subarray(0, -1));
     expect(() => readConnectResponse(archive)).toThrow(ArchiveError);
   });

@@ -1,6 +1,6 @@
 /**
- * The first frame in each direction. Both records end with a byte that came later than the rest: `readOnly`. Who is
- * too old to know it ends the frame before it, and a server sends it only to a client that sent its own.
+ * The connection handshake: the first frame in each direction. Both records end with a `readOnly` byte that was added
+ * to the protocol later. Older peers omit it, so a server sends it only to a client that sent one.
  *
  * @apache compat.ProtocolManager
  */
@@ -8,18 +8,17 @@ import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/
 import { type ConnectRequest, ConnectResponse } from '#05-jute/records/proto.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
-/** The length of a session's password. */
 export const SESSION_PASSWORD_BYTES = 16;
 
 export interface ReceivedConnectRequest {
   readonly request: ConnectRequest;
-  /** Whether the client sent the last byte, and so expects one in the answer. */
+  /** Whether the client sent the `readOnly` byte, and therefore expects one in the response. */
   readonly hasReadOnlyField: boolean;
 }
 
 /**
- * Reads what a client sends first: 45 bytes, or 44 from clients before 3.4.
- * @throws {ArchiveError} when the frame is shorter
+ * Reads a client's first frame: 45 bytes, or 44 from clients older than 3.4.
+ * @throws {ArchiveError} if the frame is truncated
  */
 export function readConnectRequest(archive: BinaryInputArchive): ReceivedConnectRequest {
   const withoutReadOnly = {
@@ -34,8 +33,8 @@ export function readConnectRequest(archive: BinaryInputArchive): ReceivedConnect
 }
 
 /**
- * Reads what a server answers: 37 bytes, or 36 without the last.
- * @throws {ArchiveError} when the frame is shorter
+ * Reads the server's response: 37 bytes, or 36 without the `readOnly` byte.
+ * @throws {ArchiveError} if the frame is truncated
  */
 export function readConnectResponse(archive: BinaryInputArchive): ConnectResponse {
   return {
@@ -47,7 +46,7 @@ export function readConnectResponse(archive: BinaryInputArchive): ConnectRespons
   };
 }
 
-/** @param hasReadOnlyField as it was read from the client */
+/** @param hasReadOnlyField whether the client's request had the `readOnly` byte */
 export function writeConnectResponse(
   archive: BinaryOutputArchive,
   response: ConnectResponse,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { hex } from '#06-network-protocol/ids.js';
 
-describe('a number in hexadecimal', () => {
+describe('hex', () => {
   test.each([
     [0n, '0'],
     [0xabcn, 'abc'],
@@ -9,7 +9,7 @@ describe('a number in hexadecimal', () => {
     [2n ** 63n - 1n, '7fffffffffffffff'],
     [-1n, 'ffffffffffffffff'],
     [-(2n ** 63n), '8000000000000000'],
-  ])('%s is %s', (value, text) => {
+  ])('formats %s as %s', (value, text) => {
     expect(hex(value)).toBe(text);
   });
 });

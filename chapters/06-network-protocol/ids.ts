@@ -1,22 +1,25 @@
 /**
- * The two 64-bit numbers of ZooKeeper. Both are `bigint`, and the brands keep the compiler from letting one pass for
- * the other.
+ * ZooKeeper's two 64-bit identifiers, the zxid and the session id. Both are `bigint`, branded so that the compiler
+ * rejects one in place of the other.
  */
 
 declare const brand: unique symbol;
 
-/** The number of a transaction: the epoch in the high 32 bits, a counter in the low 32. Its order is the order of history. */
+/**
+ * A transaction id: the epoch in the high 32 bits and a counter in the low 32. Zxids define the total order of
+ * transactions.
+ */
 export type Zxid = bigint & { readonly [brand]: 'Zxid' };
 
-/** The number of a session. The top byte is the id of the server that made it. */
+/** The top byte is the id of the server that created the session. */
 export type SessionId = bigint & { readonly [brand]: 'SessionId' };
 
 export const zxid = (value: bigint): Zxid => value as Zxid;
 export const sessionId = (value: bigint): SessionId => value as SessionId;
 
 export const NO_ZXID = zxid(0n);
-/** Means "none": no session, and as an owner, a node that belongs to none. */
+/** No session. As an `ephemeralOwner`, it marks a node that no session owns. */
 export const NO_SESSION = sessionId(0n);
 
-/** As log lines and file names have them: lower-case, no padding. Negative ones as the unsigned 64-bit number. */
+/** Formats an id as in log lines and file names: lowercase, unpadded, and unsigned. */
 export const hex = (value: bigint): string => BigInt.asUintN(64, value).toString(16);

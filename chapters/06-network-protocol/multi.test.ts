@@ -75,8 +75,8 @@ function responseBytes(results: readonly MultiResult[]): Buffer {
 
 const END = 'ffffffff01ffffffff';
 
-describe('a request', () => {
-  test('comes out as it went in', () => {
+describe('a multi request', () => {
+  test('round-trips', () => {
     fc.assert(
       fc.property(fc.oneof(fc.array(writeStep), fc.array(readStep)), (steps) => {
         const archive = new BinaryInputArchive(requestBytes(steps));
@@ -87,25 +87,25 @@ describe('a request', () => {
     proves('MU-2');
   });
 
-  test('has these bytes', () => {
+  test('has the expected encoding', () => {
     const steps: MultiStep[] = [{ type: OpCode.delete, record: { path: '/a', version: -1 } }];
     expect(requestBytes(steps).toString('hex')).toBe(`0000000200ffffffff000000022f61ffffffff${END}`);
     expect(requestBytes([]).toString('hex')).toBe(END);
     proves('MU-1');
   });
 
-  test('reads and writes do not mix', () => {
+  test('cannot mix reads and writes', () => {
     const mixed: MultiStep[] = [
       { type: OpCode.delete, record: { path: '/a', version: -1 } },
       { type: OpCode.getData, record: { path: '/a', watch: false } },
     ];
     const read = (steps: MultiStep[]) => () => readMultiRequest(new BinaryInputArchive(requestBytes(steps)));
     expect(read(mixed)).toThrow(MultiTypeError);
-    expect(read(mixed.reverse())).toThrow("delete can't stand beside getData");
+    expect(read(mixed.reverse())).toThrow('delete cannot be combined with getData');
     proves('MU-2');
   });
 
-  test.each([OpCode.exists, OpCode.multi, OpCode.setACL, OpCode.error, 999])('no step is of type %i', (type) => {
+  test.each([OpCode.exists, OpCode.multi, OpCode.setACL, OpCode.error, 999])('rejects a step of type %i', (type) => {
     const archive = new BinaryOutputArchive();
     archive.writeInt(type);
     archive.writeBoolean(false);
@@ -113,7 +113,7 @@ describe('a request', () => {
     expect(() => readMultiRequest(new BinaryInputArchive(archive.bytes()))).toThrow(MultiTypeError);
   });
 
-  test('cut short anywhere is an error', () => {
+  test('that is truncated at any point is an error', () => {
     fc.assert(
       fc.property(fc.array(writeStep, { maxLength: 4 }), fc.nat(), (steps, at) => {
         const bytes = requestBytes(steps);
@@ -124,8 +124,8 @@ describe('a request', () => {
   });
 });
 
-describe('a response', () => {
-  test('comes out as it went in', () => {
+describe('a multi response', () => {
+  test('round-trips', () => {
     fc.assert(
       fc.property(fc.array(result), (results) => {
         const archive = new BinaryInputArchive(responseBytes(results));
@@ -136,7 +136,7 @@ describe('a response', () => {
     proves('MU-3');
   });
 
-  test('has these bytes: the code of an error stands twice', () => {
+  test('has the expected encoding, with an error code written twice', () => {
     const results: MultiResult[] = [{ type: OpCode.check }, { type: OpCode.error, error: ErrorCode.NoNode }];
     const check = '0000000d0000000000';
     const error = 'ffffffff00ffffff9bffffff9b';
@@ -144,7 +144,7 @@ describe('a response', () => {
     proves('MU-3');
   });
 
-  test('of an unknown type is an error', () => {
+  test('with an unknown result type is an error', () => {
     const archive = new BinaryOutputArchive();
     archive.writeInt(OpCode.createTTL);
     archive.writeBoolean(false);

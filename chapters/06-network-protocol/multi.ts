@@ -1,11 +1,11 @@
 /**
- * Several operations in one request: which steps there may be, and what is said of each in the answer. framing.ts says
- * where one ends and the next begins.
+ * The encoding of a multi, which batches several operations in one request: the allowed step types and their results.
+ * framing.ts handles the boundaries between steps.
  *
  *     request:  { MultiHeader{type, false, -1} · request record of the type }*  · MultiHeader{-1, true, -1}
  *     reply:    { MultiHeader{type, false, err} · result record }*              · MultiHeader{-1, true, -1}
  *
- * A step that failed is of type `error`; its record repeats the code.
+ * A failed step has the type `error`, and its record repeats the error code.
  *
  * @apache MultiOperationRecord, MultiResponse
  */
@@ -33,7 +33,7 @@ import { readSteps, writeSteps } from '#06-network-protocol/framing.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import { readCreateRequest } from '#06-network-protocol/znode/create-request.js';
 
-/** One operation that a client asks for. */
+/** One operation in a multi request. */
 export type MultiStep =
   | {
       readonly type: typeof OpCode.create | typeof OpCode.create2 | typeof OpCode.createContainer;
@@ -46,7 +46,7 @@ export type MultiStep =
   | { readonly type: typeof OpCode.getData; readonly record: GetDataRequest }
   | { readonly type: typeof OpCode.getChildren; readonly record: GetChildrenRequest };
 
-/** How one step went. */
+/** The result of one step. */
 export type MultiResult =
   | { readonly type: typeof OpCode.create; readonly path: string }
   | { readonly type: typeof OpCode.create2; readonly path: string; readonly stat: Stat }
@@ -56,7 +56,7 @@ export type MultiResult =
   | { readonly type: typeof OpCode.getChildren; readonly children: string[] }
   | { readonly type: typeof OpCode.error; readonly error: number };
 
-/** A step of a type that can't be part of a multi. */
+/** A step whose type is not allowed in this multi. */
 export class MultiTypeError extends Error {
   override readonly name = 'MultiTypeError';
 }
@@ -89,8 +89,8 @@ export function writeMultiRequest(archive: BinaryOutputArchive, steps: readonly 
 }
 
 /**
- * @throws {MultiTypeError} a step of an unknown type, or reads and writes mixed
- * @throws {ArchiveError} the bytes end before the last header
+ * @throws {MultiTypeError} if a step has an unknown type, or reads and writes are mixed
+ * @throws {ArchiveError} if the input ends before the terminating header
  */
 export function readMultiRequest(archive: BinaryInputArchive): MultiStep[] {
   return readSteps<MultiStep>(archive, (type, before) => {
@@ -98,7 +98,7 @@ export function readMultiRequest(archive: BinaryInputArchive): MultiStep[] {
     const first = before[0];
     if (first && isRead(first.type) !== isRead(type)) {
       throw new MultiTypeError(
-        `${opCodeName(type)} can't stand beside ${opCodeName(first.type)}: reads and writes don't mix`,
+        `${opCodeName(type)} cannot be combined with ${opCodeName(first.type)}: a multi cannot mix reads and writes`,
       );
     }
     return { type, record } as MultiStep;
@@ -110,14 +110,14 @@ export function writeMultiResponse(archive: BinaryOutputArchive, results: readon
   writeSteps(archive, results, errOf, (result) => writeResult(archive, result));
 }
 
-/** @throws {MultiTypeError} a result of an unknown type */
+/** @throws {MultiTypeError} if a result has an unknown type */
 export function readMultiResponse(archive: BinaryInputArchive): MultiResult[] {
   return readSteps<MultiResult>(archive, (type) => readResult(archive, type));
 }
 
 function stepRecord(type: number): StepRecord {
   const record = stepRecords.get(type);
-  if (!record) throw new MultiTypeError(`${opCodeName(type)} can't be part of a multi`);
+  if (!record) throw new MultiTypeError(`${opCodeName(type)} cannot be part of a multi`);
   return record;
 }
 
@@ -167,6 +167,6 @@ function readResult(archive: BinaryInputArchive, type: number): MultiResult {
     case OpCode.check:
       return { type };
     default:
-      throw new MultiTypeError(`no step of a multi has a result of type ${type}`);
+      throw new MultiTypeError(`unknown result type ${type} in a multi response`);
   }
 }

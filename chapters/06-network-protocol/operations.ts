@@ -1,6 +1,6 @@
 /**
- * What clients can ask for: the number in the header of the request, the record that follows it, and the one that follows
- * the header of the reply. A multi and its reply are made of steps instead, see multi.ts.
+ * The table of client operations: the opcode, the request record and the reply record of each. A multi and its reply
+ * consist of steps instead; see multi.ts.
  *
  * @apache ZooDefs.OpCode
  */
@@ -47,7 +47,7 @@ import {
 
 export interface Operation {
   readonly code: number;
-  /** Null where nothing follows the header. */
+  /** Null if there is no body after the header. */
   readonly request: RecordType<object> | null;
   readonly reply: RecordType<object> | null;
 }

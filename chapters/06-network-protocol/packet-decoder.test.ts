@@ -103,8 +103,8 @@ function connected(): PacketDecoder {
 
 const summaries = (packets: readonly Packet[]): string[] => packets.map(({ summary }) => summary);
 
-describe('a conversation', () => {
-  test('reads as a transcript', () => {
+describe('a decoded connection', () => {
+  test('is summarized as a transcript', () => {
     const decoder = new PacketDecoder();
     const lines: string[] = [];
     const client = (bytes: Buffer) =>
@@ -154,7 +154,7 @@ describe('a conversation', () => {
     ]);
   });
 
-  test('has the records, and the sizes on the wire', () => {
+  test('includes the records and their sizes on the wire', () => {
     const decoder = new PacketDecoder();
     const [connect] = decoder.feedClientBytes(connectRequest);
     expect(connect).toMatchObject({ kind: 'connectRequest', direction: 'toServer', sizeBytes: 49 });
@@ -177,7 +177,7 @@ describe('a conversation', () => {
     });
   });
 
-  test('of an old client and server, and of a session that is over', () => {
+  test('handles a handshake without the readOnly byte, and an expired session', () => {
     const decoder = new PacketDecoder();
     decoder.feedClientBytes(connectRequest);
     expect(summaries(decoder.feedServerBytes(connectResponse(4000, false)))).toEqual([
@@ -188,7 +188,7 @@ describe('a conversation', () => {
     expect(summaries(other.feedServerBytes(connectResponse(0)))).toEqual(['session expired']);
   });
 
-  test('with several steps in one request', () => {
+  test('lists the steps of a multi', () => {
     const decoder = connected();
     const multi = frame((archive) => {
       RequestHeader.write(archive, { xid: 1, type: OpCode.multi });
@@ -212,7 +212,7 @@ describe('a conversation', () => {
     ]);
   });
 
-  test('with the less common requests', () => {
+  test('summarizes createTTL, setWatches and addWatch', () => {
     const decoder = connected();
     const seen = (bytes: Buffer) => summaries(decoder.feedClientBytes(bytes));
     const ttl = { path: '/t', data: null, acl, flags: CreateMode.persistentWithTtl, ttl: 1000 };
@@ -227,7 +227,7 @@ describe('a conversation', () => {
     ]);
   });
 
-  test('cuts what is long', () => {
+  test('truncates long data and long lists', () => {
     const decoder = connected();
     const long = { path: '/a', data: Buffer.alloc(1000, 'x'), version: -1 };
     expect(summaries(decoder.feedClientBytes(request(1, OpCode.setData, SetDataRequest, long)))).toEqual([
@@ -236,18 +236,18 @@ describe('a conversation', () => {
     decoder.feedClientBytes(request(2, OpCode.getChildren2, GetDataRequest, { path: '/', watch: false }));
     const children = Array.from({ length: 10 }, (_, i) => `c${i}`);
     expect(summaries(decoder.feedServerBytes(reply(2, 1, 0, GetChildren2Response, { children, stat }))).at(-1)).toBe(
-      'reply #2 getChildren2 ok [c0, c1, c2, c3, c4, c5, c6, c7, … 10 in all] version 5 zxid 0x1',
+      'reply #2 getChildren2 ok [c0, c1, c2, c3, c4, c5, c6, c7, … 10 total] version 5 zxid 0x1',
     );
   });
 
-  test('stays on one line, whatever a path holds', () => {
+  test('escapes control characters in a path', () => {
     const bytes = request(1, OpCode.getData, GetDataRequest, { path: '/a\nreply #1\u0007', watch: false });
     expect(summaries(connected().feedClientBytes(bytes))).toEqual(['getData /a\\nreply #1\\u0007']);
   });
 });
 
 describe('a four-letter word', () => {
-  test('is known even when its letters come one by one', () => {
+  test('is recognized even if it arrives in several chunks', () => {
     const decoder = new PacketDecoder();
     const packets = ['r', 'u', 'ok'].flatMap((letters) => decoder.feedClientBytes(Buffer.from(letters)));
     expect(packets).toMatchObject([{ kind: 'fourLetterWord', direction: 'toServer', summary: 'ruok', sizeBytes: 4 }]);
@@ -256,11 +256,11 @@ describe('a four-letter word', () => {
   });
 });
 
-describe('bytes that make no sense', () => {
+describe('malformed input', () => {
   const undecodable = (packets: readonly Packet[]) =>
     packets.map(({ kind, summary }) => (kind === 'undecodable' ? summary : `not undecodable: ${summary}`));
 
-  test('a body that ends early: the next frame is read all the same', () => {
+  test('a truncated body does not affect the next frame', () => {
     const decoder = connected();
     const bytes = Buffer.concat([request(1, OpCode.getData), request(Xid.ping, OpCode.ping)]);
     const [bad, good] = decoder.feedClientBytes(bytes);
@@ -268,33 +268,33 @@ describe('bytes that make no sense', () => {
     expect(good?.summary).toBe('ping');
   });
 
-  test('a body that is too long', () => {
+  test('trailing bytes after a body are reported', () => {
     const bytes = frame((archive) => {
       RequestHeader.write(archive, { xid: -2, type: OpCode.ping });
       archive.writeInt(1);
     });
-    expect(undecodable(connected().feedClientBytes(bytes))).toEqual(['undecodable: ping: 4 bytes too many']);
+    expect(undecodable(connected().feedClientBytes(bytes))).toEqual(['undecodable: ping: 4 trailing bytes']);
   });
 
-  test('an opcode that is none', () => {
+  test('an unknown opcode is reported', () => {
     expect(undecodable(connected().feedClientBytes(request(1, 999)))).toEqual([
-      'undecodable: opcode 999 is no request',
+      'undecodable: opcode 999 is not a valid request',
     ]);
   });
 
-  test('a reply that nothing asked for', () => {
-    expect(undecodable(connected().feedServerBytes(reply(1, 1)))).toEqual(['undecodable: reply #1 to no request']);
+  test('a reply without a request is reported', () => {
+    expect(undecodable(connected().feedServerBytes(reply(1, 1)))).toEqual(['undecodable: reply #1 matches no request']);
   });
 
-  test('a reply that is missing: the later ones are known all the same', () => {
+  test('a missing reply does not affect later replies', () => {
     const decoder = connected();
     for (const xid of [1, 2, 3]) decoder.feedClientBytes(request(xid, OpCode.closeSession));
     expect(summaries(decoder.feedServerBytes(reply(2, 1)))).toEqual(['reply #2 closeSession ok zxid 0x1']);
-    expect(undecodable(decoder.feedServerBytes(reply(1, 1)))).toEqual(['undecodable: reply #1 to no request']);
+    expect(undecodable(decoder.feedServerBytes(reply(1, 1)))).toEqual(['undecodable: reply #1 matches no request']);
     expect(summaries(decoder.feedServerBytes(reply(3, 1)))).toEqual(['reply #3 closeSession ok zxid 0x1']);
   });
 
-  test('a length that can not be: that direction is over', () => {
+  test('an invalid frame length stops decoding in that direction only', () => {
     const decoder = connected();
     const bad = Buffer.from('ffffffff', 'hex');
     expect(undecodable(decoder.feedClientBytes(bad))[0]).toContain('Unreasonable length of a frame: -1');
@@ -302,7 +302,7 @@ describe('bytes that make no sense', () => {
     expect(summaries(decoder.feedServerBytes(reply(Xid.ping, 1)))).toEqual(['pong']);
   });
 
-  test('no bytes at all make it throw', () => {
+  test('arbitrary bytes never cause an exception', () => {
     const bytes = fc.uint8Array({ maxLength: 200 });
     const framed = bytes.map((body) => frame((archive) => archive.writeRaw(body)));
     const known = fc.tuple(fc.constantFrom(...Object.values(OpCode)), bytes).map(([type, body]) =>
@@ -326,7 +326,7 @@ describe('bytes that make no sense', () => {
   });
 });
 
-test('it does not matter how the stream is cut', () => {
+test('the result does not depend on how the stream is split', () => {
   const client = Buffer.concat([
     connectRequest,
     request(1, OpCode.setData, SetDataRequest, { path: '/a', data: Buffer.from('x'), version: -1 }),

@@ -1,9 +1,9 @@
 /**
- * Reads what a client and a server say to each other, from the bytes that passed in both directions of one connection.
- * A reply does not say what it answers, so the decoder keeps the requests that have none yet.
+ * Decodes the packets of one client connection from the bytes captured in both directions. A reply does not identify
+ * its operation, so the decoder tracks outstanding requests.
  *
- * Bytes that make no sense become a packet that says so, never an exception. After a length that can't be, that
- * direction can't be read any further: what follows is left out.
+ * Malformed input yields an `undecodable` packet, never an exception. After an invalid frame length, that direction
+ * cannot be parsed any further and the rest of it is ignored.
  */
 import { Buffer } from 'node:buffer';
 import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
@@ -35,18 +35,18 @@ export interface Packet {
     | 'fourLetterAnswer'
     | 'undecodable';
   readonly direction: 'toServer' | 'toClient';
-  /** One line. */
+  /** A one-line description. */
   readonly summary: string;
-  /** Header and record as plain objects, by their names; null when there are none. */
+  /** The header and record as plain objects, or null if absent. */
   readonly details: { readonly header: RequestHeader | ReplyHeader | null; readonly record: object | null };
-  /** On the wire: with the length, for a frame. */
+  /** The size on the wire, including the length prefix of a frame. */
   readonly sizeBytes: number;
 }
 
-/** Larger than any frame that a server takes unless it was told otherwise. */
+/** Larger than any frame that a server accepts by default. */
 const MAX_FRAME_BYTES = 64 * 1024 * 1024;
 
-/** So many requests without a reply are remembered. */
+/** The maximum number of outstanding requests to track. */
 const MAX_PENDING = 100_000;
 
 const LENGTH_BYTES = 4;
@@ -55,7 +55,7 @@ export class PacketDecoder {
   private readonly client: StreamDecoder;
   private readonly server: StreamDecoder;
   private readonly pending: RequestHeader[] = [];
-  /** The first bytes of the client, until they are enough to tell a word from a frame. */
+  /** Buffers the client's first bytes until they distinguish a four-letter word from a frame. */
   private start: Buffer | null = Buffer.alloc(0);
   private isFourLetterWord = false;
 
@@ -68,7 +68,7 @@ export class PacketDecoder {
     );
   }
 
-  /** Bytes that a client sent. The chunk is not kept. */
+  /** Decodes bytes sent by the client. Does not retain the chunk. */
   feedClientBytes(chunk: Buffer): Packet[] {
     if (this.isFourLetterWord) return [];
     if (this.start === null) return this.client.feed(chunk);
@@ -84,7 +84,7 @@ export class PacketDecoder {
     return [textPacket('fourLetterWord', 'toServer', word, bytes.length)];
   }
 
-  /** Bytes that a server sent, after those of the client that they answer. The chunk is not kept. */
+  /** Decodes bytes sent by the server. Feed the corresponding requests first. Does not retain the chunk. */
   feedServerBytes(chunk: Buffer): Packet[] {
     if (!this.isFourLetterWord) return this.server.feed(chunk);
     return [textPacket('fourLetterAnswer', 'toClient', `answer ${formatData(chunk)}`, chunk.length)];
@@ -99,7 +99,7 @@ export class PacketDecoder {
     const records = packetRecords(header.type);
     const record = records?.readRequest?.(archive) ?? null;
     const summary = requestSummary(header.type, record);
-    if (!records) return undecodable('toServer', `${summary} is no request`, sizeBytes);
+    if (!records) return undecodable('toServer', `${summary} is not a valid request`, sizeBytes);
     return { kind: 'request', direction: 'toServer', summary, details: { header, record }, sizeBytes };
   }
 
@@ -116,13 +116,15 @@ export class PacketDecoder {
       return { kind: 'reply', direction: 'toClient', summary, details: { header, record: null }, sizeBytes };
     }
     const request = this.dequeueRequest(header.xid);
-    if (!request) return undecodable('toClient', `reply #${header.xid} to no request`, sizeBytes);
+    if (!request) return undecodable('toClient', `reply #${header.xid} matches no request`, sizeBytes);
     const record = header.err === 0 ? (packetRecords(request.type)?.readReply?.(archive) ?? null) : null;
     const summary = replySummary(header, request.type, record);
     return { kind: 'reply', direction: 'toClient', summary, details: { header, record }, sizeBytes };
   }
 
-  /** Replies come in order, so the oldest is meant. If it is not, those before it have lost theirs. */
+  /**
+   * Replies arrive in request order, so the oldest match is the right one, and earlier requests will never get a reply.
+   */
   private dequeueRequest(xid: number): RequestHeader | undefined {
     const index = this.pending.findIndex((header) => header.xid === xid);
     return index === -1 ? undefined : this.pending.splice(0, index + 1).at(-1);
@@ -131,7 +133,7 @@ export class PacketDecoder {
 
 type ReadFrame = (archive: BinaryInputArchive, sizeBytes: number) => Packet;
 
-/** The frames of one direction; the first is of another form than the rest. */
+/** Decodes the frames of one direction. The first frame is the handshake and has its own format. */
 class StreamDecoder {
   private readonly direction: Packet['direction'];
   private readonly readRest: ReadFrame;
@@ -169,7 +171,7 @@ class StreamDecoder {
     try {
       const packet = escapeControlCharacters(read(archive, sizeBytes));
       if (archive.remainingBytes === 0 || packet.kind === 'undecodable') return packet;
-      return undecodable(this.direction, `${packet.summary}: ${archive.remainingBytes} bytes too many`, sizeBytes);
+      return undecodable(this.direction, `${packet.summary}: ${archive.remainingBytes} trailing bytes`, sizeBytes);
     } catch (error) {
       if (!(error instanceof ArchiveError || error instanceof MultiTypeError)) throw error;
       return undecodable(this.direction, error.message, sizeBytes);
@@ -191,7 +193,7 @@ function decodeConnectResponse(archive: BinaryInputArchive, sizeBytes: number): 
   return { kind: 'connectResponse', direction: 'toClient', summary, details, sizeBytes };
 }
 
-/** A path may hold anything, if it comes from someone who means no good. */
+/** A malicious peer can put any character in a path. */
 function escapeControlCharacters(packet: Packet): Packet {
   if (!/\p{Cc}/u.test(packet.summary)) return packet;
   const escapeCharacter = (character: string) => JSON.stringify(character).slice(1, -1);

@@ -1,5 +1,6 @@
 /**
- * What a client gets that breaks the protocol: the same from our server as from Apache's. And nobody else notices.
+ * Conformance tests for protocol violations: Zoowalk and Apache ZooKeeper respond the same way, and other clients are
+ * not affected.
  */
 import { Buffer } from 'node:buffer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -12,7 +13,7 @@ import { describeServers, useSharedServer } from '#testing/harness/describe-serv
 import { proves } from '#testing/harness/proves.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
-/** Bytes from hexadecimal digits; blanks are for the reader. */
+/** Parses hex digits, ignoring spaces. */
 const bytes = (...hex: string[]): Buffer => Buffer.from(hex.join('').replaceAll(' ', ''), 'hex');
 const int = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
 const string = (text: string): string => int(Buffer.byteLength(text)) + Buffer.from(text).toString('hex');
@@ -23,10 +24,10 @@ const create = (path: string, acl = openAcl, flags = 0): string => `${path} ${st
 const step = (type: number, body: string): string => `${int(type)} 00 ffffffff ${body}`;
 const endOfSteps = `${int(-1)} 01 ffffffff`;
 
-/** These errors end the connection. Apache's server may answer a few more requests before it does. */
+/** These errors close the connection. Apache's server may answer a few more requests first. */
 const CLOSING = [-6, -115];
 
-/** What the server answers to a request: its error, or that it only closed the connection. */
+/** Sends a request and returns the reply's error code, or `closed` if the server closed the connection instead. */
 async function answerTo(session: RawSession, opcode: number, body: string): Promise<string> {
   session.sendRaw(opcode, bytes(body), 77);
   try {
@@ -44,7 +45,7 @@ async function answerTo(session: RawSession, opcode: number, body: string): Prom
   }
 }
 
-describeServers('a client that breaks the protocol', (server) => {
+describeServers('a client that violates the protocol', (server) => {
   const running = useSharedServer(server);
   const ours = server.name === 'zoowalk';
   let bystander: RawSession;
@@ -56,7 +57,7 @@ describeServers('a client that breaks the protocol', (server) => {
     await bystander.ok('getData', { path: '/seen', watch: true });
   });
 
-  /** Its watch is still set, and its session lives. */
+  /** The bystander's session and watch must have survived. */
   afterAll(async () => {
     using other = await openSession(running.port);
     await other.ok('setData', setDataRequest('/seen', 'x'));
@@ -71,22 +72,22 @@ describeServers('a client that breaks the protocol', (server) => {
     ['a path of -2 bytes', OpCode.getData, `${int(-2)} ${NO_WATCH}`, '-5'],
     ['a path of 2^31 - 1 bytes', OpCode.getData, `${int(0x7fffffff)} ${NO_WATCH}`, '-5'],
     ['a path longer than its frame', OpCode.getData, `${int(3)} 2f61`, '-5'],
-    ['a path that is no UTF-8', OpCode.getData, `${int(3)} 2fff41 ${NO_WATCH}`, '-101'],
-    ['a new path that is no UTF-8', OpCode.create, create(`${int(3)} 2fff41`), '-8'],
+    ['a path with invalid UTF-8', OpCode.getData, `${int(3)} 2fff41 ${NO_WATCH}`, '-101'],
+    ['a create with invalid UTF-8 in its path', OpCode.create, create(`${int(3)} 2fff41`), '-8'],
     ['data of -2 bytes', OpCode.setData, `${string('/there')} ${int(-2)} ${int(-1)}`, '-5'],
     ['data of 2^31 - 1 bytes', OpCode.setData, `${string('/there')} ${int(0x7fffffff)} ${int(-1)}`, '-5'],
-    ['2^31 - 1 lines of an ACL', OpCode.create, create(string('/acl'), int(0x7fffffff)), '-5'],
-    ['-2 lines of an ACL', OpCode.create, create(string('/acl'), int(-2)), ours ? '-5' : '-114'],
-    ['no list of lines of an ACL', OpCode.create, create(string('/acl'), NULL), '-114'],
+    ['an ACL with 2^31 - 1 entries', OpCode.create, create(string('/acl'), int(0x7fffffff)), '-5'],
+    ['an ACL with -2 entries', OpCode.create, create(string('/acl'), int(-2)), ours ? '-5' : '-114'],
+    ['a null ACL', OpCode.create, create(string('/acl'), NULL), '-114'],
     [
-      'a line of an ACL without an id',
+      'an ACL entry with a null scheme and id',
       OpCode.create,
       create(string('/acl'), `${int(1)} ${int(31)} ${NULL} ${NULL}`),
       '-114',
     ],
-    ['a truth of 7', OpCode.exists, `${string('/there')} 07`, '0'],
-    ['more bytes than the request has', OpCode.getChildren, `${string('/there')} ${NO_WATCH} 01020304`, '0'],
-    ['a body where there is none', OpCode.whoAmI, '01020304', '0'],
+    ['a boolean with the value 7', OpCode.exists, `${string('/there')} 07`, '0'],
+    ['trailing bytes after the request', OpCode.getChildren, `${string('/there')} ${NO_WATCH} 01020304`, '0'],
+    ['a body on a request that takes none', OpCode.whoAmI, '01020304', '0'],
   ];
   for (const [what, opcode, body, answer] of strings) {
     test(`${what} (opcode ${opcode}): ${answer}`, async () => {
@@ -118,7 +119,7 @@ describeServers('a client that breaks the protocol', (server) => {
     ['check in a multi', OpCode.multi, `${step(OpCode.check, `${NULL} ${int(-1)}`)} ${endOfSteps}`, '-5'],
   ];
   for (const [what, opcode, body, answer] of withoutPath) {
-    test(`${what} without a path: ${answer}`, async () => {
+    test(`${what} with a null path: ${answer}`, async () => {
       using session = await openSession(running.port);
       expect(await answerTo(session, opcode, body)).toBe(answer);
       proves('PA-4');
@@ -126,16 +127,16 @@ describeServers('a client that breaks the protocol', (server) => {
   }
 
   const lists: readonly Case[] = [
-    ['no list of data watches', OpCode.setWatches, `${int(0)}${int(0)} ${NULL} ${int(0)} ${int(0)}`, '-5'],
-    ['no list of child watches', OpCode.setWatches, `${int(0)}${int(0)} ${int(0)} ${int(0)} ${NULL}`, '-5'],
+    ['a null list of data watches', OpCode.setWatches, `${int(0)}${int(0)} ${NULL} ${int(0)} ${int(0)}`, '-5'],
+    ['a null list of child watches', OpCode.setWatches, `${int(0)}${int(0)} ${int(0)} ${int(0)} ${NULL}`, '-5'],
     ['-2 data watches', OpCode.setWatches, `${int(0)}${int(0)} ${int(-2)} ${int(0)} ${int(0)}`, ours ? '-5' : '0'],
     [
-      'no list of persistent ones',
+      'a null list of persistent watches',
       OpCode.setWatches2,
       `${int(0)}${int(0)} ${int(0).repeat(3)} ${NULL} ${int(0)}`,
       '-5',
     ],
-    ['a list that ends early', OpCode.setWatches2, `${int(0)}${int(0)} ${int(0).repeat(3)}`, '-5'],
+    ['a truncated request', OpCode.setWatches2, `${int(0)}${int(0)} ${int(0).repeat(3)}`, '-5'],
   ];
   for (const [what, opcode, body, answer] of lists) {
     test(`setWatches with ${what}: ${answer}`, async () => {
@@ -144,7 +145,7 @@ describeServers('a client that breaks the protocol', (server) => {
     });
   }
 
-  test('setWatches does what stands before the fault: it is told first, and then -5', async () => {
+  test('setWatches processes the paths before a null path, so the notification precedes error -5', async () => {
     using session = await openSession(running.port);
     const seenBefore = `${int(0)}${int(0)} ${int(2)} ${string('/there')} ${NULL} ${int(0)} ${int(0)}`;
     session.sendRaw(OpCode.setWatches, bytes(seenBefore), 5);
@@ -153,18 +154,23 @@ describeServers('a client that breaks the protocol', (server) => {
   });
 
   const multis: readonly Case[] = [
-    ['a multi in a multi', OpCode.multi, `${step(OpCode.multi, endOfSteps)} ${endOfSteps}`, '-5'],
-    ['a multi without an end', OpCode.multi, step(OpCode.delete, `${string('/none')} ${int(-1)}`), '-5'],
-    ['a multi of nothing at all', OpCode.multi, '', '-5'],
-    ['a multi whose step ends early', OpCode.multi, step(OpCode.delete, string('/none')), '-5'],
+    ['a nested multi', OpCode.multi, `${step(OpCode.multi, endOfSteps)} ${endOfSteps}`, '-5'],
     [
-      'a multi of reads alone',
+      'a multi without the terminating header',
+      OpCode.multi,
+      step(OpCode.delete, `${string('/none')} ${int(-1)}`),
+      '-5',
+    ],
+    ['a multi with an empty body', OpCode.multi, '', '-5'],
+    ['a multi with a truncated step', OpCode.multi, step(OpCode.delete, string('/none')), '-5'],
+    [
+      'a multi that contains only reads',
       OpCode.multi,
       `${step(OpCode.getData, `${string('/there')} ${NO_WATCH}`)} ${endOfSteps}`,
       '-5',
     ],
     [
-      'a multiRead of a write',
+      'a multiRead that contains a write',
       OpCode.multiRead,
       `${step(OpCode.delete, `${string('/none')} ${int(-1)}`)} ${endOfSteps}`,
       '-5',
@@ -179,34 +185,34 @@ describeServers('a client that breaks the protocol', (server) => {
     });
   }
 
-  // What clients have no business with is no operation for them: see the facts of this chapter.
+  // Internal opcodes are treated as unknown when a client sends them; see facts.md.
   const unknown: readonly Case[] = [
     ['notification', OpCode.notification, '', '-6, closed'],
     ['error', OpCode.error, '', '-6, closed'],
-    ['10, which nobody uses', 10, '', '-6, closed'],
-    ['a large number', 0x7fffffff, '', '-6, closed'],
-    ['a negative number', -100, '', '-6, closed'],
+    ['10 (unassigned)', 10, '', '-6, closed'],
+    ['2^31 - 1', 0x7fffffff, '', '-6, closed'],
+    ['-100', -100, '', '-6, closed'],
     ['deleteContainer', OpCode.deleteContainer, string('/there'), ours ? '-6, closed' : '-8'],
     ['createSession', OpCode.createSession, int(5000), ours ? '-6, closed' : 'a reply to 0'],
     ['sasl without a token', OpCode.sasl, NULL, ours ? '0' : 'closed'],
-    ['sasl with half a token', OpCode.sasl, int(5), 'closed'],
+    ['sasl with a truncated token', OpCode.sasl, int(5), 'closed'],
   ];
   for (const [what, opcode, body, answer] of unknown) {
-    test(`the operation ${what}: ${answer}`, async () => {
+    test(`opcode ${what}: ${answer}`, async () => {
       using session = await openSession(running.port);
       expect(await answerTo(session, opcode, body)).toBe(answer);
     });
   }
 
   const auths: readonly Case[] = [
-    ['that ends early', OpCode.auth, int(0), 'closed'],
-    ['without a scheme', OpCode.auth, `${int(0)} ${NULL} ${NULL}`, '-115, closed'],
-    ['of an unknown scheme', OpCode.auth, `${int(0)} ${string('magic')} ${string('x')}`, '-115, closed'],
-    ['of digest without proof', OpCode.auth, `${int(0)} ${string('digest')} ${NULL}`, '-115, closed'],
-    ['of digest without a colon', OpCode.auth, `${int(0)} ${string('digest')} ${string('x')}`, '0'],
-    ['of world', OpCode.auth, `${int(0)} ${string('world')} ${string('anyone')}`, '-115, closed'],
-    ['of ip', OpCode.auth, `${int(0)} ${string('ip')} ${string('127.0.0.1')}`, '0'],
-    ['of another type', OpCode.auth, `${int(99)} ${string('digest')} ${string('a:b')}`, '0'],
+    ['that is truncated', OpCode.auth, int(0), 'closed'],
+    ['with a null scheme', OpCode.auth, `${int(0)} ${NULL} ${NULL}`, '-115, closed'],
+    ['with an unknown scheme', OpCode.auth, `${int(0)} ${string('magic')} ${string('x')}`, '-115, closed'],
+    ['with null digest credentials', OpCode.auth, `${int(0)} ${string('digest')} ${NULL}`, '-115, closed'],
+    ['with digest credentials that lack a colon', OpCode.auth, `${int(0)} ${string('digest')} ${string('x')}`, '0'],
+    ['with the world scheme', OpCode.auth, `${int(0)} ${string('world')} ${string('anyone')}`, '-115, closed'],
+    ['with the ip scheme', OpCode.auth, `${int(0)} ${string('ip')} ${string('127.0.0.1')}`, '0'],
+    ['with a nonzero type', OpCode.auth, `${int(99)} ${string('digest')} ${string('a:b')}`, '0'],
   ];
   for (const [what, opcode, body, answer] of auths) {
     test(`an auth packet ${what}: ${answer}`, async () => {
@@ -215,20 +221,20 @@ describeServers('a client that breaks the protocol', (server) => {
     });
   }
 
-  test('a second ConnectRequest is no request: -6 for the operation 0, and the connection ends', async () => {
+  test('a second ConnectRequest is parsed as opcode 0, gets error -6 and closes the connection', async () => {
     using session = await openSession(running.port);
     session.connection.send(bytes(int(0), int(0), int(0), int(30000), int(0), int(0), int(16), '00'.repeat(16), '00'));
     expect((await session.reply()).header).toMatchObject({ xid: 0, err: -6 });
     expect(await session.connection.receiveRemaining()).toHaveLength(0);
   });
 
-  test('requests behind a closeSession are not done: they are answered with -112, or not at all', async () => {
+  test('requests after closeSession are not executed: they get error -112 or no reply', async () => {
     using session = await openSession(running.port);
     const { zxid } = await session.call('ping', null);
     session.send('closeSession', null);
     for (let i = 0; i < 3; i++) session.send('create', { path: '/late', data: null, acl: [], flags: 0 });
     session.send('getData', { path: '/there', watch: false });
-    // Who hangs up on requests that he has not read resets the connection, and may take his answers along.
+    // Closing a socket with unread requests resets the connection, which may discard the replies.
     const answers = await session.connection.receiveRemaining();
     for (let at = 0; at < answers.length; at += 4 + answers.readInt32BE(at)) {
       const [xid, error] = [answers.readInt32BE(at + 4), answers.readInt32BE(at + 16)];
@@ -254,18 +260,18 @@ describeServers('a client that breaks the protocol', (server) => {
 
   const passwd = `${int(16)}${'00'.repeat(16)}`;
   const firstFrames: readonly (readonly [what: string, bytes: Buffer, answer: 'session' | 'refused' | 'closed'])[] = [
-    ['of another protocol version', connect(int(7), zero, int(5000), zero, passwd, '00'), 'session'],
+    ['with another protocol version', connect(int(7), zero, int(5000), zero, passwd, '00'), 'session'],
     ['without a password', connect(int(0), zero, int(5000), zero, NULL, '00'), 'session'],
     ['with a password of 3 bytes', connect(int(0), zero, int(5000), zero, int(3), '010203', '00'), 'session'],
     ['with a password of -2 bytes', connect(int(0), zero, int(5000), zero, int(-2), '00'), 'closed'],
     ['with a password of 2^31 - 1 bytes', connect(int(0), zero, int(5000), zero, int(0x7fffffff), '00'), 'closed'],
-    ['with a time-out of -1', connect(int(0), zero, int(-1), zero, passwd, '00'), 'session'],
-    ['with more bytes than it has', connect(int(0), zero, int(5000), zero, passwd, '00', '0102030405'), 'session'],
-    ['that has seen zxid -1', connect(int(0), int(-1).repeat(2), int(5000), zero, passwd, '00'), 'session'],
+    ['with a timeout of -1', connect(int(0), zero, int(-1), zero, passwd, '00'), 'session'],
+    ['with trailing bytes', connect(int(0), zero, int(5000), zero, passwd, '00', '0102030405'), 'session'],
+    ['with lastZxidSeen -1', connect(int(0), int(-1).repeat(2), int(5000), zero, passwd, '00'), 'session'],
     ['for session -1', connect(int(0), zero, int(5000), int(-1).repeat(2), passwd, '00'), 'refused'],
     ['for a session, without a password', connect(int(0), zero, int(5000), int(1).repeat(2), NULL, '00'), 'refused'],
-    ['that wants to read only', connect(int(0), zero, int(5000), zero, passwd, '01'), 'session'],
-    ['of no bytes', connect(''), 'closed'],
+    ['with readOnly set', connect(int(0), zero, int(5000), zero, passwd, '01'), 'session'],
+    ['that is empty', connect(''), 'closed'],
     ['of one byte', connect('00'), 'closed'],
     ['that is HTTP', Buffer.from('GET / HTTP/1.1\r\nHost: x\r\n\r\n'), 'closed'],
     ['that is TLS', bytes('16030100c8010000c40303'), 'closed'],
@@ -281,7 +287,7 @@ describeServers('a client that breaks the protocol', (server) => {
     });
   }
 
-  test('requests that come before the session is there wait for it', async () => {
+  test('requests sent before the handshake completes are processed after it', async () => {
     using connection = await connectRaw(running.port);
     const ping = framed(bytes(int(-2), int(OpCode.ping)));
     const data = framed(bytes(int(4), int(OpCode.getData), string('/there'), NO_WATCH));
@@ -293,7 +299,7 @@ describeServers('a client that breaks the protocol', (server) => {
     proves('HS-8');
   });
 
-  test('a four-letter word may come letter by letter, and what follows it is nothing', async () => {
+  test('a four-letter word may arrive one byte at a time, and anything after it is ignored', async () => {
     using connection = await connectRaw(running.port);
     for (const letter of 'ruok') connection.sendBytes(Buffer.from(letter));
     expect((await connection.receiveRemaining()).toString()).toBe('imok');
@@ -302,7 +308,7 @@ describeServers('a client that breaks the protocol', (server) => {
     expect((await longer.receiveRemaining()).toString()).toBe('imok');
   });
 
-  test('many of them at once leave the server as it was', async () => {
+  test('repeated violations do not leak connections', async () => {
     const connections = async (): Promise<number> =>
       Number(/Connections: (\d+)/.exec(await sendFourLetterWord(running.port, 'srvr'))?.[1]);
     // The bystander and the query itself, once the server has noticed that the earlier tests' clients are gone.

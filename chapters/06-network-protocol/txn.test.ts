@@ -69,7 +69,7 @@ const headerOf = (type: number): TxnHeader => ({
   type,
 });
 
-/** A multi as Apache's record for it has it. */
+/** A multi encoded with Apache's MultiTxn record. */
 function multiOf(txns: TxnRecord[] | null): Buffer {
   const archive = new BinaryOutputArchive();
   TxnHeader.write(archive, headerOf(OpCode.multi));
@@ -84,7 +84,7 @@ const setData: Transaction = {
 };
 
 describe('a transaction', () => {
-  test('is read as it was written, whatever it does, with a digest and without', () => {
+  test('of any type round-trips, with or without a digest', () => {
     fc.assert(
       fc.property(transaction, (given) => {
         expect(read(written(given))).toEqual(given);
@@ -93,39 +93,39 @@ describe('a transaction', () => {
     );
   });
 
-  test('that ends early is an error, at whichever byte', () => {
+  test('that is truncated at any byte is an error', () => {
     const whole = written(setData);
     for (let length = 0; length < whole.length; length++) {
       expect(() => read(whole.subarray(0, length)), `${length} bytes`).toThrow(ArchiveError);
     }
   });
 
-  test('with half a digest is an error', () => {
+  test('with a truncated digest is an error', () => {
     const whole = written({ ...setData, digest: { version: 2, treeDigest: 5n } });
     for (let missing = 1; missing < 12; missing++) {
       expect(() => read(whole.subarray(0, whole.length - missing)), `${missing} missing`).toThrow(ArchiveError);
     }
   });
 
-  test.each([0, 3, 99, -2])('of the type %i does not exist', (type) => {
+  test.each([0, 3, 99, -2])('of unknown type %i is an error', (type) => {
     const archive = new BinaryOutputArchive();
     TxnHeader.write(archive, headerOf(type));
     expect(() => read(archive.bytes())).toThrow(TxnError);
-    expect(() => read(archive.bytes())).toThrow(`no transaction has the type ${type}`);
+    expect(() => read(archive.bytes())).toThrow(`unknown transaction type ${type}`);
   });
 });
 
-describe('transactions of old servers', () => {
+describe('transactions written by older servers', () => {
   const oldCreate = { path: '/old', data: Buffer.from('d'), acl: [], ephemeral: true };
 
-  test('a create without the cversion of its parent', () => {
+  test('a create without parentCVersion is read with -1', () => {
     const archive = new BinaryOutputArchive();
     TxnHeader.write(archive, headerOf(OpCode.create));
     CreateTxnV0.write(archive, oldCreate);
     expect(read(archive.bytes()).body).toEqual({ type: OpCode.create, record: { ...oldCreate, parentCVersion: -1 } });
   });
 
-  test('the same as a step of a multi', () => {
+  test('a create without parentCVersion is also read inside a multi', () => {
     const archive = new BinaryOutputArchive();
     CreateTxnV0.write(archive, oldCreate);
     const found = read(multiOf([{ type: OpCode.create, data: archive.bytes() }])).body;
@@ -133,14 +133,14 @@ describe('transactions of old servers', () => {
     expect(found).toEqual({ type: OpCode.multi, record: { steps: [step] } });
   });
 
-  test('a create that is too short for either form is an error', () => {
+  test('a create that is too short for either format is an error', () => {
     const archive = new BinaryOutputArchive();
     TxnHeader.write(archive, headerOf(OpCode.create));
     CreateTxnV0.write(archive, oldCreate);
     expect(() => read(archive.bytes().subarray(0, archive.position - 1))).toThrow(ArchiveError);
   });
 
-  test('a closeSession that names no nodes', () => {
+  test('a closeSession without a record is read with a null record', () => {
     const archive = new BinaryOutputArchive();
     TxnHeader.write(archive, headerOf(OpCode.closeSession));
     expect(read(archive.bytes())).toEqual({
@@ -150,7 +150,7 @@ describe('transactions of old servers', () => {
     });
   });
 
-  test('a closeSession whose list is as long as a digest is not taken for a bare one', () => {
+  test('a closeSession record with the same length as a digest is not mistaken for one', () => {
     const body: TxnBody = { type: OpCode.closeSession, record: { paths2Delete: ['/abc'] } };
     const given: Transaction = { header: headerOf(OpCode.closeSession), body, digest: null };
     expect(written(given).length).toBe(written({ ...given, body: { ...body, record: null } }).length + 12);
@@ -158,8 +158,8 @@ describe('transactions of old servers', () => {
   });
 });
 
-describe('a step of a multi', () => {
-  test('lies in it with its type, and its record as a buffer', () => {
+describe('the steps of a multi', () => {
+  test('are each encoded as a type and a buffer that holds the record', () => {
     const record = { path: '/a' };
     const archive = new BinaryOutputArchive();
     DeleteTxn.write(archive, record);
@@ -168,13 +168,13 @@ describe('a step of a multi', () => {
     expect(written({ header, body, digest: null })).toEqual(multiOf([{ type: OpCode.delete, data: archive.bytes() }]));
   });
 
-  test('of an unknown type, without its data, or that is a multi is an error', () => {
+  test('are an error if one has an unknown type, has no data, or is a multi', () => {
     expect(() => read(multiOf([{ type: 99, data: Buffer.alloc(0) }]))).toThrow(TxnError);
     expect(() => read(multiOf([{ type: OpCode.delete, data: null }]))).toThrow(ArchiveError);
     expect(() => read(multiOf([{ type: OpCode.multi, data: Buffer.alloc(4) }]))).toThrow(TxnError);
   });
 
-  test('there may be none', () => {
+  test('may be a null list, which is read as empty', () => {
     expect(read(multiOf(null)).body).toEqual({ type: OpCode.multi, record: { steps: [] } });
   });
 });

@@ -1,9 +1,9 @@
 /**
- * A transaction: what a write request becomes once a server has decided what it does. A request says "one more than
- * the version you have", its transaction says "version 7": it can be replayed, sent and stored, and always does the
- * same. It travels between servers and lies in the log in one form:
+ * Transactions and their encoding. A transaction is the result of validating a write request and resolving its effect.
+ * Where a request means "increment the version", its transaction says "set the version to 7", so it has the same effect
+ * whenever it is replicated or replayed. The same encoding is used between servers and in the transaction log:
  *
- *     TxnHeader · the record of its type (none for a bare closeSession) · TxnDigest (since 3.6, may be missing)
+ *     TxnHeader · the record of its type (none for a bare closeSession) · TxnDigest (since 3.6, optional)
  *
  * @apache server.util.SerializeUtils
  */
@@ -28,7 +28,7 @@ import {
 } from '#05-jute/records/txn.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 
-/** What a transaction does. `type` is the opcode of its header; `record` its body. */
+/** The body of a transaction. `type` is the opcode in its header. */
 export type TxnBody =
   | { readonly type: typeof OpCode.createSession; readonly record: CreateSessionTxn }
   | { readonly type: typeof OpCode.closeSession; readonly record: CloseSessionTxn | null }
@@ -42,9 +42,11 @@ export type TxnBody =
   | { readonly type: typeof OpCode.error; readonly record: ErrorTxn }
   | { readonly type: typeof OpCode.multi; readonly record: MultiSteps };
 
-/** What a multi does. On the wire it is a MultiTxn: each step with its type, and its record as a buffer. */
+/**
+ * The body of a multi. It is encoded as a MultiTxn, in which each step is a type and a buffer that holds its record.
+ */
 export interface MultiSteps {
-  /** None of them is a multi. */
+  /** Never contains a nested multi. */
   readonly steps: readonly TxnBody[];
 }
 
@@ -54,19 +56,21 @@ export interface Transaction {
   readonly digest: TxnDigest | null;
 }
 
-/** The bytes hold no transaction that this version knows. */
+/** The bytes are not a transaction that this version understands. */
 export class TxnError extends Error {
   override readonly name = 'TxnError';
 }
 
-/** Writes a transaction in the form in which servers send and store it. */
+/** Writes a transaction in the format used for replication and in the log. */
 export function writeTransaction(archive: BinaryOutputArchive, transaction: Transaction): void {
   TxnHeader.write(archive, transaction.header);
   writeTxnBody(archive, transaction.body);
   if (transaction.digest) TxnDigest.write(archive, transaction.digest);
 }
 
-/** The same as bytes of their own: an ensemble sends, logs and keeps them without writing them again. */
+/**
+ * Serializes a transaction into its own buffer, which an ensemble can send, log and cache without encoding it again.
+ */
 export function encodeTransaction(transaction: Transaction): Buffer {
   scratch.reset();
   writeTransaction(scratch, transaction);
@@ -84,9 +88,9 @@ export const decodeTransaction = (bytes: Buffer): Transaction =>
   readTransaction(new BinaryInputArchive(bytes, 0, bytes.length, bytes.length));
 
 /**
- * Reads a transaction up to the end of the archive's data.
- * @throws {TxnError} unknown type
- * @throws {ArchiveError} the bytes end early
+ * Reads a transaction that extends to the end of the archive.
+ * @throws {TxnError} if the type is unknown
+ * @throws {ArchiveError} if the input is truncated
  */
 export function readTransaction(archive: BinaryInputArchive): Transaction {
   const header = TxnHeader.read(archive);
@@ -95,7 +99,7 @@ export function readTransaction(archive: BinaryInputArchive): Transaction {
   return { header, body, digest };
 }
 
-/** Writes a body without its type: in a multi, and after a header, the type stands elsewhere. */
+/** Writes a body without its type, which is stored in the transaction header or the multi step. */
 function writeTxnBody(archive: BinaryOutputArchive, body: TxnBody): void {
   if (body.type === OpCode.multi) writeSteps(archive, body.record);
   else if (body.record !== null) recordTypeOf(body.type).write(archive, body.record);
@@ -106,7 +110,7 @@ function writeSteps(archive: BinaryOutputArchive, { steps }: MultiSteps): void {
   for (const step of steps) {
     archive.writeInt(step.type);
     const start = archive.position;
-    // The length of the buffer, which is known only when it is written.
+    // A placeholder for the buffer's length, patched below.
     archive.writeInt(0);
     writeTxnBody(archive, step);
     archive.patchInt(start, archive.position - start - 4);
@@ -119,8 +123,8 @@ function readSteps(archive: BinaryInputArchive): MultiSteps {
 }
 
 function readStep(type: number, data: Buffer): TxnBody {
-  if (type === OpCode.multi) throw new TxnError('a step of a multi is a multi');
-  // What one transaction holds is limited where it is read: no element of it needs another limit.
+  if (type === OpCode.multi) throw new TxnError('a multi transaction contains a nested multi');
+  // The size of the whole transaction is limited when it is read, so its elements need no separate limit.
   return readTxnBody(new BinaryInputArchive(data, 0, data.length, data.length), type);
 }
 
@@ -132,8 +136,8 @@ function readTxnBody(archive: BinaryInputArchive, type: number): TxnBody {
 }
 
 /**
- * Before 3.6, and with `closeSessionTxn.enabled=false`, a closeSession has no record: nothing follows its header, or the
- * digest does. A digest begins with its version, 2, and is too short for a list of two paths.
+ * Before 3.6, and with `closeSessionTxn.enabled=false`, a closeSession has no record, so its header is followed by
+ * nothing or by the digest. A digest starts with its version, 2, and is too short to be a list of two paths.
  */
 function hasNoCloseSessionBody(archive: BinaryInputArchive): boolean {
   if (archive.remainingBytes !== TXN_DIGEST_BYTES) return archive.remainingBytes === 0;
@@ -145,7 +149,9 @@ function hasNoCloseSessionBody(archive: BinaryInputArchive): boolean {
 
 const TXN_DIGEST_BYTES = 12;
 
-/** Logs from before 3.4 have creates without the parent's cversion. They are recognised by ending early. */
+/**
+ * Creates in logs from before 3.4 lack parentCVersion. They are recognized by being too short for the current format.
+ */
 function readCreateTxn(archive: BinaryInputArchive): CreateTxn {
   const start = archive.position;
   try {
@@ -159,7 +165,7 @@ function readCreateTxn(archive: BinaryInputArchive): CreateTxn {
 
 function recordTypeOf(type: number): RecordType<unknown> {
   const recordType = recordTypes.get(type);
-  if (!recordType) throw new TxnError(`no transaction has the type ${type} (${opCodeName(type)})`);
+  if (!recordType) throw new TxnError(`unknown transaction type ${type} (${opCodeName(type)})`);
   return recordType;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A client numbers its requests 1, 2, 3 …, and finds the number again in each reply. These few are not numbers of
- * requests: they mark what a packet is.
+ * Reserved xids. A client numbers its requests 1, 2, 3 and so on, and each reply echoes that xid. These negative values
+ * instead identify special kinds of packets.
  *
  * @apache ClientCnxn
  */

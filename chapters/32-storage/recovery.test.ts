@@ -342,7 +342,7 @@ describe('a log', () => {
     expect(numbers(recovered)).toEqual([1, 2, 3]);
     expect(recovered).toMatchObject({ digestsCompared: 3, digestMismatches: 3 });
     expect(stored.warnings).toHaveLength(1);
-    expect(stored.warnings[0]).toContain('/logs/version-2/log.1: after the transaction 0x1 the tree has the digest 0x');
+    expect(stored.warnings[0]).toContain('/logs/version-2/log.1: digest mismatch at zxid 0x1: the tree has 0x');
     expect(stored.recover({ digest: false })).toMatchObject({ digestsCompared: 0, digestMismatches: 0 });
     proves('DG-4');
   });

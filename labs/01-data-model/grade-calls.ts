@@ -1,4 +1,7 @@
-/** Transactions come to a tree of which parts may be newer, as in a replay. */
+/**
+ * The differential check for lab 01: random transactions on a tree that may be partly newer than they are, as in a
+ * replay.
+ */
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { TreeListener } from '#01-data-model/data-tree.js';
 import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/ephemeral-owner.js';
@@ -12,7 +15,7 @@ import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
 type TreeModule = typeof import('#01-data-model/data-tree.js');
 
 const GAPS = {
-  'a snapshot': '01.1',
+  restoreNode: '01.1',
   createNode: '01.2',
   setData: '01.3',
   setAcl: '01.3',
@@ -22,11 +25,11 @@ const GAPS = {
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 const FOLDERS = ['/a', '/b'];
-/** Only they belong to somebody: an ephemeral node has no children. */
+/** Only leaves get an owner, because an ephemeral node cannot have children. */
 const LEAVES = ['/a/x', '/a/y', '/b/x', '/c'];
 const OWNERS = [NO_SESSION, ALICE, ALICE, BOB, CONTAINER_OWNER, ttlOwner(1000)];
 const ACLS = [null, [...READ_ACL_UNSAFE], [...CREATOR_ALL_ACL]];
-/** Half of 32 bits: shown to a client, it is twice as much. */
+/** 2^30 overflows a signed 32-bit int when `stat` doubles it. */
 const COUNTS = [0, 1, 2, 3, 4, 2 ** 30];
 const LATEST = 12;
 
@@ -36,12 +39,12 @@ interface Step {
   readonly owner: SessionId;
   readonly data: string | null;
   readonly acl: ACL[] | null;
-  /** The number of the transaction. */
+  /** The zxid of the transaction. */
   readonly at: number;
   /** A version, or the `cversion` of a node in a snapshot. */
   readonly count: number;
   readonly parentCVersion: number;
-  /** What a transaction names that ends a session. */
+  /** The paths listed in a closeSession transaction. */
   readonly paths: readonly string[] | null;
 }
 
@@ -84,20 +87,20 @@ export const TREE_GAME: ComparisonSpec<TreeModule, Table, Step> = {
     const numbers: Record<string, Record<string, unknown>> = {};
     for (const [path, node] of tree.entries()) {
       if (path.startsWith('/zookeeper')) continue;
-      for (const [name, value] of Object.entries({ ...tree.stat(node), rights: rightsOf(tree.acl(node)) })) {
+      for (const [name, value] of Object.entries({ ...tree.stat(node), ACL: rightsOf(tree.acl(node)) })) {
         numbers[name] ??= {};
         numbers[name][path] = typeof value === 'bigint' ? `0x${hex(value)}` : value;
       }
     }
     const lists = [...tree.acls.entries()].map(({ acl }) => rightsOf(acl)).sort();
-    return { 'what the listener hears': heard, ...numbers, 'the lists of rights that are kept': lists };
+    return { 'listener events': heard, ...numbers, 'cached ACLs': lists };
   },
 };
 
 function play(test: TreeUnderTest, step: Step): unknown {
   const { call, path, owner, data, acl, at, count, parentCVersion, paths } = step;
   switch (call) {
-    case 'a snapshot':
+    case 'restoreNode':
       return test.restore(path, { ephemeralOwner: owner, cversion: count, pzxid: at }, data).path;
     case 'createNode':
       return test.create(path, { data: data ?? '', owner, acl, parentCVersion, at }).path;
@@ -108,7 +111,7 @@ function play(test: TreeUnderTest, step: Step): unknown {
     case 'deleteNode':
       return test.delete(path, at);
     case 'killSession': {
-      // A node of another owner that has taken the place of one that is gone: what becomes of it is free.
+      // The contract does not specify what happens if another owner's node has replaced a listed one, so skip those.
       const isItsOwn = (node: DataNode | undefined): boolean => node === undefined || node.ephemeralOwner === ALICE;
       return test.killSession(ALICE, paths?.filter((each) => isItsOwn(test.tree.get(each))) ?? null);
     }
@@ -124,4 +127,4 @@ const listenerOf = (table: Table): TreeListener => ({
 });
 
 const rightsOf = (acl: readonly ACL[] | null): string =>
-  acl === null ? 'open to all' : acl.map(({ perms, id }) => `${id.scheme} has ${perms}`).join(', ');
+  acl === null ? 'the open ACL' : acl.map(({ perms, id }) => `${id.scheme} has ${perms}`).join(', ');

@@ -1,4 +1,4 @@
-/** Clients of the simulated checks: what they do, what they are told, and what they should have been told. */
+/** The client workload of the simulated checks, and a model of the Stat that it should see. */
 
 import type { Stat } from '#05-jute/records/data.js';
 import { hex } from '#06-network-protocol/ids.js';
@@ -8,7 +8,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
-/** The numbers of a Stat, without the two times. */
+/** The Stat fields except the two timestamps. */
 type Numbers = { -readonly [name in Exclude<keyof Stat, 'ctime' | 'mtime'>]: Stat[name] };
 
 const MODES = [
@@ -23,7 +23,7 @@ const MODES = [
 const MODE_NAMES = Object.fromEntries(Object.entries(CreateMode).map(([name, mode]) => [mode, name]));
 const DATA = [null, '', 'batch=100', 'batch=200'];
 
-/** A client does one thing after the other, and compares every number that it is told with a count of its own. */
+/** Runs random operations from one client, and compares every Stat that it receives with the model. */
 export async function randomOperations(attempt: SimulatedAttempt, count: number): Promise<void> {
   const { zoo, random } = attempt;
   const client = await zoo.settle(zoo.connect('alice'));
@@ -48,12 +48,12 @@ export async function randomOperations(attempt: SimulatedAttempt, count: number)
   await ledger.checkAll();
 }
 
-/** What the numbers of all nodes have to be. */
+/** Issues requests and tracks the expected Stat of every node. */
 class Ledger {
   private readonly attempt: SimulatedAttempt;
   private readonly client: ZooKeeper;
   private readonly nodes = new Map<string, Numbers>();
-  /** Paths of ephemeral nodes: nothing can be below them. */
+  /** The paths of ephemeral nodes, which cannot have children. */
   private readonly childless = new Set<string>();
   private creates = 0;
 
@@ -115,7 +115,7 @@ class Ledger {
   }
 
   async checkAll(): Promise<void> {
-    for (const path of this.nodes.keys()) await this.check(path, 'in the end');
+    for (const path of this.nodes.keys()) await this.check(path, 'at the end of the run');
   }
 
   private get lastZxid(): Stat['czxid'] {
@@ -133,7 +133,7 @@ class Ledger {
   private async check(path: string, when: string): Promise<void> {
     if (!this.nodes.has(path)) return;
     const stat = await this.attempt.zoo.settle(this.client.exists(path));
-    if (stat === null) this.attempt.fail(`${path} is there`, 'it is not', `${path} ${when}`);
+    if (stat === null) this.attempt.fail(`${path} to exist`, 'no node', `${path} ${when}`);
     this.compare(path, stat, when);
   }
 
@@ -146,7 +146,7 @@ class Ledger {
   }
 }
 
-/** Transactions and sessions in hexadecimal, as the diagram has them. */
+/** Formats zxids and session ids in hex, as the diagram does. */
 export const shownNumber = (value: bigint | number): string =>
   typeof value === 'bigint' ? `0x${hex(value)}` : String(value);
 

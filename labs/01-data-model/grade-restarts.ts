@@ -1,7 +1,7 @@
 /**
- * A snapshot is written while clients go on, so it has some nodes as they were, and others as they are later. Then the
- * server is killed and started again: it loads the snapshot, and applies once more what is in the log since the snapshot
- * was begun. In the end every node must be as it was before.
+ * Restart checks for lab 01. A fuzzy snapshot is written while clients keep writing, so it captures different nodes at
+ * different times. The server is then killed and restarted: it loads the snapshot and replays the log from where the
+ * snapshot started. Every node must end up as it was before the restart.
  */
 import type { Stat } from '#05-jute/records/data.js';
 import { hex } from '#06-network-protocol/ids.js';
@@ -16,9 +16,9 @@ import type { NodeView } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { pick, shownNumber, shuffled } from './grade-clients.js';
 
-/** A snapshot follows after half as many transactions, or up to this many. */
+/** A snapshot starts after between half this many and this many transactions. */
 const SNAP_COUNT = 60;
-/** More than one write takes: such a node parts those before it in the file from those after it. */
+/** Too large for one disk write, so the nodes before and after such a node are captured at different times. */
 const LARGE_BYTES = 300_000;
 const EARLY = ['/early0', '/early1', '/early2'];
 const LATE = ['/late0', '/late1', '/late2'];
@@ -27,7 +27,7 @@ export type Work = (stage: Stage) => Promise<void>;
 
 interface Stage {
   readonly attempt: SimulatedAttempt;
-  /** Those who write; each has ephemeral nodes of its own below all six parents. */
+  /** The writers. Each may own ephemeral nodes under all six parents. */
   readonly clients: readonly ZooKeeper[];
   isSnapshotBegun(): boolean;
   isSnapshotDone(): boolean;
@@ -44,15 +44,15 @@ export async function expectTheSameAfterRestart(attempt: SimulatedAttempt, work:
   }
   attempt.record(`alice has created ${EARLY.join(', ')}, three large nodes, and then ${LATE.join(', ')}`);
   zoo.machine.disk.faults.writeMs = [10, 40];
-  // Only the first snapshot counts. The next may follow at once, and is not finished when the server is killed.
+  // Track only the first snapshot. A second may start immediately, but is incomplete when the server is killed.
   zoo.simulation.onEvent((event) => {
     if (snapshot === 'none' && event.kind === 'create' && event.path.includes('unfinished.snapshot')) {
       snapshot = 'begun';
-      attempt.record('a snapshot is begun');
+      attempt.record('a snapshot starts');
     }
     if (snapshot === 'begun' && event.kind === 'rename' && event.path.includes('unfinished.snapshot')) {
       snapshot = 'done';
-      attempt.record('the snapshot is done');
+      attempt.record('the snapshot completes');
     }
   });
   await work({
@@ -62,12 +62,12 @@ export async function expectTheSameAfterRestart(attempt: SimulatedAttempt, work:
     isSnapshotDone: () => snapshot === 'done',
   });
   const before = zoo.nodes();
-  attempt.record('the server is killed, and starts again: it loads the snapshot, and replays the log on top of it');
+  attempt.record('the server is killed and restarts: it loads the snapshot and replays the log on top of it');
   await zoo.settle(zoo.restart());
   compare(attempt, before, zoo.nodes());
 }
 
-/** All of them create, change and delete nodes below all six parents, in bursts, until the snapshot is done. */
+/** All clients create, update and delete nodes under all six parents, in bursts, until the snapshot completes. */
 export async function busyWriters({ attempt, clients, isSnapshotDone }: Stage): Promise<void> {
   const { zoo, random } = attempt;
   for (let burst = 0; burst < MOST_BURSTS && !isSnapshotDone(); burst++) {
@@ -97,7 +97,7 @@ export async function busyWriters({ attempt, clients, isSnapshotDone }: Stage): 
   }
 }
 
-/** Sessions end one after the other while the snapshot is taken; each has nodes below all six parents. */
+/** Closes sessions one after another during the snapshot. Each owns a node under all six parents. */
 export async function sessionsThatEnd({ attempt, clients, isSnapshotBegun, isSnapshotDone }: Stage): Promise<void> {
   const { zoo, random } = attempt;
   const [alice, ...others] = clients as [ZooKeeper, ...ZooKeeper[]];
@@ -108,10 +108,10 @@ export async function sessionsThatEnd({ attempt, clients, isSnapshotBegun, isSna
     }
   }
   for (let i = 0; !isSnapshotBegun() && i < SNAP_COUNT; i++) await zoo.settle(alice.setData('/early0', ''));
-  if (!isSnapshotBegun()) throw new Error('no snapshot was begun');
+  if (!isSnapshotBegun()) throw new Error('no snapshot was started');
   for (const client of others) {
     await zoo.simulation.runFor(1 + random.integer(15));
-    attempt.record('a client that has a node below each of the six closes its session');
+    attempt.record('a client that owns a node under each of the six parents closes its session');
     await zoo.settle(client.close());
   }
   await zoo.simulation.runUntil(isSnapshotDone);
@@ -134,7 +134,7 @@ function compare(attempt: SimulatedAttempt, before: readonly NodeView[], after: 
   }
 }
 
-/** What stands in the log: `0x4e was delete /late1/b`. */
+/** Describes a transaction in the log, such as `0x4e was delete /late1/b`. */
 function transaction({ zoo }: SimulatedAttempt, zxid: bigint): string {
   const { disk } = zoo.machine;
   for (const { path } of zoo.dataFiles()) {
@@ -143,7 +143,7 @@ function transaction({ zoo }: SimulatedAttempt, zxid: bigint): string {
     for (const { transaction: txn } of readTxnLog(bufferSource(path, bytes))) {
       if (txn.header.zxid !== zxid) continue;
       const { type, record } = txn.body;
-      const what = record !== null && 'path' in record ? record.path : `of the session 0x${hex(txn.header.clientId)}`;
+      const what = record !== null && 'path' in record ? record.path : `of session 0x${hex(txn.header.clientId)}`;
       return `0x${hex(zxid)} was ${opCodeName(type)} ${what}`;
     }
   }

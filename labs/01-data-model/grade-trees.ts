@@ -1,4 +1,7 @@
-/** A tree for the unit checks: what is done to it is noted in words, and its numbers are compared one by one. */
+/**
+ * A tree wrapper for the unit checks. It records each operation for the failure report and compares Stats field by
+ * field.
+ */
 import { Buffer } from 'node:buffer';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -12,7 +15,7 @@ export const BOB = sessionId(0x100000000000002n);
 
 type Numbers = Partial<{ -readonly [name in keyof Stat]: Stat[name] | number }>;
 
-/** The transactions have the numbers 1, 2, 3 … and the times 1000, 2000, 3000 … */
+/** By default, transactions get the zxids 1, 2, 3 and so on, and the times 1000, 2000, 3000. */
 export class TreeUnderTest {
   readonly tree: DataTree;
   private readonly attempt: Attempt;
@@ -24,13 +27,13 @@ export class TreeUnderTest {
     this.tree.createReservedNodes();
   }
 
-  // --------------------------------------------------------------------------------- what is done to it
+  // ------------------------------------------------------------------------------------------ operations
 
-  /** Puts in a node as a snapshot has it: none of the gaps is needed for that. */
+  /** Inserts a node as if from a snapshot, which does not depend on any gap. */
   restore(path: string, numbers: Numbers = {}, data: string | null = ''): DataNode {
     const given = Object.entries(numbers).map(([name, value]) => `${name} ${shown(name, value)}`);
-    const text = `${data === null ? 'no data' : `the data '${data}'`}${given.map((each) => `, ${each}`).join('')}`;
-    this.attempt.record(`a snapshot brings ${path} with ${text}`);
+    const text = `${data === null ? 'null data' : `data '${data}'`}${given.map((each) => `, ${each}`).join('')}`;
+    this.attempt.record(`restore ${path} from a snapshot with ${text}`);
     const stat = { ...newStat(zxid(0n), 0, NO_SESSION), ...withZxids(numbers) };
     const node = new DataNode(data === null ? null : Buffer.from(data), this.tree.acls.acquire(null), stat);
     this.tree.restoreNode(path, node);
@@ -78,12 +81,12 @@ export class TreeUnderTest {
     return this.tree.killSession(owner, paths, zxid(BigInt(at)));
   }
 
-  // ------------------------------------------------------------------------------------ what is expected
+  // ------------------------------------------------------------------------------------------ assertions
 
-  /** Expects some of the numbers that a client is told, or all. */
+  /** Asserts the given fields of the Stat that clients see. */
   expectStat(path: string, expected: Numbers): void {
     const node = this.tree.get(path);
-    if (node === undefined) this.attempt.fail(`a node ${path}`, 'there is none');
+    if (node === undefined) this.attempt.fail(`a node ${path}`, 'no such node');
     const stat = this.tree.stat(node);
     const wrong = Object.entries(withZxids(expected)).filter(([name, value]) => stat[name as keyof Stat] !== value);
     if (wrong.length === 0) return;
@@ -96,7 +99,7 @@ export class TreeUnderTest {
     );
   }
 
-  /** Expects which nodes there are below the root, beside those that every tree has. */
+  /** Asserts which nodes exist, ignoring the reserved ones. */
   expectPaths(...expected: string[]): void {
     const paths = [...this.tree.entries()].map(([path]) => path);
     const own = paths.filter((path) => path !== '/' && !path.startsWith('/zookeeper'));
@@ -119,7 +122,7 @@ export class TreeUnderTest {
 
 const ZXIDS = new Set(['czxid', 'mzxid', 'pzxid']);
 
-/** Checks write zxids as plain numbers. */
+/** Converts zxids, which the checks write as plain numbers, to bigints. */
 const withZxids = (numbers: Numbers): Partial<Stat> =>
   Object.fromEntries(
     Object.entries(numbers).map(([name, value]) => [name, ZXIDS.has(name) ? BigInt(value) : value]),

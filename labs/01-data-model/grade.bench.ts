@@ -1,4 +1,4 @@
-/** How the tree does with many nodes. */
+/** Scalability checks for lab 01: the cost of tree operations in a large tree. */
 
 import { Buffer } from 'node:buffer';
 import { newStat } from '#01-data-model/data-node.js';
@@ -6,10 +6,10 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
-/** As many end, however many others there are. */
+/** The number of sessions to close, which is the same at every tree size. */
 const ENDED_SESSIONS = 500;
 const DATA = Buffer.from('batch=100');
-/** Owns nodes, and goes on. */
+/** A session that owns nodes and stays open. */
 const THERE = sessionId(0x200000000000001n);
 
 class Grower {
@@ -35,7 +35,10 @@ class Grower {
 
 const pathsOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `/payout/order${index}`);
 
-/** Nodes that are there already. They are used again: what is new in memory is moved about, and that takes time. */
+/**
+ * Returns a prepopulated tree. Trees are reused because the garbage collector moves new objects, which distorts the
+ * timing.
+ */
 function growerWith(paths: readonly string[], owner: SessionId): Grower {
   const key = `${paths.length} ${owner}`;
   const grower = growers.get(key) ?? new Grower();
@@ -49,8 +52,8 @@ const growers = new Map<string, Grower>();
 export default [
   slope({
     gap: '01.4',
-    name: 'a node comes, changes and goes at the same cost, however many brothers it has',
-    invariant: 'What is done for one node does not depend on how many others there are.',
+    name: 'creating, updating and deleting a node takes the same time however many siblings it has',
+    invariant: 'The cost of an operation on one node does not depend on the number of other nodes.',
     points: 2,
     unit: 'nodes',
     sizes: [250, 1000, 4000],
@@ -69,10 +72,10 @@ export default [
   }),
   slope({
     gap: '01.5',
-    name: 'a session ends at the same cost, however many nodes others have',
-    invariant: 'What is done for one session does not depend on how many others there are.',
+    name: 'closing a session takes the same time however many nodes other sessions own',
+    invariant: 'The cost of closing a session does not depend on the number of nodes that it does not own.',
     points: 2,
-    unit: 'nodes of others',
+    unit: 'nodes of other sessions',
     sizes: [250, 2000, 16_000],
     limit: 0.5,
     prepare: (size) => {

@@ -1,4 +1,4 @@
-/** The checks of lab 01, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks for lab 01, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
@@ -8,41 +8,44 @@ import { randomOperations } from './grade-clients.js';
 import { busyWriters, expectTheSameAfterRestart, sessionsThatEnd } from './grade-restarts.js';
 import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
 
-const EACH_ITS_OWN = 'Each number of a Stat tells the history of one thing, and changes with nothing else.';
-const ONE_TRACE = "A create or delete leaves its trace in the parent's list of children, and nowhere else.";
-const FORWARDS = 'What a replayed transaction does is there already or comes new; it turns nothing back.';
-const WITH_ITS_SESSION = 'An ephemeral node goes with its session, whoever else goes meanwhile.';
-const AS_PROMISED = 'Each method does what the comment above it says.';
+const EACH_ITS_OWN = 'Each Stat field tracks one kind of change, and no other operation affects it.';
+const ONE_TRACE = 'A create or delete updates only the Stat fields of the parent that describe its children.';
+const FORWARDS = 'Replay is idempotent: a transaction fills in what is missing and never rolls back newer state.';
+const WITH_ITS_SESSION = 'An ephemeral node is deleted when its own session ends, regardless of other sessions.';
+const AS_PROMISED = 'Each method does what its doc comment specifies.';
 
-// ---------------------------------------------------------------------------------- 01.1 what a client is told
+// ---------------------------------------------------------------------------------------- 01.1 building the Stat
 
-unit({ gap: '01.1', name: 'a client is told the numbers of the node', invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.1', name: "stat() reports the node's fields", invariant: EACH_ITS_OWN }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   const numbers = { czxid: 11, mzxid: 12, pzxid: 13, ctime: 14, mtime: 15, version: 16, aversion: 17 };
   tree.restore('/payout', numbers, 'batch=100 €');
   tree.expectStat('/payout', { ...numbers, dataLength: 13, numChildren: 0, cversion: 0, ephemeralOwner: 0n as never });
 });
 
-unit({ gap: '01.1', name: 'cversion counts children that came and that went', invariant: EACH_ITS_OWN }, (attempt) => {
-  const tree = new TreeUnderTest(attempt);
-  tree.restore('/payout', { cversion: 5 });
-  tree.expectStat('/payout', { cversion: 10, numChildren: 0 });
-  tree.restore('/payout/a');
-  tree.restore('/payout/b');
-  tree.expectStat('/payout', { cversion: 8, numChildren: 2 });
-  tree.restore('/busy', { cversion: 1_200_000_000 });
-  tree.expectStat('/busy', { cversion: -1_894_967_296 });
-});
+unit(
+  { gap: '01.1', name: 'cversion counts both creates and deletes of children', invariant: EACH_ITS_OWN },
+  (attempt) => {
+    const tree = new TreeUnderTest(attempt);
+    tree.restore('/payout', { cversion: 5 });
+    tree.expectStat('/payout', { cversion: 10, numChildren: 0 });
+    tree.restore('/payout/a');
+    tree.restore('/payout/b');
+    tree.expectStat('/payout', { cversion: 8, numChildren: 2 });
+    tree.restore('/busy', { cversion: 1_200_000_000 });
+    tree.expectStat('/busy', { cversion: -1_894_967_296 });
+  },
+);
 
-unit({ gap: '01.1', name: 'an ephemeral node says whose it is', invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.1', name: 'an ephemeral node reports its owner', invariant: EACH_ITS_OWN }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.restore('/leader', { ephemeralOwner: ALICE });
   tree.expectStat('/leader', { ephemeralOwner: ALICE });
 });
 
-// ------------------------------------------------------------------------------------- 01.2 a node is created
+// ------------------------------------------------------------------------------------------ 01.2 creating a node
 
-unit({ gap: '01.2', name: 'a new node has the numbers of its transaction', invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.2', name: 'a new node takes its Stat from the transaction', invariant: EACH_ITS_OWN }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout', { at: 7, data: 'batch=100' });
   tree.expectPaths('/payout');
@@ -50,7 +53,7 @@ unit({ gap: '01.2', name: 'a new node has the numbers of its transaction', invar
   tree.expectStat('/payout', { version: 0, cversion: 0, aversion: 0, numChildren: 0 });
 });
 
-unit({ gap: '01.2', name: 'a create leaves its trace in the parent', invariant: ONE_TRACE }, (attempt) => {
+unit({ gap: '01.2', name: "a create updates the parent's cversion and pzxid", invariant: ONE_TRACE }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout');
   tree.create('/payout/a', { parentCVersion: 1 });
@@ -60,17 +63,24 @@ unit({ gap: '01.2', name: 'a create leaves its trace in the parent', invariant: 
   tree.expectStat('/', { numChildren: 2, cversion: 0, pzxid: 1 });
 });
 
-unit({ gap: '01.2', name: 'a parent that is newer than the create stays as it is', invariant: FORWARDS }, (attempt) => {
-  const tree = new TreeUnderTest(attempt);
-  tree.restore('/payout', { cversion: 5, pzxid: 9 });
-  tree.create('/payout/a', { at: 6, parentCVersion: 3 });
-  tree.expectStat('/payout', { cversion: 9, pzxid: 9 });
-  tree.create('/payout/b', { at: 8, parentCVersion: 5 });
-  tree.expectStat('/payout', { cversion: 8, pzxid: 9 });
-});
+unit(
+  { gap: '01.2', name: 'a replayed create does not change a parent that is newer', invariant: FORWARDS },
+  (attempt) => {
+    const tree = new TreeUnderTest(attempt);
+    tree.restore('/payout', { cversion: 5, pzxid: 9 });
+    tree.create('/payout/a', { at: 6, parentCVersion: 3 });
+    tree.expectStat('/payout', { cversion: 9, pzxid: 9 });
+    tree.create('/payout/b', { at: 8, parentCVersion: 5 });
+    tree.expectStat('/payout', { cversion: 8, pzxid: 9 });
+  },
+);
 
 unit(
-  { gap: '01.2', name: 'a node that is there stays, and its parent gets its trace', invariant: FORWARDS },
+  {
+    gap: '01.2',
+    name: 'a create of an existing node keeps its data, but updates its ACL and its parent',
+    invariant: FORWARDS,
+  },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.restore('/payout', { cversion: 1, pzxid: 2 });
@@ -81,13 +91,13 @@ unit(
     );
     tree.expectStat('/payout', { cversion: 3, pzxid: 6 });
     tree.expectStat('/payout/a', { version: 3, dataLength: 3 });
-    attempt.equal(tree.tree.acl(node), READ_ACL_UNSAFE as never, 'the list of rights of /payout/a');
+    attempt.equal(tree.tree.acl(node), READ_ACL_UNSAFE as never, 'the ACL of /payout/a');
   },
 );
 
-// ------------------------------------------------------------------------------------- 01.3 a node is changed
+// ------------------------------------------------------------------------------------------ 01.3 updating a node
 
-unit({ gap: '01.3', name: 'other data leave their mark in the node', invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.3', name: 'setData updates version, mzxid and mtime', invariant: EACH_ITS_OWN }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout');
   tree.create('/payout/config', { data: 'batch=100' });
@@ -97,17 +107,17 @@ unit({ gap: '01.3', name: 'other data leave their mark in the node', invariant: 
   tree.expectStat('/payout', { mzxid: 1, pzxid: 2, version: 0, cversion: 1 });
 });
 
-unit({ gap: '01.3', name: 'another list of rights has a version of its own', invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.3', name: 'setAcl replaces the ACL and updates only aversion', invariant: EACH_ITS_OWN }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout');
   const node = tree.setAcl('/payout', READ_ACL_UNSAFE as never, 1);
   tree.expectStat('/payout', { aversion: 1, version: 0, mzxid: 1, mtime: 1000, pzxid: 1 });
-  attempt.equal(tree.tree.acl(node), READ_ACL_UNSAFE as never, 'the list of rights of /payout');
+  attempt.equal(tree.tree.acl(node), READ_ACL_UNSAFE as never, 'the ACL of /payout');
 });
 
-// ------------------------------------------------------------------------------------- 01.4 a node is deleted
+// ------------------------------------------------------------------------------------------ 01.4 deleting a node
 
-unit({ gap: '01.4', name: 'a delete leaves its trace in the parent', invariant: ONE_TRACE }, (attempt) => {
+unit({ gap: '01.4', name: "a delete is reflected in the parent's Stat", invariant: ONE_TRACE }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout');
   tree.create('/payout/a', { parentCVersion: 1 });
@@ -118,10 +128,10 @@ unit({ gap: '01.4', name: 'a delete leaves its trace in the parent', invariant: 
   tree.expectStat('/payout', { mzxid: 1, mtime: 1000, version: 0, aversion: 0 });
 });
 
-// ----------------------------------------------------------------------------------------- 01.5 a session ends
+// ---------------------------------------------------------------------------------------- 01.5 closing a session
 
 unit(
-  { gap: '01.5', name: 'the nodes of a session go, those of others stay', invariant: WITH_ITS_SESSION },
+  { gap: '01.5', name: "killSession deletes the session's nodes and no others", invariant: WITH_ITS_SESSION },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.create('/w1', { owner: ALICE });
@@ -135,7 +145,7 @@ unit(
 );
 
 unit(
-  { gap: '01.5', name: 'all of them, when the transaction does not say which', invariant: WITH_ITS_SESSION },
+  { gap: '01.5', name: "a null path list deletes all of the session's nodes", invariant: WITH_ITS_SESSION },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.create('/w1', { owner: ALICE });
@@ -146,7 +156,7 @@ unit(
 );
 
 unit(
-  { gap: '01.5', name: 'what the transaction has forgotten goes as well, and is told', invariant: WITH_ITS_SESSION },
+  { gap: '01.5', name: 'nodes that the transaction omits are also deleted, and returned', invariant: WITH_ITS_SESSION },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.create('/w1', { owner: ALICE });
@@ -156,12 +166,12 @@ unit(
   },
 );
 
-// ------------------------------------------------------------------------------------------ a server, simulated
+// ---------------------------------------------------------------------------------------------- simulated server
 
 simulated(
   {
     gap: '01.1',
-    name: 'clients are told exact numbers, whatever kind of node it is',
+    name: 'clients see the correct Stat for every kind of node',
     invariant: EACH_ITS_OWN,
     points: 3,
     seeds: 8,
@@ -176,7 +186,7 @@ simulated(
 simulated(
   {
     gap: '01.4',
-    name: 'after a restart over a snapshot that was taken meanwhile, every number is what it was',
+    name: 'every Stat is unchanged after a restart from a fuzzy snapshot',
     invariant: FORWARDS,
     points: 3,
     seeds: 10,
@@ -187,7 +197,7 @@ simulated(
 simulated(
   {
     gap: '01.5',
-    name: 'the same when sessions end while the snapshot is taken',
+    name: 'every Stat is unchanged after a restart when sessions closed during the snapshot',
     invariant: FORWARDS,
     points: 3,
     seeds: 10,
@@ -196,6 +206,6 @@ simulated(
 );
 
 compared(
-  { gap: '01.5', name: 'whatever comes, to a tree that may be newer', invariant: AS_PROMISED, points: 2 },
+  { gap: '01.5', name: 'random transactions on a tree that may be ahead of them', invariant: AS_PROMISED, points: 2 },
   TREE_GAME,
 );

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'The tree and its numbers',
-  goal: 'Create, change and delete nodes so that every number of every Stat is exact, also after a restart.',
+  title: 'The data tree and its Stat',
+  goal: 'Create, update and delete znodes so that every Stat field is correct, even after a restart.',
   file: 'data-tree.ts',
   effortMinutes: [60, 120],
   after: [],
@@ -10,48 +10,48 @@ export default defineLab({
   gaps: [
     {
       id: '01.1',
-      title: 'What a client is told',
+      title: 'Building the Stat',
       hints: [
-        'Eight of the eleven numbers are copied, each by its name: a DataNode has getters, and `...node` leaves those out. Which three are not, says the comment.',
-        'The node knows how many children were created (its cversion), and how many there are now (childCount). How many were deleted? And how many changes are that in all?',
-        '`kind` tells what the owner field means. Only for one of the four kinds is it a session. To keep a sum to 32 bits as the wire does, write `| 0` behind it.',
+        'Eight of the eleven fields are copied. Copy each by name, because a DataNode uses getters and `...node` skips those. The doc comment lists the other three.',
+        'The node knows how many children were created (its cversion) and how many exist now (childCount). How many were deleted? How many changes is that in total?',
+        '`kind` decodes the owner field, which is a session id for only one of the four kinds. To wrap a result to 32 bits, as on the wire, append `| 0`.',
       ],
     },
     {
       id: '01.2',
-      title: 'A node is created',
+      title: 'Creating a node',
       hints: [
-        'First the parent: without it nothing may happen. `require` throws what is asked for.',
-        'The trace in the parent has two numbers and one condition for both. Set neither of them when the parent has this cversion already.',
-        'If the node is there, it is a replay. The parent may still need its trace, so leave it before you look whether the node is there. Then give the node its list of rights, and throw NodeExists.',
-        '`acls.acquire` gives the number of a list for a new DataNode. `insert` does the rest. The listener comes last, with the list of the node and the list of its parent.',
+        'Look up the parent first, because nothing may change if it is missing. `require` throws the right error.',
+        'The parent has two fields to update, under a single condition. Set neither if the parent has already reached this cversion.',
+        "If the node exists, this is a replay. The parent may still need updating, so do that before you check for the node. Then replace the node's ACL and throw NodeExists.",
+        '`acls.acquire` returns the ACL id for a new DataNode, and `insert` does the rest. Notify the listener last, with the ACLs of the node and its parent.',
       ],
     },
     {
       id: '01.3',
-      title: 'A node is changed',
+      title: 'Updating a node',
       hints: [
-        'The new version is handed in. Whoever made the transaction has worked it out, and in a replay the node may have a later one than you think.',
-        '`replaceData` and `replaceAcl` change the node and all that is counted. The numbers are yours: which ones does a client see change after setData, and which one after setACL?',
-        'Who watches a node waits for other data. Another list of rights is none of their business.',
+        'The new version is a parameter, computed when the transaction was prepared. During replay, the node may already have a later version than you expect.',
+        "`replaceData` and `replaceAcl` update the node and the tree's bookkeeping, but not the Stat. Which fields does a client see change after setData, and which after setACL?",
+        'A watch on a node fires when its data changes. An ACL change does not trigger it.',
       ],
     },
     {
       id: '01.4',
-      title: 'A node is deleted',
+      title: 'Deleting a node',
       hints: [
-        'Only one number of the parent changes. Its cversion counts creates; what the client sees goes up by itself, since a child is missing.',
-        'In a replay the parent may be newer than this delete, or older. It may be older even when the node is gone already: leave the trace before you ask for the node.',
-        'The listener has to be told the list of rights that the node had. After `remove` it may be forgotten.',
+        'Only one field of the parent changes. Its stored cversion counts creates; the value that clients see increases automatically because there is one child fewer.',
+        'During replay the parent may be newer or older than this delete. It may be older even if the node is already gone, so update it before you look up the node.',
+        'The listener needs the ACL that the node had. `remove` may evict that ACL from the cache.',
       ],
     },
     {
       id: '01.5',
-      title: 'A session ends',
+      title: 'Closing a session',
       hints: [
-        'The transaction names the paths, and every server has to delete them in that order. `deleteNode` does all that belongs to it.',
-        'In a replay some of the nodes are gone already, and deleteNode throws. The next one still has its turn.',
-        'deleteNode changes the set that `ephemerals` gives you. Copy it first. What the session owned and the list did not have comes last, and is returned.',
+        'The transaction lists the paths, and every server must delete them in that order. `deleteNode` does everything that each one needs.',
+        'During replay some of the nodes are already gone, and deleteNode throws. The remaining ones must still be deleted.',
+        'deleteNode modifies the set that `ephemerals` returns, so copy it first. Delete the nodes that the session owns but the list omits last, and return their paths.',
       ],
     },
   ],

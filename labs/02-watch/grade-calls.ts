@@ -1,4 +1,4 @@
-/** Everything that can be asked of watches, in any order. */
+/** The differential check for lab 02: every watch operation, in random order. */
 import { inspect } from 'node:util';
 import type { TreeWatches, Watcher, WatchManager } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -18,7 +18,7 @@ const GAPS = {
   removeWatcher: '02.2',
   watchersOf: '02.3',
   trigger: '02.4',
-  'a read watches': '02.5',
+  addOneShot: '02.5',
   addPersistent: '02.5',
   addRecursive: '02.5',
   nodeCreated: '02.5',
@@ -32,20 +32,20 @@ const PATHS = ['/a', '/a/b', '/ab'];
 const MODES = [1, 2, 4];
 const SETS_OF_MODES = [1, 2, 3, 4, 5, 6, 7];
 
-const NODE_ACL: ACL[] = withDisplayName([], 'the rights of the node');
-const PARENT_ACL: ACL[] = withDisplayName([], 'the rights of its parent');
+const NODE_ACL: ACL[] = withDisplayName([], "the node's ACL");
+const PARENT_ACL: ACL[] = withDisplayName([], "the parent's ACL");
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly path: string;
   readonly name: string;
-  /** One, to be set. */
+  /** A single mode, for `add`. */
   readonly mode: number;
-  /** Some, to be looked for or taken away. */
+  /** A mask of modes, for `contains` and `remove`. */
   readonly modes: number;
-  /** These know of the event. */
+  /** The watchers to suppress in `trigger`. */
   readonly toldBefore: readonly string[];
-  /** In which set of a tree. */
+  /** Which of the tree's watch sets to use. */
   readonly set: 'data' | 'children';
 }
 
@@ -55,7 +55,7 @@ export const WATCH_GAME: ComparisonSpec<WatchModule, Table, Step> = {
     const call = random.integer(3) === 0 ? 'add' : oneOf(random, CALLS);
     return {
       call,
-      // The root neither comes nor goes.
+      // The root is never created or deleted.
       path: oneOf(random, call.startsWith('node') ? PATHS : ['/', ...PATHS]),
       name: oneOf(random, NAMES),
       mode: oneOf(random, MODES),
@@ -70,14 +70,14 @@ export const WATCH_GAME: ComparisonSpec<WatchModule, Table, Step> = {
   simplify: (step) => (step.toldBefore.length === 0 ? [] : [{ ...step, toldBefore: [] }]),
 };
 
-/** Watches by themselves, and those of a tree. Dave watches again whenever he is told. */
+/** A standalone `WatchManager` and a `TreeWatches`. Dave sets his watch again whenever `trigger` notifies him. */
 class Table {
   private readonly attempt: Attempt;
   private readonly watches: WatchManager;
   private readonly tree: TreeWatches;
   private readonly listeners = new Map(NAMES.map((name) => [name, new Listener(name)]));
   private heard: string[] = [];
-  /** What `watchersOf` gave, which stays as it is. */
+  /** The last result of `watchersOf`, which later operations must not change. */
   private given: ReadonlySet<Watcher> = new Set();
   private lastZxid = 0n;
 
@@ -109,7 +109,7 @@ class Table {
         const before = new Set(toldBefore.map((each) => this.listener(each)));
         return namesOf(watches.trigger(path, EventType.NodeDataChanged, at, NODE_ACL, before)).sort();
       }
-      case 'a read watches':
+      case 'addOneShot':
         attempt.record(`tree.${set}.add('${path}', ${name})`);
         return tree[set].add(path, watcher);
       case 'addPersistent':
@@ -131,10 +131,10 @@ class Table {
       [...modes].map(([watcher, mode]) => `${namesOf([watcher])} at ${path}: ${mode}`),
     );
     return {
-      'who is told of what': this.heard,
-      'what is held': held.sort(),
+      'delivered events': this.heard,
+      'registered watches': held.sort(),
       'the counts': { watchCount, pathCount, watcherCount },
-      'what watchersOf gave before': namesOf(this.given),
+      'the previous result of watchersOf': namesOf(this.given),
     };
   }
 
@@ -142,7 +142,7 @@ class Table {
     return this.listeners.get(name) as Listener;
   }
 
-  /** @param again what dave does when he is told */
+  /** @param again what dave does when he is notified */
   private whenTold(again: (dave: Listener) => void): void {
     for (const each of this.listeners.values()) {
       each.whenTold = () => {

@@ -1,6 +1,6 @@
 /**
- * The audience of the simulated checks: alice changes nodes, the others watch. What each of them hears is taken from the
- * packets that the server sends, and compared with what an account of all watches says.
+ * The clients of lab 02's simulated checks: alice changes nodes while the others watch. The events that each one
+ * receives are read from the server's packets and compared with a model of all watches.
  */
 
 import type { ACL } from '#05-jute/records/data.js';
@@ -13,11 +13,11 @@ export type Kind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive';
 export const ONE_SHOT: readonly Kind[] = ['data', 'exist', 'child'];
 export const STAYING: readonly Kind[] = ['persistent', 'recursive'];
 
-/** Few, so that watches meet; and one whose name begins as another one's does. */
+/** Only a few paths, so that watches overlap. `/a` is a string prefix of `/ab` without being its ancestor. */
 const PATHS = ['/a', '/ab', '/a/b', '/a/b/c', '/a/d'];
 const NAMES = ['bob', 'carol', 'dave'];
 const SESSION_TIMEOUT_MS = 10_000;
-/** A client gives up a connection when it has heard nothing for two thirds of the time-out. */
+/** A client drops a connection after two thirds of the session timeout without a response. */
 const CUT_OFF_MS = 8000;
 
 export class Audience {
@@ -41,7 +41,7 @@ export class Audience {
     return audience;
   }
 
-  /** Watches of these kinds are set, and nodes change; after each change the right ones must have heard of it. */
+  /** Sets random watches of these kinds and changes random nodes, checking the notifications after each change. */
   async play(kinds: readonly Kind[], changes: number): Promise<void> {
     const { random } = this.attempt;
     for (let i = 0; i < changes; i++) {
@@ -53,25 +53,27 @@ export class Audience {
     }
   }
 
-  /** All watchers go: one closes its session, one crashes, one is cut off until its session has expired. */
+  /**
+   * Disconnects every watcher: one closes its session, one crashes, and one is partitioned until its session expires.
+   */
   async leaveOneByOne(): Promise<void> {
     const { zoo, random } = this.attempt;
     const [closing, crashing, lost] = shuffled(random, NAMES) as [string, string, string];
     this.attempt.record(`${closing} closes its session`);
     await zoo.settle((this.watchers.get(closing) as ZooKeeper).close());
-    this.attempt.record(`${crashing} loses its power`);
+    this.attempt.record(`${crashing} loses power`);
     zoo.simulation.machine(crashing).crash();
-    this.attempt.record(`${lost} is cut off for good`);
+    this.attempt.record(`${lost} is partitioned permanently`);
     zoo.simulation.network.partition(lost, 'server');
     await zoo.simulation.runFor(3 * SESSION_TIMEOUT_MS);
     const { data, children } = zoo.server?.watches ?? this.attempt.fail('a server', 'none');
     for (const [name, { watchCount, pathCount, watcherCount }] of Object.entries({ data, children })) {
-      const left = `${watchCount} watches at ${pathCount} paths, of ${watcherCount} connections`;
-      this.attempt.equal(left, '0 watches at 0 paths, of 0 connections', `what is left in ${name}`);
+      const left = `${watchCount} watches on ${pathCount} paths from ${watcherCount} connections`;
+      this.attempt.equal(left, '0 watches on 0 paths from 0 connections', `the watches left in ${name}`);
     }
   }
 
-  /** Bob is cut off while nodes change, and comes back. */
+  /** Partitions bob while nodes change, then lets him reconnect. */
   async missSomething(): Promise<void> {
     const { zoo, random } = this.attempt;
     for (const path of ['/a', '/a/b', '/ab']) await this.perform('create', path);
@@ -86,7 +88,7 @@ export class Audience {
       await this.watch('bob', kind, path);
     }
     this.compare();
-    this.attempt.record('bob is cut off');
+    this.attempt.record('bob is partitioned from the server');
     zoo.simulation.network.partition('bob', 'server');
     if (random.withProbability(0.5)) zoo.simulation.network.breakConnections('bob', 'server');
     const missed = shuffled(random, ['setData /a', 'create /a/d', 'setData /ab'] as const);
@@ -96,7 +98,7 @@ export class Audience {
     }
     await zoo.simulation.runFor(CUT_OFF_MS - 1000);
     this.entriesSeen = zoo.transcript.entries.length;
-    this.attempt.record('the network of bob is whole again');
+    this.attempt.record("bob's partition heals");
     zoo.simulation.network.heal('bob', 'server');
     await zoo.simulation.runUntil(() => this.watchers.get('bob')?.state === 'SyncConnected' && this.isBack());
     await zoo.simulation.runFor(500);
@@ -109,7 +111,7 @@ export class Audience {
     }
   }
 
-  /** Some nodes only alice may read; who watches them or their parent may hear of them, or not. */
+  /** Creates and deletes a node that only alice may read. Only the child watch on its readable parent may fire. */
   async keepSecrets(ofAliceAlone: readonly ACL[]): Promise<void> {
     const { zoo } = this.attempt;
     this.alice.addAuthInfo('digest', 'alice:secret');
@@ -132,7 +134,7 @@ export class Audience {
     this.compare();
   }
 
-  // ------------------------------------------------------------------------------------------- what happens
+  // ------------------------------------------------------------------------------------------------ actions
 
   private async watch(name: string, kind: Kind, path: string): Promise<void> {
     const client = this.watchers.get(name) as ZooKeeper;
@@ -156,7 +158,7 @@ export class Audience {
     if (isSet) this.account.watch(name, kind, path);
   }
 
-  /** One of those that are possible now. */
+  /** Makes a random change that is valid in the current tree. */
   private async change(): Promise<void> {
     const { random } = this.attempt;
     const possible = PATHS.flatMap((path) => this.account.possible(path).map((what) => ({ what, path })));
@@ -182,7 +184,7 @@ export class Audience {
     return since.some((entry) => entry.kind === 'packet' && entry.to === 'bob' && entry.text.startsWith('connected'));
   }
 
-  // ---------------------------------------------------------------------------------------- what was heard
+  // ----------------------------------------------------------------------------------------------- checking
 
   private compare(): void {
     const { entries } = this.attempt.zoo.transcript;
@@ -192,7 +194,7 @@ export class Audience {
       const events = since.filter((entry) => entry.kind === 'packet' && entry.to === name && isEvent(entry.text));
       const heard = events.map(({ text }) => text.slice(EVENT.length));
       const { expected, why } = this.account.take(name);
-      this.attempt.equal(textOf(heard), textOf(expected), `what ${name} hears, who has ${why}`);
+      this.attempt.equal(textOf(heard), textOf(expected), `${name}'s events (${name} has ${why})`);
     }
   }
 }
@@ -203,14 +205,14 @@ const EVENT = 'event ';
 const isEvent = (text: string): boolean => text.startsWith(EVENT);
 const textOf = (events: readonly string[]): string => (events.length === 0 ? 'nothing' : events.join(', '));
 
-/** Who watches what, as one would write it down on paper. */
+/** A simple model of the tree and all watches, which predicts each client's events. */
 class Account {
   private readonly nodes = new Set(['/']);
   private watches: { readonly name: string; readonly kind: Kind; readonly path: string }[] = [];
   private readonly expected = new Map<string, string[]>();
-  /** One-shot watches that have been told, oldest first. */
+  /** The one-shot watches that have fired, oldest first. */
   private readonly gone: string[] = [];
-  /** What the watches were before the last change. */
+  /** The watches before the last change. */
   private before: Account['watches'] = [];
 
   possible(path: string): Change[] {
@@ -241,7 +243,7 @@ class Account {
     this.tell(`NodeChildrenChanged ${parent}`, ({ kind, path: at }) => at === parent && LISTS.has(kind));
   }
 
-  /** What a client hears when it is back, and what of its watches is gone by that. */
+  /** Expects these events after a reconnect, and removes the one-shot watches that they fire. */
   cameBack(name: string, events: readonly string[]): void {
     this.expected.set(name, [...events]);
     for (const event of events) {
@@ -260,7 +262,7 @@ class Account {
     this.watches = this.watches.filter((watch) => watch.name !== name || watch.kind !== kind || watch.path !== path);
   }
 
-  /** What a client should have heard since the last time, and the watches by which it should. */
+  /** The events expected for a client since the last call, and a description of its watches for the failure message. */
   take(name: string): { readonly expected: readonly string[]; readonly why: string } {
     const expected = this.expected.get(name) ?? [];
     this.expected.delete(name);
@@ -270,7 +272,7 @@ class Account {
     return { expected, why: (held.length === 0 ? 'no watches' : `the watches ${held.join(', ')}`) + had };
   }
 
-  /** Each client once; the one-shot watches that were for this event go. */
+  /** Notifies each matching client once, and removes the one-shot watches that fired. */
   private tell(event: string, isFor: (watch: Account['watches'][number]) => boolean): void {
     const told = this.watches.filter(isFor);
     for (const name of new Set(told.map(({ name }) => name))) this.expect(name, event);
@@ -283,7 +285,7 @@ class Account {
 
 const MOST_GONE = 4;
 
-/** The kinds that hear of a list of children. */
+/** The kinds of watch that fire on NodeChildrenChanged. */
 const LISTS: ReadonlySet<Kind> = new Set(['child', 'persistent']);
 
 const isAbove = (at: string, kind: Kind, path: string): boolean =>

@@ -1,4 +1,4 @@
-/** Somebody who watches, for the unit checks: a name, and what it has been told. */
+/** A named `Watcher` for the unit checks that records the events it receives. */
 import { inspect } from 'node:util';
 import type { Watcher } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -7,7 +7,7 @@ import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 
 export class Listener implements Watcher {
   readonly name: string;
-  /** What it does when it is told. */
+  /** Called on each event. */
   whenTold: () => void = () => {};
   private heard: string[] = [];
   private lastZxid: Zxid = NO_ZXID;
@@ -24,7 +24,7 @@ export class Listener implements Watcher {
     this.whenTold();
   }
 
-  /** What it has been told since it was last asked. */
+  /** The events received since the last call. */
   told(): string[] {
     return this.heard.splice(0);
   }
@@ -37,7 +37,7 @@ export class Listener implements Watcher {
     return this.lastAcl;
   }
 
-  /** In the report, by its name alone. */
+  /** Reports show only the name. */
   [inspect.custom](): string {
     return this.name;
   }
@@ -45,7 +45,7 @@ export class Listener implements Watcher {
 
 export const listeners = (...names: string[]): Listener[] => names.map((name) => new Listener(name));
 
-/** Who they are, for a message. */
+/** The watchers' names, for failure messages. */
 export const namesOf = (watchers: Iterable<Watcher>): string[] => [...watchers].map((each) => (each as Listener).name);
 
 export const AT = zxid(7n);

@@ -1,4 +1,4 @@
-/** How the watches do when there are many. */
+/** Scalability checks for lab 02: the cost of watch operations when there are many watches. */
 
 import { type Watcher, WatchManager } from '#02-watch/watch-manager.js';
 import { EventType } from '#06-network-protocol/event-types.js';
@@ -11,7 +11,10 @@ const PATHS_EACH = 5;
 const watchersOf = (count: number): Watcher[] => Array.from({ length: count }, () => ({ process() {} }));
 const pathsOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `/payout/order${index}`);
 
-/** Those who watch already, and go on. They are used again: what is new in memory is moved about, and that takes time. */
+/**
+ * Returns a prepopulated manager. Managers are reused because the garbage collector moves new objects, which distorts
+ * the timing.
+ */
 function managerWith(count: number): WatchManager {
   const manager = managers.get(count) ?? new WatchManager();
   if (!managers.has(count)) {
@@ -28,8 +31,8 @@ const managers = new Map<number, WatchManager>();
 export default [
   slope({
     gap: '02.2',
-    name: 'a connection goes at the cost of its own watches, however many there are',
-    invariant: 'What is done for one connection does not depend on the watches of others.',
+    name: 'removing a connection takes time proportional to its own watches, not to all watches',
+    invariant: 'The cost of removing a connection does not depend on the watches of other connections.',
     points: 2,
     unit: 'connections',
     sizes: [100, 400, 1600],
@@ -47,8 +50,8 @@ export default [
   }),
   slope({
     gap: '02.4',
-    name: 'an event costs the same, however many watch other paths',
-    invariant: 'What is done for one change depends on those who wait for it, and on nothing else.',
+    name: 'firing an event takes the same time however many watches are on other paths',
+    invariant: 'The cost of an event depends only on the watchers that it notifies.',
     points: 2,
     unit: 'watches',
     sizes: [250, 1000, 4000],

@@ -1,4 +1,4 @@
-/** What the checks of lab 03 speak of: who there is, and lists that name them. */
+/** Identities, ACL builders and other fixtures for the checks of lab 03. */
 import { AccessControl, type Identities } from '#03-acl/access-control.js';
 import { generateDigest, ipIdentity } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
@@ -10,12 +10,12 @@ import { withDisplayName } from '../runner/report/format-value.js';
 export const login = (name: string): Id => ({ scheme: 'digest', id: generateDigest(`${name}:secret`) });
 export const network = (id: string): Id => ({ scheme: 'ip', id });
 export const ANYONE: Id = { scheme: 'world', id: 'anyone' };
-/** The client itself, whoever it is. */
+/** Stands for the client that sends the ACL. */
 export const AUTH: Id = { scheme: 'auth', id: '' };
 
 export const entry = (perms: number, id: Id): ACL => ({ perms, id });
 
-/** A connection from 10.0.0.7 that has logged in under these names. */
+/** The identities of a connection from 10.0.0.7 that has authenticated as these users. */
 export const clientOf = (...names: readonly string[]): Identities => [ipIdentity('10.0.0.7'), ...names.map(login)];
 
 export const SUPER: Identities = [...clientOf(), { scheme: 'super', id: '' }];
@@ -31,7 +31,7 @@ export function accessControl(attempt: Attempt, skipACL: 'yes' | 'no' = 'no', ty
   return attempt.construct('access', type, withDisplayName(settings, `skipACL=${skipACL}, jute.maxbuffer=600`));
 }
 
-/** What comes of it: a result, or the name of the error that a client gets. */
+/** Returns the result, or the name of the error that a client would receive. */
 export function outcomeOf<T>(run: () => T): T | string {
   try {
     return run();

@@ -1,4 +1,4 @@
-/** Everything that can be asked about lists of rights. */
+/** The differential check for lab 03: random calls with random ACLs and identities. */
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
@@ -12,17 +12,17 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 const PERMS = [Perms.read, Perms.write, Perms.admin, Perms.read | Perms.admin, Perms.all];
 
-/** Those that a node can have in its list. */
+/** Ids that a stored ACL can contain. */
 const NAMED: readonly Id[] = [
   ANYONE,
   login('w1'),
   login('w2'),
   network('10.0.0.0/8'),
   network('10.0.0.8'),
-  // Left from when the server had such a scheme.
+  // Left over from when the server had this scheme enabled.
   { scheme: 'sasl', id: 'w1' },
 ];
-/** Others that a client can ask for. */
+/** Ids that a client can send, including invalid ones. */
 const ASKED: readonly Id[] = [
   ...NAMED,
   AUTH,
@@ -52,7 +52,7 @@ export const ACCESS_GAME: ComparisonSpec<AccessModule, Record<'yes' | 'no', Acce
   generate: (random) => {
     const call = oneOf(random, CALLS);
     const isNodes = call === 'permits' || call === 'redactFor';
-    // Now and then more than the log takes, though some of it is the same.
+    // Occasionally exceed the size limit, but only if duplicates are counted.
     const isLong = random.integer(8) === 0;
     const ids = isLong ? [login('w1'), login('w2')] : isNodes ? NAMED : ASKED;
     const acl = Array.from({ length: isLong ? 14 : random.integer(4) }, () =>
@@ -78,7 +78,7 @@ export const ACCESS_GAME: ComparisonSpec<AccessModule, Record<'yes' | 'no', Acce
         return outcomeOf(() => access.normalize(acl, client));
       case 'redactFor': {
         const shown = access.redactFor(acl ?? [], client);
-        return { shown, 'the list that the node has': acl };
+        return { redacted: shown, "the node's stored ACL": acl };
       }
     }
   },

@@ -1,6 +1,6 @@
 /**
- * The staff of the simulated checks: workers and others, who read, write and lock each other out at a few nodes. What each of them
- * may do is written down here by names, without schemes and bits of theirs.
+ * The clients of lab 03's simulated check, which read, write and lock each other out of a few nodes. A simple model
+ * predicts their permissions by user name, independently of the auth providers.
  */
 
 import { generateDigest } from '#03-acl/auth-providers.js';
@@ -13,7 +13,7 @@ import { oneOf } from '../runner/checks/comparison.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { ANYONE, AUTH, entry, login } from './grade-access.js';
 
-/** Under which names each of them has logged in. Both w1 and w2 know the password of the payout. */
+/** The users that each client authenticates as. Both w1 and w2 know the password of the payout user. */
 const LOGINS: Readonly<Record<string, readonly string[]>> = {
   w1: ['w1', 'payout'],
   w2: ['w2', 'payout'],
@@ -26,7 +26,7 @@ const PATHS = ['/payout', '/payout/leader', '/payout/orders', '/notes'];
 
 const { read, write, create, delete: remove, admin, all } = Perms;
 
-/** What they ask for when they make a node, or change who may do what with it. */
+/** The ACLs that the clients use in create and setACL. */
 const LISTS: readonly (readonly ACL[])[] = [
   [entry(all, ANYONE)],
   [entry(all, AUTH)],
@@ -37,7 +37,7 @@ const LISTS: readonly (readonly ACL[])[] = [
   [],
 ];
 
-/** A permission, and whom it is for: a name, or null for everybody. */
+/** Permissions granted to a user name, or to every client if the name is null. */
 interface Right {
   readonly perms: number;
   readonly name: string | null;
@@ -46,7 +46,7 @@ interface Right {
 export class Staff {
   private readonly attempt: SimulatedAttempt;
   private readonly clients = new Map<string, ZooKeeper>();
-  /** The rights at each node that is there. */
+  /** The grants on each existing node. */
   private readonly rights = new Map<string, readonly Right[]>([['/', [{ perms: all, name: null }]]]);
 
   private constructor(attempt: SimulatedAttempt) {
@@ -78,7 +78,7 @@ export class Staff {
     }
   }
 
-  // ------------------------------------------------------------------------------------------- what they do
+  // ------------------------------------------------------------------------------------------------ requests
 
   private async make(name: string, path: string, acl: readonly ACL[]): Promise<void> {
     const rights = rightsIn(acl, name);
@@ -118,7 +118,7 @@ export class Staff {
     }
   }
 
-  /** Who may read the node may see who is in its list, and who may change the list sees all of it. */
+  /** Checks getACL: READ permission reveals the user names, and ADMIN also reveals the hashes. */
   private async look(name: string, path: string): Promise<void> {
     const seesAll = this.may(name, admin, path);
     const shown = (this.rights.get(path) ?? []).map(({ perms, name: whom }) => {
@@ -128,7 +128,7 @@ export class Staff {
     const expected = this.answer(name, read | admin, path);
     await this.ask(name, `getACL ${path}`, expected, async (client) => {
       const { acl } = await client.getACL(path);
-      this.attempt.equal(acl, shown, `what ${name} sees of the list of ${path}`);
+      this.attempt.equal(acl, shown, `the ACL of ${path} as seen by ${name}`);
     });
   }
 
@@ -147,10 +147,10 @@ export class Staff {
       if (!(error instanceof KeeperException)) throw error;
       got = errorCodeName(error.code);
     }
-    attempt.equal(got, expected, `what ${name} is answered to ${what}`);
+    attempt.equal(got, expected, `the reply to ${name}'s ${what}`);
   }
 
-  // --------------------------------------------------------------------------------------- what they may do
+  // -------------------------------------------------------------------------------------------- the model
 
   private answer(name: string, needed: number, path: string): 'OK' | 'NoAuth' {
     return this.may(name, needed, path) ? 'OK' : 'NoAuth';
@@ -164,7 +164,7 @@ export class Staff {
   }
 }
 
-/** What a list means when this one asks for it; nothing when it is none. */
+/** The grants that result when this client sends the ACL. Empty if the ACL is invalid. */
 function rightsIn(acl: readonly ACL[], asker: string): Right[] {
   if (LOGINS[asker]?.length === 0 && acl.some(({ id }) => id.scheme === 'auth')) return [];
   return acl.flatMap(({ perms, id }): Right[] => {

@@ -1,4 +1,4 @@
-/** The checks of lab 03, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks for lab 03, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
@@ -6,33 +6,36 @@ import { ANYONE, AUTH, accessControl, clientOf, entry, login, network, outcomeOf
 import { ACCESS_GAME } from './grade-calls.js';
 import { Staff } from './grade-staff.js';
 
-const ONE_ENTRY = 'One entry of the node’s own list has to give the permission, and to name the client.';
-const WHO_IT_IS = 'An entry names somebody who can exist; auth names whoever asks, by what he has proved.';
-const NOTHING_INHERITED = 'A node has a list of its own, from its first moment on, and nothing comes from the parent.';
-const NO_HASHES = 'Only who may change a list sees the hashes in it.';
-const AS_PROMISED = 'Each method does what the comment above it says.';
+const ONE_ENTRY = "A single entry of the node's own ACL must both grant the permission and match the client.";
+const WHO_IT_IS = "An entry must name a valid identity; auth stands for the client's authenticated identities.";
+const NOTHING_INHERITED = 'Every node has its own ACL from its creation, and inherits nothing from its parent.';
+const NO_HASHES = 'Only a client with ADMIN permission sees the password hashes in an ACL.';
+const AS_PROMISED = 'Each method does what its doc comment specifies.';
 
 const { read, write, create, all } = Perms;
 
-// ------------------------------------------------------------------------------------------- 03.1 is it allowed?
+// -------------------------------------------------------------------------------------- 03.1 checking permissions
 
-unit({ gap: '03.1', name: 'who is in the list may do what stands there', invariant: ONE_ENTRY }, (attempt) => {
-  const access = accessControl(attempt);
-  const acl = [entry(read | write, login('w1')), entry(read, ANYONE)];
-  attempt.equal(access.permits(acl, write, clientOf('w1')), true);
-  attempt.equal(access.permits(acl, write, clientOf('w2')), false);
-  attempt.equal(access.permits(acl, read, clientOf()), true);
-  attempt.equal(access.permits(acl, create, clientOf('w1')), false);
-});
+unit(
+  { gap: '03.1', name: 'an entry grants its permissions to the identity that it names', invariant: ONE_ENTRY },
+  (attempt) => {
+    const access = accessControl(attempt);
+    const acl = [entry(read | write, login('w1')), entry(read, ANYONE)];
+    attempt.equal(access.permits(acl, write, clientOf('w1')), true);
+    attempt.equal(access.permits(acl, write, clientOf('w2')), false);
+    attempt.equal(access.permits(acl, read, clientOf()), true);
+    attempt.equal(access.permits(acl, create, clientOf('w1')), false);
+  },
+);
 
-unit({ gap: '03.1', name: 'a scheme has its own way to compare', invariant: ONE_ENTRY }, (attempt) => {
+unit({ gap: '03.1', name: 'each scheme has its own matching rule', invariant: ONE_ENTRY }, (attempt) => {
   const access = accessControl(attempt);
   attempt.equal(access.permits([entry(read, network('10.0.0.0/8'))], read, clientOf()), true);
   attempt.equal(access.permits([entry(read, network('192.168.0.0/16'))], read, clientOf()), false);
 });
 
 unit(
-  { gap: '03.1', name: 'without a list everybody may do everything, and so may super', invariant: ONE_ENTRY },
+  { gap: '03.1', name: 'an empty ACL, the super user and skipACL each bypass the check', invariant: ONE_ENTRY },
   (attempt) => {
     const access = accessControl(attempt);
     attempt.equal(access.permits(null, write, clientOf()), true);
@@ -42,31 +45,34 @@ unit(
   },
 );
 
-// -------------------------------------------------------------------------------------- 03.2 what an entry means
+// ---------------------------------------------------------------------------------------- 03.2 expanding an entry
 
-unit({ gap: '03.2', name: 'auth is who the client has proved to be', invariant: WHO_IT_IS }, (attempt) => {
-  const access = accessControl(attempt);
-  attempt.equal(access.expandEntry(entry(all, AUTH), clientOf('w1')), [entry(all, login('w1'))]);
-  attempt.equal(
-    outcomeOf(() => access.expandEntry(entry(all, AUTH), clientOf())),
-    'InvalidACL',
-    'auth, from a client that has proved nothing,',
-  );
-});
+unit(
+  { gap: '03.2', name: "auth expands to the client's authenticated identities", invariant: WHO_IT_IS },
+  (attempt) => {
+    const access = accessControl(attempt);
+    attempt.equal(access.expandEntry(entry(all, AUTH), clientOf('w1')), [entry(all, login('w1'))]);
+    attempt.equal(
+      outcomeOf(() => access.expandEntry(entry(all, AUTH), clientOf())),
+      'InvalidACL',
+      'auth from an unauthenticated client',
+    );
+  },
+);
 
-unit({ gap: '03.2', name: 'another entry means itself, or nobody', invariant: WHO_IT_IS }, (attempt) => {
+unit({ gap: '03.2', name: 'any other entry expands to itself or is rejected', invariant: WHO_IT_IS }, (attempt) => {
   const access = accessControl(attempt);
   attempt.equal(access.expandEntry(entry(read, login('w2')), clientOf('w1')), [entry(read, login('w2'))]);
   attempt.equal(
     outcomeOf(() => access.expandEntry(entry(read, network('localhost')), clientOf('w1'))),
     'InvalidACL',
-    'a name in place of an address',
+    'a host name instead of an IP address',
   );
 });
 
-// --------------------------------------------------------------------------------- 03.3 the list that a node keeps
+// ---------------------------------------------------------------------------------------- 03.3 normalizing an ACL
 
-unit({ gap: '03.3', name: 'the meaning of all entries, in their order', invariant: NOTHING_INHERITED }, (attempt) => {
+unit({ gap: '03.3', name: 'all entries are expanded in order', invariant: NOTHING_INHERITED }, (attempt) => {
   const access = accessControl(attempt);
   attempt.equal(access.normalize([entry(all, AUTH), entry(read, ANYONE)], clientOf('w1')), [
     entry(all, login('w1')),
@@ -74,7 +80,7 @@ unit({ gap: '03.3', name: 'the meaning of all entries, in their order', invarian
   ]);
 });
 
-unit({ gap: '03.3', name: 'nothing twice', invariant: NOTHING_INHERITED }, (attempt) => {
+unit({ gap: '03.3', name: 'duplicates are removed', invariant: NOTHING_INHERITED }, (attempt) => {
   const access = accessControl(attempt);
   attempt.equal(access.normalize([entry(read, ANYONE), entry(write, ANYONE), entry(read, ANYONE)], clientOf()), [
     entry(read, ANYONE),
@@ -82,10 +88,10 @@ unit({ gap: '03.3', name: 'nothing twice', invariant: NOTHING_INHERITED }, (atte
   ]);
 });
 
-// --------------------------------------------------------------------------------- 03.4 the list as others see it
+// ------------------------------------------------------------------------------------------ 03.4 redacting an ACL
 
 unit(
-  { gap: '03.4', name: 'who may not change the list sees names without hashes', invariant: NO_HASHES },
+  { gap: '03.4', name: 'a client without ADMIN permission sees user names but no hashes', invariant: NO_HASHES },
   (attempt) => {
     const access = accessControl(attempt);
     const acl = [entry(all, login('w1')), entry(read, ANYONE)];
@@ -97,12 +103,12 @@ unit(
   },
 );
 
-// ------------------------------------------------------------------------------------------ a server, simulated
+// ---------------------------------------------------------------------------------------------- simulated server
 
 simulated(
   {
     gap: '03.3',
-    name: 'workers that share a tree, and do not trust each other',
+    name: 'workers that share a tree but do not trust each other',
     invariant: ONE_ENTRY,
     points: 6,
     seeds: 10,
@@ -114,6 +120,6 @@ simulated(
 );
 
 compared(
-  { gap: '03.4', name: 'whatever is asked, of whatever list, by whomever', invariant: AS_PROMISED, points: 4 },
+  { gap: '03.4', name: 'random calls with random ACLs and identities', invariant: AS_PROMISED, points: 4 },
   ACCESS_GAME,
 );

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Who may do what',
-  goal: 'Let in whom a list names, and nobody else, and keep what is in the list from those who only look.',
+  title: 'Access control',
+  goal: 'Grant access only to the identities in an ACL, and hide its password hashes from clients that can only read it.',
   file: 'access-control.ts',
   effortMinutes: [30, 60],
   after: [],
@@ -10,39 +10,39 @@ export default defineLab({
   gaps: [
     {
       id: '03.1',
-      title: 'Is it allowed?',
+      title: 'Checking permissions',
       hints: [
-        'Go through the entries. An entry is of use if it gives one of the permissions, and if it names the client. Both have to be true of the same entry.',
-        '`requiredPerms` may be several bits, of which one is enough: `(perms & needed) !== 0`.',
-        'A client has several identities, each with a scheme. `this.providers.get(scheme)` has a `matches` that compares two ids; for `ip` it looks whether an address lies in a network.',
-        'Three cases need no entry at all: no list, a server that skips the checks, and an identity of the scheme `super`.',
+        'Iterate over the entries. An entry applies if it grants one of the permissions and matches the client. The same entry must do both.',
+        '`requiredPerms` may have several bits, and any one is enough: `(perms & requiredPerms) !== 0`.',
+        'A client has several identities, each with a scheme. `this.providers.get(scheme)` has a `matches` method that compares two ids; for `ip`, it checks whether an address is in a network.',
+        'Three cases need no matching entry: a null or empty ACL, a server that skips ACL checks, and an identity of the scheme `super`.',
       ],
     },
     {
       id: '03.2',
-      title: 'What an entry means',
+      title: 'Expanding an entry',
       hints: [
-        'The connection has an identity that nobody had to prove: its address. Does `auth` stand for that, too?',
-        'For any other entry there are two questions: does this server know the scheme, and does the scheme take this id for one?',
-        'An id can be null on the wire. Which of the two errors it is depends on whether the scheme is known.',
+        'Every connection has one identity that requires no authentication: its IP address. Should `auth` include it?',
+        'For any other entry, ask two questions: does this server know the scheme, and does the scheme consider the id valid?',
+        'An id can be null on the wire. Which of the two errors that causes depends on whether the scheme is known.',
       ],
     },
     {
       id: '03.3',
-      title: 'The list that a node keeps',
+      title: 'Normalizing an ACL',
       hints: [
-        'One entry may mean several. Add up what they need in the log (`serializedBytes`) as you go, and ask `this.enforceSizeLimit` each time.',
-        'A Map by a text of permissions, scheme and id keeps the order, and each of them once.',
-        'What if the client has sent no list, or an empty one? Is there anybody else who could say who may do what with this node?',
+        'One entry may expand to several. Keep a running total of their sizes (`serializedBytes`), and call `this.enforceSizeLimit` after each one.',
+        'A Map keyed by a string of the permissions, scheme and id preserves the order and removes duplicates.',
+        'What if the client sends a null or empty ACL? Is there anything else that could determine who may access the node?',
       ],
     },
     {
       id: '03.4',
-      title: 'The list as others see it',
+      title: 'Redacting an ACL',
       hints: [
-        'Who may change a list? You have written the method that knows.',
-        'In `digest` an id is `user:hash`. The name may be seen, and there has to be something behind the colon.',
-        'The node goes on using its list: make new entries, and leave the old ones as they are.',
+        'Which clients may change an ACL? You have already written the method that decides.',
+        'A `digest` id has the form `user:hash`. The user name stays visible, and something must follow the colon.',
+        'The node still uses its ACL, so create new entries instead of mutating the existing ones.',
       ],
     },
   ],

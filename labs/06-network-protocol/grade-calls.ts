@@ -1,4 +1,4 @@
-/** Everything that can be asked of the framing: streams that are cut anywhere, and lists of steps. */
+/** The differential check for lab 06: randomly split streams and random lists of steps. */
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { FrameParser } from '#06-network-protocol/framing.js';
@@ -8,15 +8,15 @@ import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/com
 
 type FramingModule = typeof import('#06-network-protocol/framing.js');
 
-const GAPS = { 'one chunk': '06.1', 'the stream goes on': '06.2', writeSteps: '06.3', readSteps: '06.4' } as const;
+const GAPS = { 'one chunk': '06.1', 'next chunk': '06.2', writeSteps: '06.3', readSteps: '06.4' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 export const MAX_FRAME_BYTES = 100;
 export const LAST_HEADER = 'ffffffff 01 ffffffff';
 
-/** What a chunk may end with: nothing, parts of a frame, and lengths on both sides of the limits. */
+/** Possible endings of a chunk: nothing, a partial frame, or a length on either side of the limits. */
 const ENDS = ['', '00', '00000003 61', '00000064', '00000065', '7fffffff 61', 'ffffffff', '80000000 61'];
-/** So many bytes are in the frames of a stream, one after the other, and again from the beginning. */
+/** The payload sizes of the stream's frames, repeated cyclically. */
 const CONTENT_BYTES = [1, 0, 3, 0, 0, 40, 2, 100];
 const STREAM = Buffer.concat(
   Array.from({ length: 5 * CONTENT_BYTES.length }, (_, index) => {
@@ -30,24 +30,24 @@ const ALL = 1000;
 interface MultiStep {
   readonly type: number;
   readonly err: number;
-  /** Its record, an int; null when it has none. */
+  /** The step's record, a single int, or null if it has none. */
   readonly value: number | null;
 }
-/** That of a create, that of a delete, and that of a step that failed. */
+/** The types of a create, a delete and a failed step. */
 const TYPES = [1, 2, -1];
 const ERRORS = [-1, 0, -101];
 
 interface Step {
   readonly call: keyof typeof GAPS;
-  /** Frames in a chunk, by their length. */
+  /** The payload lengths of the frames in a chunk. */
   readonly frames: readonly number[];
   readonly end: string;
-  /** So many bytes of the stream arrive. */
+  /** The size of the stream's next chunk. */
   readonly chunkBytes: number;
-  /** So many frames are taken at most, before the parser has to hold the rest. */
+  /** The maximum number of frames to read before the parser must buffer the rest. */
   readonly taken: number;
   readonly steps: readonly MultiStep[];
-  /** So many bytes are missing at the end of the steps. */
+  /** The number of bytes to truncate from the end of the encoded steps. */
   readonly cutBytes: number;
 }
 
@@ -55,7 +55,7 @@ interface Table {
   readonly module: FramingModule;
   readonly attempt: Attempt;
   parser: FrameParser | null;
-  /** Of the stream, so much has arrived. */
+  /** The number of stream bytes delivered so far. */
   arrivedBytes: number;
 }
 
@@ -85,12 +85,12 @@ function apply(table: Table, step: Step): unknown {
     case 'one chunk': {
       const parser = attempt.construct('parser', module.FrameParser, MAX_FRAME_BYTES);
       const frames = step.frames.map((bytes) => int(bytes) + '61'.repeat(bytes));
-      // Behind the chunk the memory goes on.
+      // The chunk is a view, with unrelated bytes after its end.
       const memory = fromHex(...frames, step.end, BEHIND);
       parser.push(memory.subarray(0, memory.length - BEHIND.length / 2));
       return framesOf(module, parser, ALL);
     }
-    case 'the stream goes on':
+    case 'next chunk':
       return goOn(table, step);
     case 'writeSteps': {
       const archive = new BinaryOutputArchive();
@@ -110,7 +110,10 @@ function apply(table: Table, step: Step): unknown {
   }
 }
 
-/** What `next` says, until it says no: the frames, and whether anything has moved then. A refused length is asked for twice. */
+/**
+ * Calls `next` until it returns false, and checks that this last call changed nothing. After a length error, it calls
+ * `next` once more, which must throw again.
+ */
 function framesOf({ FrameLengthError }: FramingModule, parser: FrameParser, most: number): string[] {
   const found: string[] = [];
   let refusals = 0;
@@ -141,9 +144,9 @@ function goOn(table: Table, { chunkBytes, taken }: Step): unknown {
   parser.push(chunk);
   const frames = framesOf(module, parser, taken);
   parser.saveRemainder();
-  // As the network does.
+  // Simulate the network reusing the buffer.
   chunk.fill(0xdb);
-  return { frames, heldBytes: parser.bufferedBytes };
+  return { frames, bufferedBytes: parser.bufferedBytes };
 }
 
 function readBack({ module, attempt }: Table, { steps, cutBytes }: Step): unknown {
@@ -152,14 +155,14 @@ function readBack({ module, attempt }: Table, { steps, cutBytes }: Step): unknow
   );
   const bytes = fromHex(...written, LAST_HEADER, cutBytes === 0 ? '0000002a' : '');
   const archive = new BinaryInputArchive(bytes, 0, bytes.length - cutBytes);
-  const missing = cutBytes === 0 ? '; an int stands behind them' : `; the last ${cutBytes} bytes are missing`;
+  const missing = cutBytes === 0 ? '; an int follows them' : `; the last ${cutBytes} bytes are missing`;
   attempt.record(`readSteps: ${stepsText(steps)}${missing}`);
   let index = 0;
   const read = module.readSteps<string>(archive, (type, before) => {
     const hasRecord = steps[index++]?.value !== null;
-    return `type ${type}${hasRecord ? `, ${archive.readInt()}` : ''}, behind ${before.length} others`;
+    return `type ${type}${hasRecord ? `, ${archive.readInt()}` : ''}, after ${before.length} others`;
   });
-  return { steps: read, bytesBehindThem: archive.remainingBytes };
+  return { steps: read, trailingBytes: archive.remainingBytes };
 }
 
 const stepsText = (steps: readonly MultiStep[]): string =>

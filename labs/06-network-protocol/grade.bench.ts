@@ -1,10 +1,10 @@
-/** How the parser does with one large frame in many chunks. */
+/** A scalability check for lab 06: the cost of parsing one large frame that arrives in many chunks. */
 import { Buffer } from 'node:buffer';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
 const CHUNK_BYTES = 256;
-const SAME_COST = 'A byte costs the same, whatever it is cut into.';
+const SAME_COST = 'The cost per byte does not depend on how the stream is split.';
 
 function pushInChunks(bytes: Buffer, chunkBytes: number): void {
   const parser = new FrameParser(bytes.length);
@@ -24,7 +24,7 @@ function frameOf(contentBytes: number): Buffer {
 export default [
   slope({
     gap: '06.2',
-    name: 'a byte costs the same in a large frame as in a small one',
+    name: 'the cost per byte is the same for large and small frames',
     invariant: SAME_COST,
     points: 2,
     unit: 'bytes',

@@ -1,4 +1,4 @@
-/** The checks of lab 6, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks for lab 06, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { FrameLengthError, FrameParser, readSteps, writeSteps } from '#06-network-protocol/framing.js';
@@ -8,15 +8,15 @@ import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { RawClient } from '../runner/checks/raw-client.js';
 import { FRAMING_GAME, LAST_HEADER, MAX_FRAME_BYTES } from './grade-calls.js';
 
-const EVERY_FRAME = 'Every frame is found, once, in its order, wherever the network has cut.';
-const OWN_BYTES = 'A frame is what its length says, and not a byte more.';
-const REFUSED_AT_ONCE = 'A length that no well-behaved peer sends is refused before anything is kept for it.';
-const NOTHING_LOST = 'What was not read yet is read next, even if its memory has been used for something else.';
-const SAME_BYTES = 'All writers make the same bytes of the same steps.';
-const AS_PROMISED = 'Each function does what the comment above it says.';
-const ALL_STEPS = 'What comes out is what went in: all steps, and nothing of what stands behind them.';
+const EVERY_FRAME = 'Every frame is delivered exactly once and in order, wherever the network splits the stream.';
+const OWN_BYTES = 'A frame contains exactly the number of bytes that its length prefix specifies.';
+const REFUSED_AT_ONCE = 'An invalid length is rejected before any payload is buffered for it.';
+const NOTHING_LOST = 'Unread bytes are preserved, even after the memory of their chunk is reused.';
+const SAME_BYTES = 'Every implementation encodes the same steps as the same bytes.';
+const AS_PROMISED = 'Each function does what its doc comment specifies.';
+const ALL_STEPS = 'Reading returns all the steps that were written, and consumes nothing after them.';
 
-/** All frames that are there, as hex. */
+/** All complete frames, as hex. */
 function framesOf(parser: FrameParser): string[] {
   const frames: string[] = [];
   while (parser.next()) frames.push(toHex(parser.buffer.subarray(parser.start, parser.end)));
@@ -25,9 +25,9 @@ function framesOf(parser: FrameParser): string[] {
 
 const parserOf = (attempt: Attempt): FrameParser => attempt.construct('parser', FrameParser, MAX_FRAME_BYTES);
 
-// ----------------------------------------------------------------------------------------- 06.1 the next frame
+// ------------------------------------------------------------------------------------ 06.1 finding the next frame
 
-unit({ gap: '06.1', name: 'a frame that lies whole in a chunk', invariant: OWN_BYTES }, (attempt) => {
+unit({ gap: '06.1', name: 'a frame that is entirely within one chunk is found', invariant: OWN_BYTES }, (attempt) => {
   const parser = parserOf(attempt);
   parser.push(fromHex('00000003 610262'));
   attempt.equal(parser.next(), true);
@@ -35,13 +35,16 @@ unit({ gap: '06.1', name: 'a frame that lies whole in a chunk', invariant: OWN_B
   attempt.equal(parser.next(), false);
 });
 
-unit({ gap: '06.1', name: 'four frames in a chunk, two of them empty', invariant: EVERY_FRAME }, (attempt) => {
-  const parser = parserOf(attempt);
-  parser.push(fromHex('00000001 61 00000000 00000002 6263 00000000'));
-  attempt.equal(framesOf(parser), ['61', '', '62 63', ''], 'the frames');
-});
+unit(
+  { gap: '06.1', name: 'four frames in one chunk are found, including two empty ones', invariant: EVERY_FRAME },
+  (attempt) => {
+    const parser = parserOf(attempt);
+    parser.push(fromHex('00000001 61 00000000 00000002 6263 00000000'));
+    attempt.equal(framesOf(parser), ['61', '', '62 63', ''], 'the frames');
+  },
+);
 
-unit({ gap: '06.1', name: 'half a frame is none yet', invariant: OWN_BYTES }, (attempt) => {
+unit({ gap: '06.1', name: 'a partial frame is not returned', invariant: OWN_BYTES }, (attempt) => {
   for (const bytes of ['', '000000', '00000003', '00000003 6102']) {
     const parser = parserOf(attempt);
     parser.push(fromHex(bytes));
@@ -50,7 +53,7 @@ unit({ gap: '06.1', name: 'half a frame is none yet', invariant: OWN_BYTES }, (a
   }
 });
 
-unit({ gap: '06.1', name: 'a length of 0 to the limit is allowed', invariant: REFUSED_AT_ONCE }, (attempt) => {
+unit({ gap: '06.1', name: 'only lengths from 0 to the limit are accepted', invariant: REFUSED_AT_ONCE }, (attempt) => {
   const parser = parserOf(attempt);
   parser.push(fromHex('00000064', '61'.repeat(100)));
   attempt.equal(parser.next(), true);
@@ -61,9 +64,9 @@ unit({ gap: '06.1', name: 'a length of 0 to the limit is allowed', invariant: RE
   }
 });
 
-// ----------------------------------------------------------------------------- 06.2 bytes that wait for the rest
+// --------------------------------------------------------------------------------- 06.2 buffering a partial frame
 
-unit({ gap: '06.2', name: 'a frame in two chunks', invariant: EVERY_FRAME }, (attempt) => {
+unit({ gap: '06.2', name: 'a frame split across two chunks is reassembled', invariant: EVERY_FRAME }, (attempt) => {
   const parser = parserOf(attempt);
   parser.push(fromHex('00000003 61'));
   attempt.equal(framesOf(parser), [], 'the frames');
@@ -75,7 +78,7 @@ unit({ gap: '06.2', name: 'a frame in two chunks', invariant: EVERY_FRAME }, (at
   attempt.equal(parser.bufferedBytes, 0);
 });
 
-unit({ gap: '06.2', name: 'the rest of a chunk, behind frames that were read', invariant: EVERY_FRAME }, (attempt) => {
+unit({ gap: '06.2', name: 'a partial frame after a complete one is buffered', invariant: EVERY_FRAME }, (attempt) => {
   const parser = parserOf(attempt);
   parser.push(fromHex('00000001 61 00000002 62'));
   attempt.equal(framesOf(parser), ['61'], 'the frames');
@@ -85,25 +88,28 @@ unit({ gap: '06.2', name: 'the rest of a chunk, behind frames that were read', i
   attempt.equal(framesOf(parser), ['62 63'], 'the frames');
 });
 
-// -------------------------------------------------------------------------------------------- 06.3 steps, written
+// --------------------------------------------------------------------------------------------- 06.3 writing steps
 
-unit({ gap: '06.3', name: 'each step behind its header, then the last header', invariant: SAME_BYTES }, (attempt) => {
-  const archive = new BinaryOutputArchive();
-  const write = attempt.function('writeSteps', writeSteps<{ type: number; value: number }>);
-  const steps = [
-    { type: 1, value: 7 },
-    { type: 5, value: 8 },
-  ];
-  const minusOne = (): number => -1;
-  write(archive, steps, minusOne, (step) => archive.writeInt(step.value));
-  attempt.equal(
-    toHex(archive.bytes()),
-    toHex(fromHex('00000001 00 ffffffff 00000007', '00000005 00 ffffffff 00000008', LAST_HEADER)),
-    'the bytes',
-  );
-});
+unit(
+  { gap: '06.3', name: 'each step follows its header, and the terminating header comes last', invariant: SAME_BYTES },
+  (attempt) => {
+    const archive = new BinaryOutputArchive();
+    const write = attempt.function('writeSteps', writeSteps<{ type: number; value: number }>);
+    const steps = [
+      { type: 1, value: 7 },
+      { type: 5, value: 8 },
+    ];
+    const minusOne = (): number => -1;
+    write(archive, steps, minusOne, (step) => archive.writeInt(step.value));
+    attempt.equal(
+      toHex(archive.bytes()),
+      toHex(fromHex('00000001 00 ffffffff 00000007', '00000005 00 ffffffff 00000008', LAST_HEADER)),
+      'the bytes',
+    );
+  },
+);
 
-unit({ gap: '06.3', name: 'the header of a step that failed has its error', invariant: SAME_BYTES }, (attempt) => {
+unit({ gap: '06.3', name: 'the header of a failed step contains its error code', invariant: SAME_BYTES }, (attempt) => {
   const archive = new BinaryOutputArchive();
   const write = attempt.function('writeSteps', writeSteps<{ type: number; err: number }>);
   const errOf = ({ err }: { err: number }): number => err;
@@ -111,7 +117,7 @@ unit({ gap: '06.3', name: 'the header of a step that failed has its error', inva
   attempt.equal(toHex(archive.bytes()), toHex(fromHex('ffffffff 00 ffffff9b ffffff9b', LAST_HEADER)), 'the bytes');
 });
 
-unit({ gap: '06.3', name: 'no steps are the last header alone', invariant: SAME_BYTES }, (attempt) => {
+unit({ gap: '06.3', name: 'an empty list is just the terminating header', invariant: SAME_BYTES }, (attempt) => {
   const archive = new BinaryOutputArchive();
   attempt.function('writeSteps', writeSteps)(
     archive,
@@ -122,23 +128,32 @@ unit({ gap: '06.3', name: 'no steps are the last header alone', invariant: SAME_
   attempt.equal(toHex(archive.bytes()), toHex(fromHex(LAST_HEADER)), 'the bytes');
 });
 
-// ----------------------------------------------------------------------------------------------- 06.4 steps, read
+// --------------------------------------------------------------------------------------------- 06.4 reading steps
 
-unit({ gap: '06.4', name: 'steps come back, and what stands behind them stays', invariant: ALL_STEPS }, (attempt) => {
-  const archive = new BinaryInputArchive(
-    fromHex('00000001 00 ffffffff 00000007', '00000005 00 ffffffff 00000008', LAST_HEADER, '0000002a'),
-  );
-  const read = attempt.function('readSteps', readSteps<string>);
-  const readStep = (type: number, before: readonly string[]): string =>
-    `${before.length}: type ${type}, ${archive.readInt()}`;
-  attempt.equal(read(archive, readStep), ['0: type 1, 7', '1: type 5, 8']);
-  attempt.equal(archive.readInt(), 42, 'what stands behind them');
-});
+unit(
+  { gap: '06.4', name: 'the steps are read, and the bytes after them are left unread', invariant: ALL_STEPS },
+  (attempt) => {
+    const archive = new BinaryInputArchive(
+      fromHex('00000001 00 ffffffff 00000007', '00000005 00 ffffffff 00000008', LAST_HEADER, '0000002a'),
+    );
+    const read = attempt.function('readSteps', readSteps<string>);
+    const readStep = (type: number, before: readonly string[]): string =>
+      `${before.length}: type ${type}, ${archive.readInt()}`;
+    attempt.equal(read(archive, readStep), ['0: type 1, 7', '1: type 5, 8']);
+    attempt.equal(archive.readInt(), 42, 'the int after the steps');
+  },
+);
 
-// ------------------------------------------------------------------------------------------ a server, simulated
+// ---------------------------------------------------------------------------------------------- simulated server
 
 simulated(
-  { gap: '06.2', name: 'a network that cuts wherever it likes', invariant: EVERY_FRAME, points: 2, seeds: 6 },
+  {
+    gap: '06.2',
+    name: 'requests succeed on a network that splits and coalesces chunks',
+    invariant: EVERY_FRAME,
+    points: 2,
+    seeds: 6,
+  },
   async (attempt) => {
     const zoo = attempt.server({
       network: { splitProbability: 1 / 2, singleByteProbability: 1 / 8, coalesceProbability: 1 / 2 },
@@ -147,7 +162,7 @@ simulated(
     const alice = await zoo.settle(zoo.connect('alice'));
     const paths = Array.from({ length: 40 }, (_, index) => `/n${index}`);
     const made = await zoo.settle(Promise.all(paths.map((path) => alice.create(path, `data of ${path}`))));
-    attempt.equal(made, paths, 'the answers to all creates, in their order');
+    attempt.equal(made, paths, 'the replies to all creates, in order');
     const read = await zoo.settle(Promise.all(paths.map((path) => alice.getData(path))));
     attempt.equal(
       read.map(({ data }) => data?.toString('latin1')),
@@ -160,7 +175,7 @@ simulated(
 simulated(
   {
     gap: '06.1',
-    name: 'a length that is too large is refused at once',
+    name: 'an oversized length closes the connection immediately',
     invariant: REFUSED_AT_ONCE,
     points: 2,
     seeds: 3,
@@ -171,14 +186,20 @@ simulated(
     const peer = new RawClient(attempt);
     peer.send(RawClient.handshake());
     await peer.expectFrames(1);
-    attempt.record('a frame of 2 147 483 647 bytes is announced; three of them come');
+    attempt.record('the client announces a frame of 2,147,483,647 bytes and sends three of them');
     peer.send('7fffffff 616161');
     await peer.expectClosed();
   },
 );
 
 simulated(
-  { gap: '06.2', name: 'data of every size, beside small requests', invariant: NOTHING_LOST, points: 2, seeds: 4 },
+  {
+    gap: '06.2',
+    name: 'large payloads survive when mixed with small requests',
+    invariant: NOTHING_LOST,
+    points: 2,
+    seeds: 4,
+  },
   async (attempt) => {
     const zoo = attempt.server({ network: { splitProbability: 1 / 2 } });
     await zoo.settle(zoo.start());
@@ -193,12 +214,16 @@ simulated(
     for (const [index, sizeBytes] of sizes.entries()) {
       const { data } = await zoo.settle(bob.getData(`/large${index}`));
       attempt.equal(data?.length, sizeBytes, `the length of the data of /large${index}`);
-      attempt.assert(data?.equals(Buffer.alloc(sizeBytes, 'large')) ?? false, 'the data as they were', 'other data');
+      attempt.assert(
+        data?.equals(Buffer.alloc(sizeBytes, 'large')) ?? false,
+        'the data that was written',
+        'different data',
+      );
     }
   },
 );
 
 compared(
-  { gap: '06.4', name: 'wherever a stream is cut, and whatever the steps are', invariant: AS_PROMISED, points: 2 },
+  { gap: '06.4', name: 'randomly split streams and random lists of steps', invariant: AS_PROMISED, points: 2 },
   FRAMING_GAME,
 );

@@ -2,7 +2,7 @@ import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
   title: 'Framing',
-  goal: 'Find the messages in a stream of bytes, however the network has cut it, and the steps in a message.',
+  goal: 'Find the messages in a byte stream, however the network has split it, and the steps within a multi.',
   file: 'framing.ts',
   effortMinutes: [45, 90],
   after: ['04'],
@@ -10,37 +10,37 @@ export default defineLab({
   gaps: [
     {
       id: '06.1',
-      title: 'The next frame',
+      title: 'Finding the next frame',
       hints: [
-        'Between `position` and `limit` of `buffer` lie the bytes that nobody has looked at. There may be none, half of a length, half of a frame, or many frames.',
-        'Ask in this order: is the length there, is it believable, is the whole frame there? Only then move.',
-        'If you wait for the whole frame before you look at its length, a peer that announces two gigabytes makes you hold two gigabytes.',
+        'The unread bytes are between `position` and `limit` of `buffer`. They may be empty, or hold part of a length prefix, part of a frame, or many frames.',
+        'Check in this order: has the length arrived, is it valid, and has the whole frame arrived? Only then advance.',
+        'If you wait for the whole frame before validating its length, a peer that announces two gigabytes makes you buffer two gigabytes.',
       ],
     },
     {
       id: '06.2',
-      title: 'Bytes that wait for the rest',
+      title: 'Buffering a partial frame',
       hints: [
-        'Two memories: the chunk, which is only lent to you, and `pending`, which is yours. `buffer` is one or the other.',
-        'With nothing held, the chunk is read where it lies. With something held, the new bytes go behind it. What is left in the end has to be at the beginning of `pending`, and `pendingBytes` says how much it is.',
-        'There may be whole frames in what is held: the caller stops early when it does not want more for now, and then pushes an empty chunk to go on.',
-        'Making new memory of just the right size for each chunk copies everything again for each chunk. Let it grow by doubling. And a copy within one Buffer is copyWithin.',
+        'There are two buffers: the chunk, which you only borrow, and `pending`, which you own. `buffer` refers to one or the other.',
+        'If nothing is buffered, the chunk is parsed in place. Otherwise it is appended to the buffered bytes. Whatever remains unread must end up at the start of `pending`, with its size in `pendingBytes`.',
+        'The buffered bytes may include complete frames: the caller stops early to apply back-pressure, and later pushes an empty chunk to resume.',
+        'Allocating a buffer of exactly the required size copies everything again for each chunk. Grow it by doubling instead. To move bytes within one Buffer, use copyWithin.',
       ],
     },
     {
       id: '06.3',
-      title: 'Steps, written',
+      title: 'Writing steps',
       hints: [
-        'For each step: a MultiHeader with its type, which is not the last one, and with what `errOf` says; then its record.',
-        'The last header is written always: { type: -1, done: true, err: -1 }.',
+        "For each step, write a MultiHeader with the step's type, `done: false` and the result of `errOf`, and then the step's record.",
+        'Always write the terminating header: { type: -1, done: true, err: -1 }.',
       ],
     },
     {
       id: '06.4',
-      title: 'Steps, read',
+      title: 'Reading steps',
       hints: [
-        'Read a header, look whether it is the last one, let the caller read the step, and again.',
-        'Three things could tell you that it is the last one: its type, `done`, or that there are no more bytes. Which of them means just that, and nothing else? See what type a step has that failed.',
+        'Read a header, check whether it is the terminating one, let the caller read the step, and repeat.',
+        "Three things might signal the end: the header's type, its `done` flag, or the end of the input. Which one is unambiguous? Consider the type of a failed step.",
       ],
     },
   ],

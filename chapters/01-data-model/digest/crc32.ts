@@ -1,17 +1,17 @@
 /**
- * CRC-32, the one of gzip and Ethernet. Eight bytes at a time, with eight tables: it is done for every node that
- * changes, and over all of its data.
+ * CRC-32 as used by gzip and Ethernet. It uses slicing-by-8 (eight bytes per step, eight tables), because it runs over
+ * all the data of every node that changes.
  *
- *     const whole = finishCrc32(updateCrc32(updateCrc32(CRC32_START, one, 0, 5), two, 0, 9));
+ *     const crc = finishCrc32(updateCrc32(updateCrc32(CRC32_START, first, 0, 5), second, 0, 9));
  */
 
 export const CRC32_START = -1;
 
 /**
- * Goes on with a checksum.
- * @param crc `CRC32_START`, or what the last call returned
- * @param start the first byte
- * @param end the byte after the last one
+ * Updates a checksum with a range of bytes.
+ * @param crc `CRC32_START`, or the result of the previous update
+ * @param start inclusive
+ * @param end exclusive
  */
 export function updateCrc32(crc: number, bytes: Uint8Array, start: number, end: number): number {
   const t = TABLES;
@@ -32,7 +32,7 @@ export function updateCrc32(crc: number, bytes: Uint8Array, start: number, end: 
   return c;
 }
 
-/** Goes on with the four bytes of an int, the upper one first, without writing them anywhere. */
+/** Updates a checksum with a big-endian 32-bit int, without serializing it to a buffer. */
 export function updateCrc32ByInt(crc: number, value: number): number {
   const t = TABLES;
   return (
@@ -43,7 +43,7 @@ export function updateCrc32ByInt(crc: number, value: number): number {
   );
 }
 
-/** The same with two ints. */
+/** Like `updateCrc32ByInt`, for two ints. */
 export function updateCrc32ByInts(crc: number, first: number, second: number): number {
   const t = TABLES;
   return (
@@ -59,8 +59,8 @@ export function updateCrc32ByInts(crc: number, first: number, second: number): n
 }
 
 /**
- * Goes on with the characters of a string, a byte for each, without writing them anywhere.
- * @returns null when they are not all ASCII: then a character need not be one byte
+ * Updates a checksum with an ASCII string, one byte per character, without serializing it to a buffer.
+ * @returns null if the string contains a non-ASCII character, which needs more than one byte
  */
 export function updateCrc32ByAscii(crc: number, text: string): number | null {
   let c = crc;
@@ -86,12 +86,12 @@ export function updateCrc32ByAscii(crc: number, text: string): number | null {
   return combinedBits < 0x80 ? c : null;
 }
 
-/** @returns the checksum as a signed int of 32 bits */
+/** @returns the checksum as a signed 32-bit int */
 export const finishCrc32 = (crc: number): number => ~crc;
 
 const POLYNOMIAL = 0xedb88320;
 
-/** Table k says what a byte does to the checksum when k more bytes follow it. */
+/** Table k holds the effect on the checksum of a byte that is followed by k more bytes. */
 const TABLES = createTables();
 
 function createTables(): Int32Array {

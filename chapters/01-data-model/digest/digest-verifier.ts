@@ -1,11 +1,12 @@
 /**
- * Compares the digests that come with transactions with that of the tree they are applied to. A difference means that
- * this tree is not what the server had that decided the transaction: a fault of a program or of a machine. It is said
- * once and counted, and stops nothing: the data are no better for a server that does not serve.
+ * Compares the digest that accompanies each transaction with the digest of the local tree. A mismatch means that this
+ * tree has diverged from that of the server that prepared the transaction, because of a bug or a hardware fault. The
+ * first mismatch is logged and all are counted, but the server keeps running: stopping would not repair the data.
  *
- * Right after a snapshot was loaded the tree may be ahead of the transactions that are replayed on it. The snapshot names
- * the last one before it was finished. Apache's server may have been at work on the next one at that moment, in another
- * thread. So the tree is exact after that next one; or at once, when there is none.
+ * Right after a fuzzy snapshot is loaded, the tree may be ahead of the transactions being replayed. The snapshot
+ * records the last transaction applied before it finished, and Apache's server may have been applying the next one on
+ * another thread at that moment. Comparison therefore starts after that next transaction, or at the end of the replay
+ * if there is none.
  *
  * @apache server.DataTree#compareDigest, server.DataTree#compareSnapshotDigests
  */
@@ -15,32 +16,33 @@ import type { TxnDigest } from '#05-jute/records/txn.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 
 export class DigestVerifier {
-  /** How many digests were compared, and how many of them were others. */
+  /** The number of digests compared so far. */
   compared = 0;
   mismatches = 0;
   private readonly tree: DataTree;
   private readonly warn: (message: string) => void;
-  /** What the snapshot says of itself, until the tree is exact. */
+  /** The digest recorded in the snapshot. Null once the replay has passed the fuzzy range. */
   private snapshotDigest: ZxidDigest | null;
-  /** The transaction that it names has not come yet. */
+  /** True until the transaction named by the snapshot's digest has been applied. */
   private isSnapshotTxnMissing: boolean;
 
   /**
-   * @param loaded the digest in the snapshot that the tree was loaded from; null when there was none
-   * @param warn is told of the first difference, and of digests that can't be compared
+   * @param loaded the digest stored in the snapshot that the tree was loaded from, or null if there is none
+   * @param warn called for the first mismatch, and when missing transactions prevent a comparison
    */
   constructor(tree: DataTree, loaded: ZxidDigest | null, warn: (message: string) => void) {
     this.tree = tree;
     this.warn = warn;
-    // One from before the snapshot's own zxid is not of this tree: a new leader begins its epoch without a transaction.
+    // A digest older than the snapshot's zxid does not describe this tree. That happens because a new leader starts its
+    // epoch without a transaction.
     const isUsable = tree.digest !== null && loaded !== null && loaded.zxid >= tree.lastProcessedZxid;
     this.snapshotDigest = isUsable && loaded.zxid !== 0n ? loaded : null;
     this.isSnapshotTxnMissing = this.snapshotDigest !== null && this.snapshotDigest.zxid !== tree.lastProcessedZxid;
   }
 
   /**
-   * A transaction was applied.
-   * @param source what it was read from, for the message
+   * Call this after applying each transaction.
+   * @param source where the transaction came from, for the warning
    */
   onTxnApplied(zxid: Zxid, digest: TxnDigest | null, source: string): void {
     if (this.tree.digest === null) return;
@@ -48,14 +50,16 @@ export class DigestVerifier {
       if (zxid === this.snapshotDigest.zxid) this.isSnapshotTxnMissing = false;
       if (zxid <= this.snapshotDigest.zxid) return;
       if (this.isSnapshotTxnMissing) {
-        this.warn(`${source}: the transaction 0x${hex(this.snapshotDigest.zxid)} that the snapshot names is missing`);
+        this.warn(
+          `${source}: transaction 0x${hex(this.snapshotDigest.zxid)}, which the snapshot's digest refers to, is missing`,
+        );
       }
       this.endFuzzyRange();
     }
     if (digest !== null) this.compare(zxid, digest.version, digest.treeDigest, source);
   }
 
-  /** There are no more transactions to replay. */
+  /** Call this at the end of the replay. */
   finish(): void {
     const { snapshotDigest } = this;
     if (snapshotDigest === null) return;
@@ -65,12 +69,12 @@ export class DigestVerifier {
       return;
     }
     this.warn(
-      `the snapshot was finished after 0x${hex(snapshotDigest.zxid)}, but the transactions end at ` +
-        `0x${hex(this.tree.lastProcessedZxid)}: some are missing, and the tree may hold half of what they did`,
+      `the snapshot was completed at zxid 0x${hex(snapshotDigest.zxid)}, but the log ends at ` +
+        `0x${hex(this.tree.lastProcessedZxid)}: transactions are missing, and may be partially applied to the tree`,
     );
   }
 
-  /** What was noted before is not: the tree was ahead. */
+  /** Discards the digest history, which is invalid because the tree was ahead of the replay. */
   private endFuzzyRange(): void {
     this.snapshotDigest = null;
     if (this.tree.digest !== null) this.tree.digest.history.length = 0;
@@ -84,9 +88,9 @@ export class DigestVerifier {
     this.mismatches++;
     if (this.mismatches > 1) return;
     this.warn(
-      `${source}: after the transaction 0x${hex(zxid)} the tree has the digest 0x${hex(actual)}, but it should have ` +
-        `0x${hex(expected)}. This server's data are not what the server had that wrote them. Compare it with the others ` +
-        'of its ensemble; it gets its data from the leader when its version-2 folders are moved away.',
+      `${source}: digest mismatch at zxid 0x${hex(zxid)}: the tree has 0x${hex(actual)}, expected 0x${hex(expected)}. ` +
+        "This server's data has diverged from that of the server that wrote the transaction. Compare it with the rest " +
+        'of the ensemble. To resync it from the leader, stop it and move its version-2 directories away.',
     );
   }
 }

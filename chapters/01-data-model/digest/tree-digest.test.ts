@@ -16,13 +16,13 @@ const crc = (bytes: Uint8Array, start = 0, end = bytes.length): number =>
   finishCrc32(updateCrc32(CRC32_START, bytes, start, end)) >>> 0;
 
 describe('CRC-32', () => {
-  test('is that of everybody else', () => {
+  test('matches the standard test vectors', () => {
     expect(crc(Buffer.from('123456789'))).toBe(0xcbf43926);
     expect(crc(Buffer.from('The quick brown fox jumps over the lazy dog'))).toBe(0x414fa339);
     expect(crc(Buffer.alloc(0))).toBe(0);
   });
 
-  test('does not depend on the pieces in which the bytes come', () => {
+  test('does not depend on how the input is split', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(60), fc.nat(60), (bytes, first, second) => {
         const [a, b] = [first, second].map((at) => Math.min(at, bytes.length)).sort((x, y) => x - y) as [
@@ -37,8 +37,8 @@ describe('CRC-32', () => {
   });
 });
 
-describe('the sum of digests', () => {
-  test('has 64 bits and goes round', () => {
+describe('AdHash', () => {
+  test('wraps around at 64 bits', () => {
     const sum = new AdHash();
     sum.remove(1);
     expect(sum.value).toBe(-1n);
@@ -49,7 +49,7 @@ describe('the sum of digests', () => {
     expect([sum.value - copy.value, copy.value]).toEqual([0xffff_ffffn, 0x1_0000_0000n]);
   });
 
-  test('is that of numbers that are as large as one likes', () => {
+  test('matches arbitrary-precision arithmetic modulo 2^64', () => {
     const change = fc.tuple(fc.boolean(), fc.integer());
     fc.assert(
       fc.property(fc.array(change), (changes) => {
@@ -69,7 +69,7 @@ describe('the sum of digests', () => {
 const stat = newStat(zxid(0x5_0000_0001n), 1_767_225_600_000, NO_SESSION);
 
 describe("a node's digest", () => {
-  test('covers its path, its data and its whole stat', () => {
+  test('covers its path, its data and every stat field', () => {
     const whole = nodeDigest('/a', Buffer.from('x'), stat);
     const others = [
       nodeDigest('/b', Buffer.from('x'), stat),
@@ -86,7 +86,7 @@ describe("a node's digest", () => {
     proves('DG-1');
   });
 
-  test('is that of its bytes, one after the other', () => {
+  test('is the CRC-32 of its path, data and stat bytes concatenated', () => {
     const path = `/${'żółw-水/'.repeat(200)}x`;
     const bytes = Buffer.alloc(60);
     for (const at of [0, 8, 16]) bytes.writeBigInt64BE(stat.czxid, at);
@@ -97,7 +97,7 @@ describe("a node's digest", () => {
     }
   });
 
-  test('is 0 below /zookeeper, and the root has no name', () => {
+  test("is 0 below /zookeeper, and hashes the root's path as empty", () => {
     expect(nodeDigest('/zookeeper/config', Buffer.from('x'), stat)).toBe(0);
     expect(nodeDigest('/zookeeper', null, stat)).not.toBe(0);
     expect(nodeDigest('/zookeeperx/y', null, stat)).not.toBe(0);
@@ -126,7 +126,7 @@ function create(path: string): void {
 }
 
 describe("a tree's digest", () => {
-  test('counts the root once, and is the same again when a node has gone without a trace', () => {
+  test('counts the root once, and drops the contribution of a deleted node', () => {
     const before = digest();
     const root = tree.require('/');
     const zookeeper = tree.require('/zookeeper');
@@ -140,7 +140,7 @@ describe("a tree's digest", () => {
     proves('DG-2', 'DG-3');
   });
 
-  test('changes with the version of an ACL, not with the ACL', () => {
+  test('depends on the ACL version but not on the ACL', () => {
     create('/a');
     const before = digest();
     tree.setAcl('/a', [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }], 0);
@@ -152,7 +152,7 @@ describe("a tree's digest", () => {
     proves('DG-7');
   });
 
-  test('takes what somebody else has computed, and finds out now and then whether it is right', () => {
+  test('accepts a precalculated digest, and reports one that contradicts a computed digest', () => {
     const wrong: string[] = [];
     if (tree.digest) tree.digest.onMismatch = (path) => wrong.push(path);
     create('/a');
@@ -166,7 +166,7 @@ describe("a tree's digest", () => {
     expect([digest(), wrong]).toEqual([right, ['/a']]);
   });
 
-  test('is noted after every 128th transaction, 1024 times', () => {
+  test('is recorded after every 128th transaction, keeping the last 1024', () => {
     for (let i = 0; i < 300; i++) create(`/${i}`);
     expect(tree.digest?.history.map(({ zxid: at, version }) => [at, version])).toEqual([
       [128n, 2],
@@ -179,18 +179,18 @@ describe("a tree's digest", () => {
     proves('DG-6');
   });
 
-  test('is not kept when digests are switched off', () => {
+  test('is not maintained when digests are disabled', () => {
     tree = DataTree.fresh({ extendedTypes: false, digest: false });
     create('/a');
     expect([tree.digest, tree.require('/a').digest]).toEqual([null, null]);
   });
 });
 
-describe('comparing', () => {
+describe('DigestVerifier', () => {
   const check = (loaded: ConstructorParameters<typeof DigestVerifier>[1] = null): DigestVerifier =>
     new DigestVerifier(tree, loaded, (message) => warnings.push(message));
 
-  test('finds the first transaction that came out otherwise, and only counts the rest', () => {
+  test('warns about the first mismatch and only counts later ones', () => {
     const digests = check();
     create('/a');
     digests.onTxnApplied(zxid(1n), { version: 2, treeDigest: digest() }, 'log.1');
@@ -198,13 +198,11 @@ describe('comparing', () => {
     digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
     digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
     expect([digests.compared, digests.mismatches, warnings.length]).toEqual([3, 2, 1]);
-    expect(warnings[0]).toMatch(
-      /^log\.1: after the transaction 0x2 the tree has the digest 0x\w+, .*should have 0x5\./,
-    );
+    expect(warnings[0]).toMatch(/^log\.1: digest mismatch at zxid 0x2: the tree has 0x\w+, expected 0x5\./);
     proves('DG-4');
   });
 
-  test('leaves out what has no digest, or one of another kind', () => {
+  test('skips transactions with no digest or a different digest version', () => {
     const digests = check();
     digests.onTxnApplied(zxid(1n), null, 'log.1');
     digests.onTxnApplied(zxid(1n), { version: 1, treeDigest: 5n }, 'log.1');
@@ -212,7 +210,7 @@ describe('comparing', () => {
     expect([digests.compared, warnings]).toEqual([0, []]);
   });
 
-  test('begins after the transaction that the snapshot names, since the tree may have the next one already', () => {
+  test("starts after the snapshot's last transaction, because the tree may already contain the next one", () => {
     create('/a');
     create('/b');
     tree.lastProcessedZxid = zxid(1n);
@@ -229,7 +227,7 @@ describe('comparing', () => {
     proves('DG-5');
   });
 
-  test('is done with the digest of the snapshot, when no transaction comes after it', () => {
+  test("compares the snapshot's digest if no transaction follows it", () => {
     const whole = (loaded: { zxid: Zxid; digest: bigint }): DigestVerifier => {
       const digests = check({ ...loaded, version: 2 });
       digests.finish();
@@ -238,22 +236,22 @@ describe('comparing', () => {
     create('/a');
     expect(whole({ zxid: zxid(1n), digest: digest() })).toMatchObject({ compared: 1, mismatches: 0 });
     expect(whole({ zxid: zxid(1n), digest: 5n })).toMatchObject({ compared: 1, mismatches: 1 });
-    expect(warnings[0]).toMatch(/^the snapshot: after the transaction 0x1 /);
-    // Empty, or left over from the epoch before.
+    expect(warnings[0]).toMatch(/^the snapshot: digest mismatch at zxid 0x1:/);
+    // The digest is empty, or left over from the previous epoch.
     for (const id of [0n, 1n]) {
       tree.lastProcessedZxid = zxid(0x1_0000_0000n * id);
       expect(whole({ zxid: zxid(id), digest: 5n })).toMatchObject({ compared: 0 });
     }
   });
 
-  test('tells that transactions are missing', () => {
+  test('warns about missing transactions', () => {
     check({ zxid: zxid(3n), version: 2, digest: 5n }).onTxnApplied(zxid(4n), null, 'log.4');
-    expect(warnings).toEqual(['log.4: the transaction 0x3 that the snapshot names is missing']);
+    expect(warnings).toEqual(["log.4: transaction 0x3, which the snapshot's digest refers to, is missing"]);
     check({ zxid: zxid(3n), version: 2, digest: 5n }).finish();
-    expect(warnings[1]).toMatch(/^the snapshot was finished after 0x3, but the transactions end at 0x0/);
+    expect(warnings[1]).toMatch(/^the snapshot was completed at zxid 0x3, but the log ends at 0x0/);
   });
 
-  test('is not done when digests are switched off', () => {
+  test('does nothing when digests are disabled', () => {
     tree = DataTree.fresh({ extendedTypes: false, digest: false });
     const digests = check({ zxid: zxid(3n), version: 2, digest: 5n });
     digests.onTxnApplied(zxid(3n), { version: 2, treeDigest: 5n }, 'log.1');
@@ -262,7 +260,7 @@ describe('comparing', () => {
   });
 });
 
-test('a transaction that failed leaves the digest as it was', () => {
+test('a failed transaction does not change the digest', () => {
   const before = digest();
   const header = { clientId: NO_SESSION, cxid: 0, zxid: zxid(1n), time: 5, type: OpCode.error };
   applyTxn(tree, header, { type: OpCode.error, record: { err: ErrorCode.NoNode } });

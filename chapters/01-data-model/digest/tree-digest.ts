@@ -1,15 +1,15 @@
 /**
- * One number for a whole tree. Two servers that have applied the same transactions have the same digest; when they have
- * not, they hear of it with the next transaction, not when a client reads something strange a year later.
+ * A checksum of the entire data tree. Two servers that have applied the same transactions have the same digest, so
+ * divergence is detected at the next transaction instead of when a client eventually reads bad data.
  *
- * Every node has a digest, the CRC-32 of its path, its data and its stat. The tree's digest is their sum (an "AdHash"),
- * so when a node changes, only that node has to be looked at: subtract what it was, add what it is. Not in it: the
- * lists that protect the nodes, and what lies below /zookeeper, where servers keep numbers of their own.
+ * A node's digest is the CRC-32 of its path, data and stat. The tree's digest is the sum of all node digests (an
+ * AdHash), so it can be updated incrementally: subtract the node's old digest and add the new one. ACLs are excluded,
+ * as is everything below /zookeeper, where servers keep their own bookkeeping.
  *
- * A node that changes is only marked. What its digest is now may be known already (`setPrecalculated`): the first processor has
- * computed it to write it into the log. Otherwise it is computed when the tree's digest is asked for.
+ * A changed node is only marked dirty. Its new digest may already be known (`setPrecalculated`), because
+ * `PrepRequestProcessor` computed it for the log. Otherwise it is computed when the tree's digest is read.
  *
- * Invariant: the sum holds the digest of each node that is in the tree and not marked, once.
+ * Invariant: the sum includes the digest of every clean node in the tree exactly once.
  *
  * @apache server.DigestCalculator, server.util.AdHash, server.NodeHashMap
  */
@@ -28,28 +28,28 @@ import { longOf, lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 
-/** How Zookeeper 3.7 and later compute digests. Those of another version can't be compared. */
+/** The digest algorithm of ZooKeeper 3.7 and later. Digests of different versions cannot be compared. */
 export const DIGEST_VERSION = 2;
 
-/** What the tree's digest was, right after a transaction. */
+/** The tree's digest immediately after a transaction. */
 export interface ZxidDigest {
-  /** 0 in an empty digest: nothing is to be compared. */
+  /** 0 marks an empty digest, which is not compared. */
   readonly zxid: Zxid;
   readonly version: number;
   readonly digest: bigint;
 }
 
-/** A power of two. */
+/** Must be a power of two. */
 const HISTORY_INTERVAL = 128;
 const HISTORY_ENTRIES = 1024;
 const EXCLUDED_PREFIX = '/zookeeper/';
-/** So many nodes may be marked before they are computed unasked. */
+/** Dirty nodes are recomputed eagerly once there are this many. */
 const MAX_DIRTY_NODES = 4096;
 
 export class TreeDigest {
-  /** The digests after every 128th transaction, oldest first: to find out when two servers parted. */
+  /** The digest after every 128th transaction, oldest first. Used to find where two servers diverged. */
   readonly history: ZxidDigest[] = [];
-  /** Called when a digest that was given is not the one that the tree itself has computed. */
+  /** Called when a precalculated digest differs from the one that the tree computed itself. */
   onMismatch: (path: string) => void = () => {};
   /** A tree that was loaded from a fuzzy snapshot may be ahead of the transactions up to this one, so their digests differ. */
   fuzzyUntilZxid: Zxid = NO_ZXID;
@@ -57,13 +57,12 @@ export class TreeDigest {
   private readonly sum = new AdHash();
   private readonly dirtyNodes: DataNode[] = [];
 
-  /** A node came into the tree. */
   onNodeAdded(node: DataNode): void {
     node.digest = null;
     this.markDirty(node);
   }
 
-  /** A node of the tree has changed: called after the change. */
+  /** Call this after the change. */
   onNodeChanged(node: DataNode): void {
     if (node.digest === null) return;
     this.sum.remove(node.digest);
@@ -71,15 +70,14 @@ export class TreeDigest {
     this.markDirty(node);
   }
 
-  /** A node has left the tree. */
   onNodeRemoved(node: DataNode): void {
     if (node.digest !== null) this.sum.remove(node.digest);
     node.digest = 0;
   }
 
   /**
-   * A node's digest as somebody else has computed it. It is believed, but where the tree has computed it already: that
-   * is so after every transaction that goes into the history.
+   * Accepts a node digest that was computed elsewhere. It is trusted unless the tree has already computed that digest,
+   * in which case the two are compared. That happens after every transaction that is recorded in the history.
    */
   setPrecalculated(node: DataNode, digest: number): void {
     if (node.digest === null) {
@@ -90,25 +88,25 @@ export class TreeDigest {
     }
   }
 
-  /** What a node of the tree adds to the sum. */
+  /** A node's contribution to the sum. */
   of(node: DataNode): number {
     if (node.digest === null) this.compute();
     return node.digest ?? 0;
   }
 
-  /** The digest of the tree as it is now. */
+  /** The current digest of the tree. */
   get value(): bigint {
     this.compute();
     return this.sum.value;
   }
 
-  /** A sum of its own, to reckon on with. */
+  /** An independent copy of the sum, which the caller may update. */
   copySum(): AdHash {
     this.compute();
     return this.sum.copy();
   }
 
-  /** Keeps the digest for those who look for the moment when two servers parted. */
+  /** Periodically records the digest in `history`. */
   onTxnApplied(zxid: Zxid): void {
     if ((lowerInt(zxid) & (HISTORY_INTERVAL - 1)) !== 0) return;
     this.history.push({ zxid, version: DIGEST_VERSION, digest: this.value });
@@ -131,14 +129,14 @@ export class TreeDigest {
 }
 
 /**
- * A sum of node digests, of 64 bits. It goes round, like the long of Java, when a digest is removed that never was in
- * it.
+ * A 64-bit sum of node digests. Like a Java long, it wraps around, for example when a digest that was never added is
+ * removed.
  */
 export class AdHash {
   private high = 0;
   private low = 0;
 
-  /** @param digest as `nodeDigest` gives it: the 32 bits count without a sign */
+  /** @param digest a result of `nodeDigest`, interpreted as an unsigned 32-bit int */
   add(digest: number): void {
     this.low += digest >>> 0;
     if (this.low < TWO_POW_32) return;
@@ -153,7 +151,7 @@ export class AdHash {
     this.high = (this.high - 1) | 0;
   }
 
-  /** As a signed long, which is how it is written. */
+  /** The sum as a signed long, which is how it is serialized. */
   get value(): bigint {
     return longOf(this.high, this.low);
   }
@@ -169,22 +167,22 @@ export class AdHash {
 const TWO_POW_32 = 0x1_0000_0000;
 
 /**
- * The digest of one node.
- * @returns a signed int of 32 bits; 0 for what is not in the tree's digest
+ * Computes the digest of one node.
+ * @returns a signed 32-bit int, or 0 if the path is excluded from the tree's digest
  */
 export function nodeDigest(path: string, data: Uint8Array | null, stat: StatPersisted): number {
   if (path.startsWith(EXCLUDED_PREFIX)) return 0;
   return finishCrc32(updateStat(updatePathAndData(path, data), stat));
 }
 
-/** The same of a node in a tree, which has its numbers as bytes. */
+/** Like `nodeDigest`, but reads the stat directly from the node's slab record. */
 function digestOf(node: DataNode): number {
   if (node.path.startsWith(EXCLUDED_PREFIX)) return 0;
   const shortDataCrc = node.checksumShortData(updatePath(CRC32_START, node.path));
   return finishCrc32(node.checksumStat(shortDataCrc ?? updatePathAndData(node.path, node.data)));
 }
 
-/** Mostly it is a parent's stat that has changed once more: what stands before it in the checksum is still known. */
+/** Caches the CRC of the path and data, because the most common change affects only a parent's stat. */
 function updatePathAndData(path: string, data: Uint8Array | null): number {
   if (data === newer.data && path === newer.path) return newer.crc;
   [newer, older] = [older, newer];
@@ -197,11 +195,11 @@ function updatePathAndData(path: string, data: Uint8Array | null): number {
   return crc;
 }
 
-/** The last two: a child that comes or goes, and its parent. */
+/** Two cache entries: one for a child that is created or deleted, and one for its parent. */
 let newer: { path: string | null; data: Uint8Array | null; crc: number } = { path: null, data: null, crc: 0 };
 let older: typeof newer = { path: null, data: null, crc: 0 };
 
-/** The root has no name: as the parent of "/x" it is what stands before the slash. */
+/** The root is hashed as the empty string, the part of "/x" before the slash. */
 function updatePath(crc: number, path: string): number {
   if (path === '/') return crc;
   const asciiCrc = updateCrc32ByAscii(crc, path);
@@ -226,5 +224,5 @@ function updateStat(crcBefore: number, stat: StatPersisted): number {
 
 const updateLong = (crc: number, value: bigint): number => updateCrc32ByInts(crc, upperInt(value), lowerInt(value));
 
-/** As an int, like the lower half: other numbers would need an object each. */
+/** Truncated to an int, like the lower half, because V8 would box a larger number. */
 const upperHalf = (timeMs: number): number => Math.floor(timeMs / TWO_POW_32) | 0;

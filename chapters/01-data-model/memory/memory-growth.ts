@@ -18,7 +18,7 @@ export function reportMemoryGrowth(bytes: number): void {
   listener?.();
 }
 
-/** @param next is called in the middle of a change to the tree, so it must not use the tree; null removes the listener */
+/** @param next called in the middle of a tree mutation, so it must not access the tree; null removes the listener */
 export function onMemoryGrowth(next: (() => void) | null): void {
   listener = next;
 }

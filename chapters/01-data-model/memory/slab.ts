@@ -1,10 +1,10 @@
 /**
- * Slabs: blocks of memory that many nodes share. A tree may have millions of nodes. If each number of a node and each piece
- * of data were an object, the garbage collector would have ten objects to look after where now there is one, and the whole
- * server would stop for it.
+ * Slabs: blocks of memory shared by many nodes. A tree may have millions of nodes. If every stat field and data buffer
+ * were a separate object, the garbage collector would have to trace ten objects per node instead of one, and its pauses
+ * would stall the server.
  *
- * Records are allocated one after the other, and their bytes are never reused, because a reply may still refer to them. The
- * garbage collector frees a slab once nothing refers to it. Each slab counts its live bytes, so that `NodeCompactor` can move
+ * Records are bump-allocated and their bytes are never reused, because a reply may still refer to them. The garbage
+ * collector frees a slab once nothing refers to it. Each slab counts its live bytes, so that `NodeCompactor` can move
  * the last few nodes out of a slab that is mostly garbage.
  */
 import { Buffer } from 'node:buffer';
@@ -12,7 +12,10 @@ import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 
 const SLAB_BYTES = 0x4000;
 
-/** The longest data that is copied into a slab. Node cuts shorter Buffers from a shared pool, which each of them would pin. */
+/**
+ * The longest data that is copied into a slab. Node allocates shorter Buffers from a shared pool, which each of them
+ * would pin.
+ */
 export const MAX_SLAB_DATA_BYTES = 0x1000;
 
 export class Slab {
@@ -21,7 +24,7 @@ export class Slab {
   private usedBytes = 0;
   private liveBytes = 0;
 
-  /** The slab that has room for a record of this size, which is smaller than a slab. */
+  /** Returns a slab with room for a record of this size, which must be smaller than a slab. */
   static withCapacity(bytes: number): Slab {
     if (current.usedBytes + bytes > SLAB_BYTES) {
       current = new Slab();
@@ -51,7 +54,7 @@ export class Slab {
 
 let current = new Slab();
 
-/** For a few hundred bytes this is much quicker than `set`, which has to be told of a piece by a view of it. */
+/** For a few hundred bytes this is much faster than `set`, which requires allocating a view of the source range. */
 export function copyBytes(from: DataView, fromOffset: number, to: DataView, toOffset: number, bytes: number): void {
   let i = 0;
   for (; i + 4 <= bytes; i += 4) to.setInt32(toOffset + i, from.getInt32(fromOffset + i, true), true);

@@ -1,4 +1,4 @@
-/** Two workers add to the same number. With the version that they have read, none of it is lost. */
+/** A scenario in which two workers increment the same counter. Conditional writes prevent lost updates. */
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { ANY_VERSION } from '#12-request-processors/operations/versions.js';
@@ -7,9 +7,9 @@ import type { Scenario } from '#simulator/player/scenario.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 export const twoUpdates: Scenario = {
-  title: 'Two workers add to the same number',
+  title: 'Two workers increment the same counter',
   description:
-    'w1 has paid 10 orders, w2 has paid 20. Each reads /payout/done, adds its own, and writes the sum: with the version that it has read, or with -1, which accepts any.',
+    'w1 has paid 10 orders and w2 has paid 20. Each reads /payout/done, adds its own count, and writes the sum, either conditionally on the version that it read or with -1, which matches any version.',
   clients: ['w1', 'w2'],
   choices: { version: ['as read', 'any'] },
   network: { ...DEFAULT_NETWORK, splitProbability: 0, singleByteProbability: 0 },
@@ -22,13 +22,13 @@ export const twoUpdates: Scenario = {
       for (;;) {
         const { data, stat } = await client.getData('/payout/done');
         const sum = Number(data) + count;
-        narrate(name, `read ${data}, version ${stat.version}: writes ${sum}`);
+        narrate(name, `read ${data} at version ${stat.version}, writing ${sum}`);
         try {
           await client.setData('/payout/done', String(sum), choice('version') === 'any' ? ANY_VERSION : stat.version);
           return;
         } catch (error) {
           if (!(error instanceof KeeperException) || error.code !== ErrorCode.BadVersion) throw error;
-          narrate(name, 'was too late, and begins again');
+          narrate(name, 'got BadVersion, retrying');
         }
       }
     };

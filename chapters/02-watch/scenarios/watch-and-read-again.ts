@@ -1,4 +1,4 @@
-/** A client that watches and reads in turns sees the last change, and not every one before it. */
+/** A scenario in which a client rereads a node after every event. It sees the last value, but may skip earlier ones. */
 
 import type { Scenario } from '#simulator/player/scenario.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
@@ -6,9 +6,9 @@ import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js'
 const BATCHES = ['batch=100', 'batch=200', 'batch=300', 'batch=400', 'batch=500'];
 
 export const watchAndReadAgain: Scenario = {
-  title: 'Watch, hear, read again',
+  title: 'Watch, get notified, read again',
   description:
-    'w1 sets /payout/config five times, 2 ms apart. w2 reads it with a watch, and whenever it hears of a change it reads again; with a one-shot watch it watches again, too.',
+    'w1 sets /payout/config five times, 2 ms apart. w2 reads it with a watch and reads it again after every notification. With a one-shot watch, each read also sets a new watch.',
   clients: ['w1', 'w2'],
   choices: { watch: ['one-shot', 'persistent'] },
   network: { ...DEFAULT_NETWORK, splitProbability: 0, singleByteProbability: 0 },

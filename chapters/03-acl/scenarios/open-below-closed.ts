@@ -1,27 +1,27 @@
-/** A node that is closed protects nothing below it. */
+/** A scenario that shows that ACLs are not inherited: a protected node does not protect its children. */
 
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
 export const openBelowClosed: Scenario = {
-  title: 'Open below closed',
+  title: 'An open node below a protected node',
   description:
-    'w1 makes /payout, which only its team may touch, and /payout/orders below it. A guest, who has no password, tries to read the orders, and then to keep them for itself.',
+    "w1 creates /payout, which only its team may access, and /payout/orders below it. A guest without the team's password tries to read the orders and then to take them over by replacing their ACL.",
   clients: ['w1', 'guest'],
-  choices: { 'the list of /payout/orders': ['none given', 'its team'] },
+  choices: { 'ACL of /payout/orders': ['open', 'team only'] },
   async run({ zoo, choice, connect, narrate }) {
     await zoo.start();
     const [w1, guest] = await Promise.all([connect('w1'), connect('guest')]);
     w1.addAuthInfo('digest', 'payout:tonight');
     guest.addAuthInfo('digest', 'guest:hello');
     await w1.create('/payout', '', { acl: CREATOR_ALL_ACL });
-    const isOpen = choice('the list of /payout/orders') === 'none given';
+    const isOpen = choice('ACL of /payout/orders') === 'open';
     await w1.create('/payout/orders', '17 orders', { acl: isOpen ? OPEN_ACL_UNSAFE : CREATOR_ALL_ACL });
     const attempt = async (name: string, description: string, request: Promise<unknown>): Promise<boolean> => {
       try {
         await request;
-        narrate(name, `${description}: yes`);
+        narrate(name, `${description}: OK`);
         return true;
       } catch (error) {
         if (!(error instanceof KeeperException)) throw error;
@@ -31,7 +31,7 @@ export const openBelowClosed: Scenario = {
     };
     await attempt('guest', 'reads /payout', guest.getData('/payout'));
     await attempt('guest', 'reads /payout/orders', guest.getData('/payout/orders'));
-    await attempt('guest', 'keeps /payout/orders for itself', guest.setACL('/payout/orders', CREATOR_ALL_ACL));
+    await attempt('guest', 'takes over /payout/orders with setACL', guest.setACL('/payout/orders', CREATOR_ALL_ACL));
     const canRead = await attempt('w1', 'reads /payout/orders', w1.getData('/payout/orders'));
     return canRead ? 'w1 still has its orders' : 'w1 is locked out of its orders';
   },

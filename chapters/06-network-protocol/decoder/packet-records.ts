@@ -1,4 +1,4 @@
-/** How to read what follows the header of a request, and the header of its reply, when only the opcode is known. */
+/** Looks up the readers for request and reply bodies by opcode. */
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { readMultiRequest, readMultiResponse } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -8,12 +8,12 @@ import { operations } from '#06-network-protocol/operations.js';
 type ReadBody = (archive: BinaryInputArchive) => object;
 
 export interface PacketRecords {
-  /** Null when nothing follows the header. */
+  /** Null if there is no body after the header. */
   readonly readRequest: ReadBody | null;
   readonly readReply: ReadBody | null;
 }
 
-/** @returns undefined for a number that is no request of a client */
+/** @returns undefined if the opcode is not a client request */
 export function packetRecords(opcode: number): PacketRecords | undefined {
   return table.get(opcode);
 }

@@ -1,6 +1,4 @@
-/**
- * A packet in one line, for transcripts and figures. Only what tells one packet from another is in it.
- */
+/** One-line packet summaries for transcripts and figures. They include only the fields that distinguish packets. */
 import { Buffer } from 'node:buffer';
 import type { ConnectRequest, ConnectResponse, ReplyHeader, WatcherEvent } from '#05-jute/records/proto.js';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
@@ -10,9 +8,9 @@ import type { MultiResult, MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 
-/** Data longer than this is cut, and its size told. */
+/** Longer data is truncated and shown with its size. */
 const MAX_PREVIEW_BYTES = 40;
-/** Of a list, so many are shown. */
+/** Longer lists are truncated and shown with their length. */
 const MAX_PREVIEW_ITEMS = 8;
 
 export function connectRequestSummary({ timeOut, sessionId, lastZxidSeen, readOnly }: ConnectRequest): string {
@@ -39,7 +37,7 @@ export function eventSummary({ type, path }: WatcherEvent): string {
   return `event ${eventTypeName(type) ?? type} ${path}`;
 }
 
-/** What a record has, by the names of its fields. */
+/** A record's fields by name. */
 type Fields = Readonly<Record<string, unknown>>;
 
 function requestDetails(opcode: number, fields: Fields): string[] {
@@ -84,7 +82,10 @@ function formatResult(result: MultiResult): string {
 
 const modes = new Map<number, string>(Object.entries(CreateMode).map(([name, flags]) => [flags, name]));
 
-/** Nothing for the ordinary kind; `ephemeral sequential` for `ephemeralSequential`. A time to live is told apart. */
+/**
+ * Formats `ephemeralSequential` as `ephemeral sequential`, and omits a plain persistent mode. The TTL is shown
+ * separately.
+ */
 function formatMode(flags: number): string[] {
   if (flags === CreateMode.persistent || flags === CreateMode.persistentWithTtl) return [];
   const name = modes.get(flags)?.replace('WithTtl', '') ?? `flags ${flags}`;
@@ -101,11 +102,11 @@ function formatWatches(fields: Fields): string[] {
 
 function formatList(items: readonly (string | null)[], separator = ', '): string {
   const preview = items.slice(0, MAX_PREVIEW_ITEMS).join(separator);
-  const more = items.length > MAX_PREVIEW_ITEMS ? `${separator}… ${items.length} in all` : '';
+  const more = items.length > MAX_PREVIEW_ITEMS ? `${separator}… ${items.length} total` : '';
   return `[${preview}${more}]`;
 }
 
-/** Text in quotes, other bytes in hex. */
+/** Formats printable UTF-8 as a quoted string, and anything else as hex. */
 export function formatData(data: Buffer | null): string {
   if (data === null) return 'null';
   const start = data.subarray(0, MAX_PREVIEW_BYTES);

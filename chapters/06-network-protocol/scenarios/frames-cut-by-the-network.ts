@@ -1,4 +1,4 @@
-/** The same packets, cut and joined by a network that does all that TCP may do. */
+/** A scenario in which the network splits and coalesces packets in every way that TCP allows. */
 
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Scenario } from '#simulator/player/scenario.js';
@@ -7,9 +7,9 @@ import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js'
 const REPETITIONS = 2;
 
 export const framesCutByTheNetwork: Scenario = {
-  title: 'Frames, as the network cuts them',
+  title: 'Frames split by the network',
   description:
-    'Two workers talk to the server over a network that cuts chunks in two, joins them, and hands over single bytes.',
+    'Two workers talk to the server over a network that splits chunks, coalesces them, and sometimes delivers single bytes.',
   clients: ['w1', 'w2'],
   network: DEFAULT_NETWORK,
   shows: { chunks: true },

@@ -1,5 +1,5 @@
 /**
- * Permissions, and the access control lists that people ask for by name.
+ * Permission bits and the predefined ACLs.
  *
  * @apache ZooDefs.Perms, ZooDefs.Ids
  */
@@ -15,7 +15,7 @@ export const Perms = {
   all: 31,
 } as const;
 
-/** Each by its letter, in the order in which people write them. */
+/** The letter for each permission, in the conventional order. */
 export const PERMISSION_LETTERS = {
   c: Perms.create,
   d: Perms.delete,
@@ -24,24 +24,24 @@ export const PERMISSION_LETTERS = {
   a: Perms.admin,
 } as const;
 
-/** `cdrwa` for all of them. */
+/** Formats permissions as letters, such as `cdrwa` for all of them. */
 export const formatPerms = (perms: number): string =>
   Object.entries(PERMISSION_LETTERS)
     .filter(([, bit]) => (perms & bit) !== 0)
     .map(([letter]) => letter)
     .join('');
 
-/** Everybody. */
+/** Matches every client. */
 export const ANYONE_ID_UNSAFE: Readonly<Id> = { scheme: 'world', id: 'anyone' };
 
-/** Whoever asks, by every identity that was proved on the connection. */
+/** Stands for all authenticated identities of the client that sets the ACL. */
 export const AUTH_IDS: Readonly<Id> = { scheme: 'auth', id: '' };
 
-/** Everybody may do everything. */
+/** Grants all permissions to every client. */
 export const OPEN_ACL_UNSAFE: readonly ACL[] = [{ perms: Perms.all, id: ANYONE_ID_UNSAFE }];
 
-/** Everybody may read. */
+/** Grants READ to every client. */
 export const READ_ACL_UNSAFE: readonly ACL[] = [{ perms: Perms.read, id: ANYONE_ID_UNSAFE }];
 
-/** Who creates the node may do everything, nobody else anything. */
+/** Grants all permissions to the node's creator and none to other clients. */
 export const CREATOR_ALL_ACL: readonly ACL[] = [{ perms: Perms.all, id: AUTH_IDS }];

@@ -1,5 +1,5 @@
 /**
- * What kind of node a create request asks for: the `flags` of its record.
+ * The kinds of znode, as given by the `flags` field of a create request.
  *
  * @apache CreateMode
  */
@@ -17,7 +17,7 @@ export type CreateMode = (typeof CreateMode)[keyof typeof CreateMode];
 
 const validModes = new Set<number>(Object.values(CreateMode));
 
-/** Whether a client's flags are one of the seven kinds. */
+/** Whether a client's flags are one of the seven valid modes. */
 export const isCreateMode = (flags: number): flags is CreateMode => validModes.has(flags);
 
 export const isEphemeral = (mode: CreateMode): boolean =>

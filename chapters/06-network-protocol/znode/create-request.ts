@@ -1,13 +1,13 @@
 /**
- * Reads a CreateRequest as its record does, with a short cut: nearly everybody asks for the open list, which is then
- * known by its bytes, and not taken apart.
+ * Reads a CreateRequest with a fast path: almost every request has the open ACL, which is recognized by its bytes
+ * instead of being parsed.
  */
 import { type BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { ACL } from '#05-jute/records/data.js';
 import type { CreateRequest } from '#05-jute/records/proto.js';
 import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
-/** @throws {ArchiveError} the bytes are no such record */
+/** @throws {ArchiveError} if the input is not a valid CreateRequest */
 export function readCreateRequest(archive: BinaryInputArchive): CreateRequest {
   return { path: archive.readString(), data: archive.readBuffer(), acl: readAcl(archive), flags: archive.readInt() };
 }
@@ -16,7 +16,7 @@ function readAcl(archive: BinaryInputArchive): ACL[] | null {
   return archive.skipIfNext(OPEN_BYTES) ? OPEN : archive.readVector(ACL.read);
 }
 
-/** One for all: nobody changes a list that came with a request. */
+/** Safe to share, because an ACL from a request is never mutated. */
 const OPEN: ACL[] = [...OPEN_ACL_UNSAFE];
 
 const OPEN_BYTES = encodeAcl(OPEN);

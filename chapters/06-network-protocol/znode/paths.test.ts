@@ -21,7 +21,7 @@ describe('validatePath', () => {
     '/\u00a0',
     '/\uf900',
     '/\uffef',
-  ])('%j is right', (path) => {
+  ])('%j is valid', (path) => {
     expect(validatePath(path)).toBeNull();
   });
 
@@ -31,7 +31,7 @@ describe('validatePath', () => {
     ['a/b', 'it does not start with /'],
     ['/a/', 'it ends with /'],
     ['//', 'it ends with /'],
-  ])('%j is wrong: %s', (path, reason) => {
+  ])('%j is invalid: %s', (path, reason) => {
     expect(validatePath(path)).toBe(reason);
     proves('PA-1');
   });
@@ -44,12 +44,12 @@ describe('validatePath', () => {
     ['/a/.', 'the name . at 3 is not allowed'],
     ['/..', 'the name .. at 1 is not allowed'],
     ['/a/../b', 'the name .. at 3 is not allowed'],
-  ])('%j is wrong: %s', (path, reason) => {
+  ])('%j is invalid: %s', (path, reason) => {
     expect(validatePath(path)).toBe(reason);
     proves('PA-2');
   });
 
-  test('exactly the characters of the table are refused', () => {
+  test('rejects exactly the forbidden character ranges', () => {
     const refused = (unit: number) => validatePath(`/a${String.fromCharCode(unit)}b`) !== null;
     const ranges: string[] = [];
     for (let unit = 0, from = -1; unit <= 0x10000; unit++) {
@@ -65,7 +65,7 @@ describe('validatePath', () => {
     proves('PA-3');
   });
 
-  test('a right path stays right when a right name is put behind it', () => {
+  test('accepts any path made of valid components', () => {
     const name = fc.stringMatching(/^[a-z.]{1,5}$/).filter((text) => text !== '.' && text !== '..');
     fc.assert(
       fc.property(fc.array(name, { minLength: 1 }), (names) => {
@@ -76,7 +76,7 @@ describe('validatePath', () => {
 });
 
 describe('validateCreatePath', () => {
-  test('a sequential node may have no name but its number', () => {
+  test('a sequential node may be named by its sequence number alone', () => {
     expect(validateCreatePath('/queue/', true)).toBeNull();
     expect(validateCreatePath('/queue/', false)).toBe('it ends with /');
     expect(validateCreatePath('/', true)).toBeNull();

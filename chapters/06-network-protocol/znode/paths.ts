@@ -1,14 +1,11 @@
 /**
- * Which paths a node can have. Server and client judge by the same rules: the client to say early what is wrong, the
- * server because it can't trust a client.
+ * Validates znode paths. The client and the server use the same rules: the client to report errors early, and the
+ * server because it cannot trust clients.
  *
  * @apache common.PathUtils
  */
 
-/**
- * Judges a path.
- * @returns null when it is right, otherwise why it is not, in words
- */
+/** @returns null if the path is valid, otherwise the reason that it is not */
 export function validatePath(path: string): string | null {
   if (path === '') return 'it is empty';
   if (path.charCodeAt(0) !== SLASH) return 'it does not start with /';
@@ -29,9 +26,9 @@ export function validatePath(path: string): string | null {
 }
 
 /**
- * Judges the path of a create request. A sequential node gets a number behind its path, so `/queue/` is right for it:
- * the name of the node will be the number.
- * @returns as `validatePath`
+ * Validates the path of a create request. A sequential node gets a number appended to its path, so `/queue/` is valid
+ * for one: the number becomes its name.
+ * @returns the same as `validatePath`
  */
 export function validateCreatePath(path: string, sequential: boolean): string | null {
   return validatePath(sequential ? `${path}1` : path);
@@ -40,7 +37,7 @@ export function validateCreatePath(path: string, sequential: boolean): string | 
 const SLASH = 0x2f;
 const DOT = 0x2e;
 
-/** The name lies between `start` and `end`. */
+/** Validates the path component from `start` to `end`. */
 function validateName(path: string, start: number, end: number): string | null {
   if (end === start) return `the name at ${start} is empty`;
   if (end - start > 2 || path.charCodeAt(start) !== DOT) return null;
@@ -48,7 +45,7 @@ function validateName(path: string, start: number, end: number): string | null {
   return path.charCodeAt(start + 1) === DOT ? `the name .. at ${start} is not allowed` : null;
 }
 
-/** Control characters, halves of characters beyond U+FFFF, private ones, and the last sixteen. */
+/** Control characters, surrogates, the private use area, and U+FFF0 to U+FFFF. */
 function isForbidden(unit: number): boolean {
   if (unit > 0x1f && unit < 0x7f) return false;
   return unit <= 0x9f || (unit >= 0xd800 && unit <= 0xf8ff) || unit >= 0xfff0;

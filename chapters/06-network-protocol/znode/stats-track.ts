@@ -1,7 +1,7 @@
-/** Quotas as the nodes below `/zookeeper/quota` hold them: clients write them, and servers keep to them. */
+/** The format of the quota nodes under `/zookeeper/quota`, which clients write and servers enforce. */
 export const QUOTA_PATH = '/zookeeper/quota';
 
-/** -1 is no limit. */
+/** -1 means no limit. */
 export interface StatsTrack {
   readonly count: number;
   readonly bytes: number;
@@ -11,7 +11,7 @@ export interface StatsTrack {
 
 export const UNLIMITED: StatsTrack = { count: -1, bytes: -1, countHardLimit: -1, byteHardLimit: -1 };
 
-/** Any text will do: it comes from clients. What is no number is no limit. */
+/** Accepts any string, because it comes from clients. A value that is not a number means no limit. */
 export function parseQuota(text: string): StatsTrack {
   const stats = { ...UNLIMITED };
   for (const pair of text.split(/[,;]+/)) {
@@ -21,7 +21,7 @@ export function parseQuota(text: string): StatsTrack {
   return stats;
 }
 
-/** As Apache's clients write and read it; the odd `=` keeps those that know no hard limits from reading on. */
+/** Uses Apache's format. The extra `=` makes older parsers, which do not know hard limits, stop reading there. */
 export function formatQuota({ count, bytes, countHardLimit, byteHardLimit }: StatsTrack): string {
   const soft = `count=${count},bytes=${bytes}`;
   const hard = [

@@ -1,11 +1,11 @@
 /**
- * The tree, as transactions change it: nodes are created, changed and deleted, and each change leaves its traces in the
- * numbers of the node and of its parent.
+ * The data tree and the operations that transactions perform on it: creating, modifying and deleting nodes, and
+ * updating the stat of the node and its parent.
  *
- * Everything here is done by numbers that come from outside (zxid, time, versions): applying one transaction to two
- * equal trees leaves two equal trees. Applying it again to a tree that has it already does no harm, because a snapshot
- * may hold the effects of transactions that are replayed on top of it. Parts of the tree may then be newer than the
- * transaction; it brings the rest up to date, and turns nothing back for good.
+ * The operations are deterministic. Every value (zxid, time, versions) comes from the transaction, so applying the same
+ * transaction to two equal trees yields two equal trees. They are also idempotent, because a fuzzy snapshot may already
+ * contain the effects of transactions that are replayed over it. Parts of the tree may then be newer than the
+ * transaction; replay brings the rest up to date, and anything that it overwrites is restored by a later transaction.
  *
  * @apache server.DataTree
  */
@@ -17,7 +17,7 @@ import type { ACL, Stat, StatPersisted } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 
-/** Hears of each change, after it was made. */
+/** Notified of each change after it has been applied. */
 export interface TreeListener {
   nodeCreated(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void;
   nodeDeleted(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void;
@@ -27,10 +27,10 @@ export interface TreeListener {
 export class DataTree extends NodeStore {
   /** The zxid of the last transaction that was applied. */
   lastProcessedZxid: Zxid = NO_ZXID;
-  /** Hears of changes from now on; nobody does while a tree is loaded. */
+  /** Notified of subsequent changes. Null while the tree is being loaded. */
   listener: TreeListener | null = null;
 
-  /** The tree of a server that starts for the first time. */
+  /** Creates the initial tree of a server that has no data yet. */
   static fresh(options: NodeStoreOptions): DataTree {
     const tree = new DataTree(options);
     tree.createReservedNodes();
@@ -38,13 +38,15 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * What a client is told about a node. Three of the numbers are not as the node keeps them:
+   * Returns the stat that clients see for a node. Three fields are derived instead of copied:
    *
-   * - `cversion` counts all changes of the list of children. The node's own field counts the creates alone; every child
-   *   that was created and is not there any more was deleted. As all counters it has 32 bits, and wraps.
-   * - `ephemeralOwner` is shown of an ephemeral node only; other kinds have a marker in it (`kind` tells), and show
-   *   `NO_SESSION`.
-   * - `dataLength` is in bytes; no data (null) are 0 bytes.
+   * - `cversion` counts all changes to the list of children, both creates and deletes. The node's own field counts only
+   *   creates; every child that was created and no longer exists was deleted. Like all counters, the result is a signed
+   *   32-bit integer and wraps around.
+   * - `ephemeralOwner` is reported only for ephemeral nodes. Other kinds of node store a marker in that field (see
+   *   `kind`) and report `NO_SESSION`.
+   * - `dataLength` is in bytes, and is 0 for null data.
+   *
    * @apache server.DataNode#copyStat
    * @lab 01.1
    */
@@ -53,15 +55,18 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Creates a node (`insert` puts it where it belongs), and leaves its trace in the parent: the parent's `cversion`
-   * becomes `parentCVersion` and its `pzxid` the zxid of this create. Both go only forwards, and together: a parent that
-   * has this cversion already, or a later one, stays as it is.
+   * Creates a node (`insert` links it into the tree) and updates the parent: its `cversion` becomes `parentCVersion`
+   * and its `pzxid` becomes the zxid of this create. The two fields only advance, and only together: if the parent's
+   * cversion is already at least `parentCVersion`, the parent is left unchanged.
    *
-   * In a replay the node may be there already. Then its parent may still be older, and the node's list of rights may
-   * have a number that means nothing any more: both are brought up to date (`replaceAcl`), the node itself stays.
-   * @param stat the numbers of the new node; its czxid is the zxid of the transaction
-   * @param parentCVersion what the parent's cversion becomes; -1, in logs from before 3.4: one more than it is
-   * @throws {KeeperException} NoNode: there is no parent, and nothing is changed; NodeExists
+   * During replay the node may already exist. Its parent may still be out of date, and its ACL id may be stale. In that
+   * case the parent is updated and the node's ACL is replaced (`replaceAcl`) before NodeExists is thrown; the rest of
+   * the node is left unchanged.
+   * @param stat the stat of the new node; its czxid is the zxid of the transaction
+   * @param parentCVersion the parent's new cversion; -1 (in logs written before 3.4) means its current cversion plus
+   * one
+   * @throws {KeeperException} NoNode if the parent does not exist, in which case nothing changes; NodeExists if the
+   * node already exists
    * @apache server.DataTree#createNode
    * @lab 01.2
    */
@@ -76,10 +81,11 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Gives a node other data, a version and the mark of the transaction that did it. The parent is not concerned.
-   * @param version what the node's version becomes
+   * Replaces a node's data, sets its version, and records the zxid and time of the modification. The parent does not
+   * change.
+   * @param version the node's new version
    * @param timeMs wall-clock time of the transaction
-   * @throws {KeeperException} NoNode
+   * @throws {KeeperException} NoNode if the node does not exist
    * @apache server.DataTree#setData
    * @lab 01.3
    */
@@ -88,9 +94,9 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Gives a node another list of rights and the version of that. Nobody hears of it: the data are the same.
-   * @param aversion what the node's aversion becomes
-   * @throws {KeeperException} NoNode
+   * Replaces a node's ACL and sets its ACL version. The listener is not notified, because the data does not change.
+   * @param aversion the node's new aversion
+   * @throws {KeeperException} NoNode if the node does not exist
    * @apache server.DataTree#setACL
    * @lab 01.3
    */
@@ -99,12 +105,13 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Deletes a node (`remove` takes it out everywhere). The trace in the parent is its `pzxid`, which goes only forwards;
-   * the parent's own `cversion` counts creates, and stays.
+   * Deletes a node (`remove` unlinks it from the tree and all indexes) and updates the parent's `pzxid`, which never
+   * decreases. The parent's own `cversion` field counts only creates and does not change.
    *
-   * In a replay the node may be gone already, and its parent still be older: it gets its trace all the same.
-   * The listener is told the lists of rights that node and parent had; when its last node goes, a list is forgotten.
-   * @throws {KeeperException} NoNode: there is no parent or no node
+   * During replay the node may already be gone while its parent is still out of date, so the parent is updated even
+   * then. The listener receives the ACLs that the node and its parent had. Note that an ACL is evicted from the cache
+   * when the last node that uses it is removed.
+   * @throws {KeeperException} NoNode if the parent or the node does not exist
    * @apache server.DataTree#deleteNode
    * @lab 01.4
    */
@@ -113,11 +120,11 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Deletes the ephemeral nodes of a session that ends, in the order of the transaction, each as `deleteNode` does it. In
-   * a replay some may be gone already. What the session owns beyond the list goes as well, after the others: nobody
-   * else would ever delete it.
-   * @param paths which ones, as the transaction has them; null in transactions that don't say: all
-   * @returns paths that the session owned although the transaction did not name them: none, unless something is wrong
+   * Deletes the ephemeral nodes of a closed session as `deleteNode` does, in the order that the transaction lists them.
+   * During replay some of them may already be gone, which is not an error. Any node that the session owns but the list
+   * omits is deleted too, after the listed ones, because nothing else would ever delete it.
+   * @param paths the paths listed in the transaction; null if it has no list, which means all of the session's nodes
+   * @returns the paths that the session owned but the transaction did not list; empty unless something is wrong
    * @apache server.DataTree#killSession
    * @lab 01.5
    */

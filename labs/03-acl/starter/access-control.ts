@@ -1,9 +1,9 @@
 /**
- * Who may do what: a node carries a list of (permissions, identity), a connection a list of identities. A request is
- * allowed when one entry has the permission and matches one identity.
+ * ACL checks and ACL validation. A node has an ACL, a list of (permissions, identity) entries, and a connection has a
+ * list of identities. A request is allowed if some entry grants the permission and matches one of those identities.
  *
- * Which list is asked, and for what, stands with each operation (chapter 12). It is always a single one: nothing is
- * inherited.
+ * Each operation (chapter 12) specifies which node's ACL it checks and for which permission. It is always a single ACL,
+ * because ACLs are not inherited.
  *
  * @apache server.ZooKeeperServer#checkACL, server.PrepRequestProcessor#fixupACL
  */
@@ -24,32 +24,32 @@ import type { ACL, Id } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
 
-/** What a connection has proved to be. */
+/** The identities of a connection. */
 export type Identities = readonly Id[];
 
-/** What the server itself is, when it acts for nobody. */
+/** Used for requests that the server issues itself. */
 export const NO_IDENTITIES: Identities = [];
 
 export interface AccessSettings {
-  /** Nobody is refused anything (`skipACL`). */
+  /** Disables all ACL checks (`skipACL`). */
   readonly skipAcl: boolean;
-  /** `super:hash` of the one who may do everything; empty: nobody may. */
+  /** The super user's digest, `super:hash`. Empty if there is no super user. */
   readonly superDigest: string;
-  /** Whether somebody can be known by a password. */
+  /** Whether clients can authenticate with a password. */
   readonly digestSchemeEnabled: boolean;
   readonly digestAlgorithm: DigestAlgorithm;
-  /** Where clients connect with TLS, and may show a certificate; -1: nowhere. */
+  /** The TLS port, where clients can present a certificate; -1 if there is none. */
   readonly secureClientPort: number;
-  /** Whether they may do so where all others connect. */
+  /** Whether the plain client port also accepts TLS. */
   readonly clientPortUnification: boolean;
-  /** The name in the certificate of the one who may do everything; empty: nobody may. */
+  /** The certificate subject of the super user. Empty if there is none. */
   readonly x509SuperUser: string;
-  /** Whether a client has to be somebody by one of these schemes before it may ask for anything. */
+  /** Whether a client must authenticate with one of `enforceAuthSchemes` before it can send other requests. */
   readonly enforceAuthEnabled: boolean;
   readonly enforceAuthSchemes: readonly string[];
-  /** Schemes that only this server has. Default: none. */
+  /** Additional auth providers. Defaults to none. */
   readonly ownProviders?: readonly AuthProvider[];
-  /** What the lists of one transaction may have in all, in bytes as they are stored. */
+  /** The limit on the total serialized size of the ACLs in one transaction. */
   readonly juteMaxBufferBytes: number;
 }
 
@@ -57,7 +57,7 @@ export class AccessControl {
   private readonly providers: ReadonlyMap<string, AuthProvider>;
   private readonly skipsChecks: boolean;
   private readonly maxBytes: number;
-  /** Null: nobody has to be anybody. */
+  /** Null if authentication is not enforced. */
   private readonly requiredSchemes: readonly string[] | null;
 
   constructor(settings: AccessSettings) {
@@ -67,20 +67,21 @@ export class AccessControl {
     this.requiredSchemes = settings.enforceAuthEnabled ? settings.enforceAuthSchemes : null;
   }
 
-  /** Whether the client may ask for anything at all; it may always prove who it is. */
+  /** Whether the client may send requests at all. Authentication requests are always allowed. */
   meetsAuthRequirement(identities: Identities): boolean {
     const { requiredSchemes } = this;
     return requiredSchemes === null || identities.some(({ scheme }) => requiredSchemes.includes(scheme ?? ''));
   }
 
   /**
-   * Whether a client may do something to a node, by the node's own list. One entry is enough, if it gives one of the permissions
-   * that are needed and names the client. `world:anyone` names everybody. Any other entry names who has an identity of the same
-   * scheme that matches, in the way of that scheme (`matches`); of a scheme that this server does not know, nobody.
+   * Whether a node's ACL grants a client access. One entry is enough, provided that it both grants one of the required
+   * permissions and matches the client. `world:anyone` matches every client. Any other entry matches a client that has
+   * an identity of the same scheme which that scheme's provider accepts (`matches`). An entry whose scheme this server
+   * does not know matches no client.
    *
-   * A list that is null or empty protects nothing. Who has an identity of the scheme `super` may do everything, and so may
-   * everybody on a server that skips the checks.
-   * @param requiredPerms one or several bits of `Perms`; one of them is enough
+   * A null or empty ACL permits everything. A client with an identity of the scheme `super` is always permitted, and so
+   * is every client on a server that skips ACL checks.
+   * @param requiredPerms one or more `Perms` bits; any one of them is enough
    * @lab 03.1
    */
   permits(acl: readonly ACL[] | null, requiredPerms: number, identities: Identities): boolean {
@@ -93,10 +94,12 @@ export class AccessControl {
   }
 
   /**
-   * What an entry means in a list that a client sends. `auth` stands for who the client is: an entry for each of its identities
-   * that it had to prove (`isAuthenticated`), with the permissions of this one. Its id means nothing. Any other entry means itself, if
-   * somebody could ever be named so: this server knows the scheme, and the scheme the id (`isValid`).
-   * @throws {KeeperException} InvalidACL: it means nobody. MarshallingError: this server knows the scheme, but the id is null
+   * Validates and expands one entry of an ACL that a client sent. An entry of the scheme `auth` stands for the client
+   * itself: it expands to one entry for each of the client's authenticated identities (`isAuthenticated`), with this
+   * entry's permissions, and its id is ignored. Any other entry expands to itself, provided that this server knows the
+   * scheme and the scheme accepts the id (`isValid`).
+   * @throws {KeeperException} InvalidACL if the client has no authenticated identity for `auth`, the scheme is unknown,
+   * or the id is invalid; MarshallingError if the scheme is known but the id is null
    * @lab 03.2
    */
   expandEntry(entry: ACL, identities: Identities): ACL[] {
@@ -104,13 +107,13 @@ export class AccessControl {
   }
 
   /**
-   * The list that a node will keep, made from the one that a client sends: what each entry means, in their order, and nothing
-   * twice. Two entries are the same if permissions, scheme and id are.
+   * Converts the ACL that a client sent into the ACL to store: the expansion of each entry, in order, without
+   * duplicates. Two entries are duplicates if their permissions, scheme and id are equal.
    *
-   * Nothing comes from the parent, so a list in which there is nobody is a mistake. And a few bytes can mean many: `auth` stands
-   * for all identities of a client. So all that the entries mean is counted, also what comes twice, and `enforceSizeLimit` is asked before
-   * it is kept.
-   * @throws {KeeperException} InvalidACL: there is nobody in it, or an entry means nobody, or it is too long; see `expandEntry`
+   * ACLs are not inherited, so an ACL with no entries is an error. A small request can also expand to a large ACL,
+   * because `auth` stands for all of the client's identities. The size of every expanded entry therefore counts,
+   * including duplicates, and `enforceSizeLimit` is called with the running total before the entry is kept.
+   * @throws {KeeperException} InvalidACL if the ACL is null, empty or too large; also any error from `expandEntry`
    * @lab 03.3
    */
   normalize(acl: readonly ACL[] | null, identities: Identities): ACL[] {
@@ -118,8 +121,9 @@ export class AccessControl {
   }
 
   /**
-   * The lists of one transaction together: each may be short enough, and yet nobody could read a log with all of them.
-   * @throws {KeeperException} InvalidACL: they are too long
+   * Checks the combined size of the ACLs in one transaction. Each may be within the limit while their total would make
+   * the log record too large to read back.
+   * @throws {KeeperException} InvalidACL if the total is too large
    */
   checkLength(lists: Iterable<readonly ACL[]>): void {
     let bytes = 0;
@@ -129,35 +133,34 @@ export class AccessControl {
     }
   }
 
-  /** @throws {KeeperException} InvalidACL: so many bytes are too many for the log */
+  /** @throws {KeeperException} InvalidACL if this size is too large for the transaction log */
   private enforceSizeLimit(bytes: number): void {
     if (bytes > this.maxBytes) throw KeeperException.of(ErrorCode.InvalidACL);
   }
 
   /**
-   * A node's list as a client is told it. Who may change it sees it as it is. Others learn who is in it, and nothing from which
-   * a password could be guessed: an entry of the scheme `digest` with the id `user:hash` says `user:x`.
-   * @param acl as the node has it, never null
+   * Returns a node's ACL as a client may see it. A client that is permitted to change the ACL sees it unmodified. Other
+   * clients see all the entries, but nothing that would help to guess a password: in an entry of the scheme `digest`,
+   * the id `user:hash` becomes `user:x`.
+   * @param acl the node's stored ACL, never null
    * @lab 03.4
    */
   redactFor(acl: readonly ACL[], identities: Identities): readonly ACL[] {
     throw new Error('lab 03.4 is not written yet: AccessControl.redactFor');
   }
 
-  /** Who somebody is before he says anything: his address, and the name in his certificate if he has shown one. */
+  /** The initial identities of a connection: its IP address, and its certificate subject if it presented one. */
   identitiesOf(peer: PeerInfo): Identities {
     const authenticated = this.authenticate('x509', null, peer);
     return [ipIdentity(peer.remote.host), ...(authenticated instanceof Promise ? [] : (authenticated ?? []))];
   }
 
-  /**
-   * @returns what the client has proved; null when it proved nothing, or the scheme is unknown
-   */
+  /** @returns the authenticated identities, or null if authentication fails or the scheme is unknown */
   authenticate(scheme: string, auth: Buffer | null, peer: PeerInfo): AuthResult | Promise<AuthResult> {
     return this.providers.get(scheme)?.authenticate(auth, peer) ?? null;
   }
 
-  /** The name behind an identity; empty when its scheme has none. */
+  /** The user name of an identity, or an empty string if its scheme has none. */
   userName({ scheme, id }: Id): string {
     return this.providers.get(scheme ?? '')?.userName(id ?? '') ?? '';
   }
@@ -171,13 +174,13 @@ const providersOf = (settings: AccessSettings): AuthProvider[] => [
   ...(settings.ownProviders ?? []),
 ];
 
-/** By which schemes a client of such a server can be somebody. */
+/** The schemes that clients can authenticate with under these settings. */
 export const authenticationSchemes = (settings: AccessSettings): string[] =>
   providersOf(settings)
     .map(({ scheme }) => scheme)
     .filter((scheme) => scheme !== worldProvider.scheme);
 
-/** What nearly everybody asks for: kept once. */
+/** By far the most common ACL, so one instance is shared. */
 const OPEN: ACL[] = [...OPEN_ACL_UNSAFE];
 
 const isOpen = ({ perms, id }: ACL): boolean => perms === Perms.all && isAnyone(id);
