@@ -3,8 +3,8 @@ import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from '
 import { isolatedTestFiles, LongFirstSequencer, TEST_DIRECTORIES } from './scripts/test-files.node.js';
 
 /**
- * No deadline that a slow machine could miss: only there so that a hang is reported. The guards within a test, which know
- * what was waited for, speak first: they have a third of it.
+ * Only reports hangs, so even a slow machine stays far below it. Timeouts inside a test, which can say what they were
+ * waiting for, are a third as long and fire first.
  */
 const GUARD_MS = 180_000;
 

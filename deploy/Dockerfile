@@ -1,9 +1,9 @@
-# An image of the server and its tools. From the folder above:
+# An image of the server and its tools. From the project root:
 #
 #     docker build --file deploy/Dockerfile --tag zoowalk .
 #     docker run --publish 2181:2181 --volume zoowalk-data:/data zoowalk
 #
-# A configuration of yours goes behind the name: docker run --volume ./conf:/conf zoowalk server /conf/zoo.cfg
+# With your own configuration: docker run --volume ./conf:/conf zoowalk server /conf/zoo.cfg
 
 FROM node:24-slim AS build
 WORKDIR /source
@@ -14,11 +14,11 @@ FROM node:24-slim
 COPY --from=build /source/zoowalk-*.tgz /tmp/
 RUN npm install --global /tmp/zoowalk-*.tgz && rm /tmp/zoowalk-*.tgz \
     && mkdir /data && chown node:node /data
-# It needs no rights: neither on the machine nor in the container.
+# The server needs no privileges on the host or in the container.
 USER node
 VOLUME /data
-# For clients, for followers of the leader, for votes.
+# The client, quorum and election ports.
 EXPOSE 2181 2888 3888
-# The server is the first process, so that it gets the signal to stop.
+# The server runs as PID 1, so it receives the stop signal.
 ENTRYPOINT ["zoowalk"]
 CMD ["server", "-DdataDir=/data", "-DclientPort=2181"]

@@ -1,12 +1,12 @@
-# Three servers that are one ZooKeeper, at zoowalk-client:2181 for the programs in the same namespace.
+# A three-server ensemble. Clients in the same namespace connect to zoowalk-client:2181.
 #
 #     kubectl apply --filename deploy/kubernetes.yaml
 #     kubectl rollout status statefulset/zoowalk
-#     kubectl rollout restart statefulset/zoowalk     # after a change of zoo.cfg
+#     kubectl rollout restart statefulset/zoowalk     # after changing zoo.cfg
 #
-# The image is that of deploy/Dockerfile, under the name that your registry gives it.
+# Build the image from deploy/Dockerfile, and set its name below to match your registry.
 
-# Each server has a name of its own: zoowalk-0.zoowalk and so on. The others have to find it before it serves clients.
+# Each server has a stable name, such as zoowalk-0.zoowalk. Its peers must be able to resolve it before it is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -19,7 +19,7 @@ spec:
     - { name: followers, port: 2888 }
     - { name: votes, port: 3888 }
 ---
-# Clients come to any server that serves.
+# Balances clients over the servers that are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -40,13 +40,13 @@ data:
     initLimit=10
     syncLimit=5
     autopurge.purgeInterval=24
-    # The address of a server changes with its pod; its name does not.
+    # A pod's address changes when it is replaced, but its name does not.
     quorumListenOnAllIPs=true
     server.1=zoowalk-0.zoowalk:2888:3888;2181
     server.2=zoowalk-1.zoowalk:2888:3888;2181
     server.3=zoowalk-2.zoowalk:2888:3888;2181
 ---
-# Whoever empties a machine takes one server at a time, and waits until it is back: two of three are always there.
+# Draining a node evicts one server at a time and waits for it to return, so a quorum stays available.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -63,8 +63,8 @@ metadata:
 spec:
   serviceName: zoowalk
   replicas: 3
-  # All at once in the beginning: the first one alone would never be ready. A new version or configuration still goes to
-  # one server after the other, each when the last one serves.
+  # Start all pods together, because one alone has no quorum and never becomes ready. Updates still replace one server
+  # at a time, each after the previous one is ready.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
   selector:
@@ -92,10 +92,10 @@ spec:
             - { name: client, containerPort: 2181 }
             - { name: followers, containerPort: 2888 }
             - { name: votes, containerPort: 3888 }
-          # It serves when it says in which mode, and can do so for all clients unless that is read-only. Until then no client
-          # is sent to it, and no other server is restarted.
-          # There is no liveness probe: a server that can't go on ends by itself, and one that waits for the others must not
-          # be killed for it.
+          # A server is ready when `srvr` reports a mode other than read-only. Until then it gets no clients, and no
+          # other server is restarted.
+          # There is no liveness probe: a server exits on a fatal error, and one that is waiting for a quorum must not
+          # be killed.
           readinessProbe:
             exec:
               command:
@@ -104,7 +104,7 @@ spec:
                 - exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep ^Mode <&3 | grep -qv read-only
             periodSeconds: 5
             timeoutSeconds: 5
-          # The tree is in memory: see "Memory" in chapter 25. Of the limit, Node.js would take a part only.
+# The data tree lives on the heap (see "Memory" in chapter 25). By default, Node.js would use only part of the limit.
           # The rest is for buffers outside the heap, among them up to 128 MiB for a follower or a disk that stalls.
           env:
             - { name: NODE_OPTIONS, value: --max-old-space-size=700 }

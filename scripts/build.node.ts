@@ -1,15 +1,15 @@
 /**
- * `npm run build`: makes what the package ships.
+ * `npm run build`: builds the files that the package ships.
  *
- *     dist/zoowalk.js   the command, in one file that starts fast
+ *     dist/zoowalk.js   the executable, bundled into one file for fast startup
  *     dist/index.cjs    the library, in one file
- *     dist/types/       its types
+ *     dist/types/       the library's type declarations
  *
- * The library is CommonJS, which every loader takes: `import` finds the names in it, and Jest and older TypeScript know
- * nothing else. A second copy as an ES module would have classes of its own, and `instanceof` would fail between them.
+ * The library is CommonJS, which every loader supports: `import` detects its named exports, and Jest and older
+ * TypeScript support nothing else. A second copy as an ES module would have separate classes, which would break
+ * `instanceof`.
  *
- * The packages that we use are inside these files, so that whoever installs zoowalk installs nothing else. NOTICE has
- * to name each of them.
+ * Dependencies are bundled, so installing zoowalk installs nothing else. NOTICE must list each of them.
  */
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
@@ -25,14 +25,14 @@ await Promise.all([bundleCommand(), bundleLibrary()]);
 writeTypes();
 
 async function bundleCommand(): Promise<void> {
-  // tsx runs the sources instead, in a checkout: not needed anywhere else.
+  // tsx is needed only in a checkout, where it runs the sources when the bundle is stale.
   const file = join(out, 'zoowalk.js');
   await bundle('zoowalk.node.ts', ['tsx/esm/api'], { file, format: 'esm', banner: '#!/usr/bin/env node' });
   chmodSync(file, 0o755);
 }
 
 async function bundleLibrary(): Promise<void> {
-  // A bundler that makes an ES module of a program can't keep `require` in it.
+  // `require` would break when a user's bundler converts the library to an ES module.
   const withoutRequire = (code: string) => ({
     code: code.replace(/\brequire\((?="node:)/g, 'process.getBuiltinModule('),
     map: null,
@@ -56,19 +56,19 @@ async function bundle(entry: string, external: string[], output: OutputOptions):
   checkNotice(chunks[0].moduleIds);
 }
 
-/** @throws {Error} a package is in the bundle that NOTICE does not name */
+/** @throws {Error} if the bundle contains a package that NOTICE does not list */
 function checkNotice(paths: readonly string[]): void {
   const notice = readFileSync(join(project, 'NOTICE'), 'utf8');
   for (const path of paths) {
     const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(path.replaceAll('\\', '/'))?.[1];
     if (name === undefined || notice.includes(`\n${name} (`)) continue;
-    throw new Error(`${name} is in the bundle: add it to NOTICE, with its licence, as the others are`);
+    throw new Error(`${name} is in the bundle: add it to NOTICE with its license`);
   }
 }
 
 /**
- * Writes the declarations that the library's own reach, as those of CommonJS. They name each other by relative paths,
- * since the names that begin with # mean something in this project only.
+ * Writes the declarations that are reachable from the library's entry point, as CommonJS declarations. Imports become
+ * relative paths, because `#` imports resolve only inside this project.
  */
 function writeTypes(): void {
   const chapters = join(project, 'chapters').replaceAll('\\', '/');
@@ -76,7 +76,7 @@ function writeTypes(): void {
   const reachable = ['index.node.d.ts'];
   for (const path of reachable) {
     const text = declarations.get(path);
-    if (text === undefined) throw new Error(`there are no types for chapters/${path}`);
+    if (text === undefined) throw new Error(`no type declarations were emitted for chapters/${path}`);
     const rewritten = text.replace(/(['"])#([^'"]+)\.js\1/g, (_, quote: string, target: string) => {
       if (!reachable.includes(`${target}.d.ts`)) reachable.push(`${target}.d.ts`);
       const relative = posix.relative(posix.dirname(path), `${target}.cjs`);
@@ -99,7 +99,7 @@ function emitDeclarations(chapters: string): ReadonlyMap<string, string> {
     emitDeclarationOnly: true,
     rootDir: chapters,
     outDir: chapters,
-    // `npm run check` does that, and it takes longer than all of this.
+    // `npm run check` checks types, which takes longer than the whole build.
     noCheck: true,
   });
   const declarations = new Map<string, string>();

@@ -1,13 +1,10 @@
-/**
- * What the site's build can't see in a chapter's text: MDX knows no code by indentation, so an indented line is shown as
- * prose. (Symbols and facts that there are not fail the build: site/plugins.)
- */
+/** MDX has no indented code blocks and renders them as prose, which the site's build does not detect. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { chaptersDirectory } from '#testing/harness/facts.node.js';
 
-/** Numbers of the lines that are indented like code after an empty line, outside of fences. */
+/** Returns the numbers of the lines outside fences that look like the start of an indented code block. */
 function indentedCode(text: string): number[] {
   const found: number[] = [];
   let isInFence = false;
@@ -20,7 +17,7 @@ function indentedCode(text: string): number[] {
   return found;
 }
 
-test('indented code is found, and code in fences is not', () => {
+test('detects indented code, but not inside fences', () => {
   expect(indentedCode('a\n\n    code\n\n```text\n\n    code\n```\n\n\tcode\n')).toEqual([3, 10]);
 });
 
@@ -28,10 +25,10 @@ const texts = readdirSync(chaptersDirectory)
   .map((chapter) => `${chapter}/index.mdx`)
   .filter((path) => existsSync(join(chaptersDirectory, path)));
 
-test('there are chapters with a text', () => {
+test("finds the chapters' pages", () => {
   expect(texts).not.toEqual([]);
 });
 
-test.each(texts)('%s has its code in fences', (path) => {
+test.each(texts)('%s uses fenced code blocks', (path) => {
   expect(indentedCode(readFileSync(join(chaptersDirectory, path), 'utf8'))).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /**
- * What lies in deploy/, as far as it can be tried without the machines that it is for: its formats by their linters, the
- * image by its steps, and the pods as processes that run what the manifest says.
+ * Tests deploy/ without Docker, Kubernetes or systemd: the files go through their validators, and the commands of the
+ * image and the pods run as local processes.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ import { peers } from '#testing/peers/peers.node.js';
 import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
-/** Packages that only look over other formats: they are asked for by name, as the models of Kubernetes are. */
+/** Loads the validators with `require`, because the Kubernetes models are selected by name at run time. */
 const load = createRequire(import.meta.url);
 const { validate } = load('dockerfile-utils') as { validate(text: string, settings: object): unknown[] };
 const { parseAllDocuments } = load('yaml') as { parseAllDocuments(text: string): { toJS(): unknown }[] };
@@ -24,7 +24,7 @@ const { parseAllDocuments } = load('yaml') as { parseAllDocuments(text: string):
 const textOf = (name: string): string => readFileSync(join(project, 'deploy', name), 'utf8');
 
 let scratch: string;
-/** The environment of a program that finds `zoowalk` as it does in the image. */
+/** An environment with `zoowalk` on the PATH, as in the image. */
 let env: NodeJS.ProcessEnv;
 const running: (() => Promise<void>)[] = [];
 
@@ -43,8 +43,8 @@ afterAll(async () => {
 });
 
 /**
- * Starts a program that runs until the end of the tests.
- * @returns ends it before
+ * Starts a program that runs until the tests end.
+ * @returns a function that kills it earlier
  */
 function start(command: string, args: readonly string[], more: NodeJS.ProcessEnv = {}): () => Promise<void> {
   const child = spawnManaged(command, args, { stdio: 'ignore', cwd: scratch, env: { ...env, ...more } });
@@ -60,12 +60,12 @@ function start(command: string, args: readonly string[], more: NodeJS.ProcessEnv
 describe('the Dockerfile', () => {
   const text = textOf('Dockerfile');
 
-  test('has no mistake that its linter knows', () => {
+  test('passes its linter', () => {
     expect(validate(text, {})).toEqual([]);
     expect(validate(text.replace('WORKDIR', 'WORKDRI'), {})).toHaveLength(1);
   });
 
-  test('ends in a server that serves', async () => {
+  test('has an entry point that starts a standalone server', async () => {
     const words = (name: string): string[] =>
       JSON.parse(new RegExp(`^${name} (\\[.*\\])$`, 'm').exec(text)?.[1] ?? '[]');
     const port = await freePort();
@@ -73,7 +73,7 @@ describe('the Dockerfile', () => {
     const here = args.map((arg) => arg.replace('=/data', `=${scratch}/data`).replace('=2181', `=${port}`));
     expect(here.join()).not.toBe(args.join());
     start(program as string, here);
-    await eventually('it serves', async () =>
+    await eventually('the server is serving', async () =>
       (await sendFourLetterWord(port, 'srvr').catch(() => '')).includes('Mode: standalone'),
     );
   });
@@ -95,12 +95,12 @@ interface Container {
   readonly readinessProbe: { readonly exec: { readonly command: string[] } };
 }
 
-describe('the manifest of Kubernetes', () => {
+describe('the Kubernetes manifest', () => {
   const manifests = parseAllDocuments(textOf('kubernetes.yaml')).map((document) => document.toJS() as Manifest);
   const ofKind = (kind: string): Manifest => manifests.find((manifest) => manifest.kind === kind) as Manifest;
 
   test.each(manifests.map((manifest) => [manifest.kind, manifest] as const))(
-    'has a %s by its schema',
+    'has a %s that matches its schema',
     (kind, manifest) => {
       const models = load(`kubernetes-models/${manifest.apiVersion}`);
       const check = (json: object): void => new models[kind](json).validate();
@@ -109,7 +109,7 @@ describe('the manifest of Kubernetes', () => {
     },
   );
 
-  test('has pods that become one ensemble, and are ready only then', async () => {
+  test('has pods that form an ensemble, and are ready only with a quorum', async () => {
     const { replicas, template } = ofKind('StatefulSet').spec ?? expect.fail();
     const [container] = template.spec.containers;
     const pods: { readonly port: number; readonly server: string }[] = [];
@@ -126,7 +126,7 @@ describe('the manifest of Kubernetes', () => {
       for (const folder of ['data', 'conf']) mkdirSync(join(root, folder), { recursive: true });
       const atRoot = (text: string): string => text.replace(/\/(data|conf)\b/g, `${root}/$1`);
       writeFileSync(join(root, 'conf/zoo.cfg'), atRoot(zooCfg));
-      // Where clients may read without a leader, that is not enough to be ready either.
+      // Read-only mode must not count as ready.
       const reading = 'zoowalk server -Dreadonlymode.enabled=true';
       const [program, ...args] = [...container.command, ...container.args].map((text) =>
         atRoot(text).replace('zoowalk server', reading),
@@ -149,13 +149,13 @@ describe('the manifest of Kubernetes', () => {
     expect(await isReady(0)).toBe(false);
     for (let ordinal = 1; ordinal < replicas; ordinal++) ends.push(startPod(ordinal));
     for (const ordinal of pods.keys()) await eventually(`pod ${ordinal} is ready`, () => isReady(ordinal));
-    // Two of three are lost, and the third one goes on alone.
+    // Kill two of the three pods, so the third loses its quorum.
     for (const end of ends.slice(1)) await end();
-    await eventually('the last pod is not ready any more', async () => !(await isReady(0)));
+    await eventually('the last pod is no longer ready', async () => !(await isReady(0)));
   });
 });
 
-describeWithPeers([peers.systemd], 'the unit of systemd', () => {
+describeWithPeers([peers.systemd], 'the systemd unit', () => {
   const verify = (text: string): string => {
     const path = join(scratch, 'zoowalk.service');
     writeFileSync(path, text);
@@ -166,7 +166,7 @@ describeWithPeers([peers.systemd], 'the unit of systemd', () => {
     }
   };
 
-  test('is one that systemd takes without a word', () => {
+  test('passes systemd-analyze without warnings', () => {
     expect(verify(textOf('zoowalk.service'))).toBe('');
     expect(verify(textOf('zoowalk.service').replace('/usr/bin/env', 'env/is/nowhere'))).not.toBe('');
   });

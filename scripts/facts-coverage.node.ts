@@ -1,6 +1,4 @@
-/**
- * `npm run facts`: how many of the facts are proved, chapter by chapter, by the last run of the tests.
- */
+/** `npm run facts`: prints how many facts of each chapter the last test run proved. */
 import { existsSync, readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { coverageFile, type FactsReport } from '#testing/harness/coverage-reporter.node.js';
@@ -8,9 +6,9 @@ import { type Fact, readExcludedFacts, readFacts } from '#testing/harness/facts.
 import { type ChapterCoverage, coverageByChapter, formatCoverageTable } from '#testing/harness/facts-coverage.js';
 
 new Command('npm run facts --')
-  .description('Prints how many of the facts are proved, by the last run of the tests.')
-  .option('--rows', 'also list the rows that are open', false)
-  .argument('[chapters...]', 'only the chapters whose folder holds one of these, such as 06')
+  .description('Prints how many facts the last test run proved.')
+  .option('--rows', 'also list the facts that are not proved', false)
+  .argument('[chapters...]', 'only the chapters whose folder name contains one of these, such as 06')
   .action((filters: string[], options: { rows: boolean }) => print(filters, options.rows))
   .parse();
 
@@ -23,14 +21,13 @@ function print(filters: readonly string[], rows: boolean): void {
   for (const line of formatCoverageTable(chapters)) console.log(line);
   if (rows) for (const chapter of chapters) printUnproved(chapter, facts);
   const provedButExcluded = chapters.flatMap(({ provedAfterAllIds }) => provedAfterAllIds);
-  if (provedButExcluded.length > 0)
-    console.log(`\nSaid to be left out, and proved all the same: ${provedButExcluded.join(', ')}`);
-  console.log(`\nFrom the last run of the tests: ${report.testFiles} files.`);
+  if (provedButExcluded.length > 0) console.log(`\nListed as excluded, but proved: ${provedButExcluded.join(', ')}`);
+  console.log(`\nBased on the last test run (${report.testFiles} files).`);
 }
 
 function readReport(): FactsReport {
   if (!existsSync(coverageFile)) {
-    console.error(`There is no ${coverageFile} yet: run npm run test:all first.`);
+    console.error(`${coverageFile} does not exist: run npm run test:all first.`);
     process.exit(1);
   }
   return JSON.parse(readFileSync(coverageFile, 'utf8')) as FactsReport;

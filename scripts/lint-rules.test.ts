@@ -1,6 +1,6 @@
 /**
- * The project's own rules (biome.json, the .grit files, .dependency-cruiser.mjs) against a small project that breaks
- * each of them once: a rule that never fires looks just like code that is in order.
+ * Runs the project's lint rules (biome.json, the .grit files, .dependency-cruiser.mjs) on a small project that violates
+ * each of them. Without this, a rule that never fires would be indistinguishable from clean code.
  */
 
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -27,10 +27,10 @@ function write(path: string, text: string): void {
   writeFileSync(join(scratch, path), text);
 }
 
-/** A tool of node_modules, run in the scratch project. */
+/** Runs a tool from node_modules in the scratch project. */
 const run = (tool: string, ...args: string[]) => runProgram(...commandLine(tool, args), { cwd: scratch });
 
-/** Which file imports which, and the rule that forbids it; null for an import that is in order. */
+/** Imports and the rules that they violate; null for an allowed import. */
 const IMPORTS: readonly [from: string, to: string, rule: string | null][] = [
   ['00-x/a.ts', '04-x/b.ts', 'layer-world'],
   ['05-x/a.ts', '06-x/b.ts', null],
@@ -83,7 +83,7 @@ interface Violation {
   readonly rule: { readonly name: string };
 }
 
-test('who may import whom', { timeout: HANG_TIMEOUT_MS }, async () => {
+test('dependency-cruiser enforces the import layers', { timeout: HANG_TIMEOUT_MS }, async () => {
   const sources = new Map<string, string>();
   const add = (path: string, line: string) => sources.set(path, (sources.get(path) ?? 'export {};\n') + line);
   for (const [from, to] of IMPORTS) {
@@ -113,11 +113,11 @@ test('who may import whom', { timeout: HANG_TIMEOUT_MS }, async () => {
 });
 
 /**
- * A line of a chapter's file, and words from the message that says how to mend it; null for a line that is in order. The
- * last word tells whether it is forbidden in a *.node.ts as well.
+ * Source lines and part of the advice that each should trigger; null for an allowed line. `everywhere` marks a line
+ * that is forbidden in *.node.ts files too.
  */
 const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'everywhere'][] = [
-  ["import fs from 'node:fs';", 'Take what you need from the World'],
+  ["import fs from 'node:fs';", 'Use the World'],
   ["import { Buffer as Bytes } from 'node:buffer';", null],
   ["import os from 'os';", 'node: protocol', 'everywhere'],
   ["import { a } from './a.js';", "import from '#NN-name/file.js'", 'everywhere'],
@@ -137,14 +137,16 @@ const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'every
   ['setImmediate(use);', 'world.clock.atEndOfTurn'],
   ['queueMicrotask(use);', null],
   ['use(crypto.randomUUID());', 'world.random'],
-  ['use(process.pid);', 'Take it as a parameter'],
+  ['use(process.pid);', 'Pass it as a parameter'],
   ['console.log(use);', 'world.log'],
   ['use(Buffer.alloc(1));', "from 'node:buffer'"],
   ['use(0 as any);', 'Unexpected any', 'everywhere'],
 ];
 
-test('what a file may use', { timeout: HANG_TIMEOUT_MS }, async () => {
-  // One file for each line, so that it is plain which one is meant.
+test('Biome forbids nondeterministic and Node.js APIs outside *.node.ts files', {
+  timeout: HANG_TIMEOUT_MS,
+}, async () => {
+  // One file per line, so each diagnostic can be attributed.
   LINES.forEach(([line], index) => {
     const text = /^(?:import|export)/.test(line)
       ? line

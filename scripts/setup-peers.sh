@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# npm run setup:peers: installs, from Debian's packages, the programs of others that the tests run beside. It installs
-# only what is missing. Without them `npm test` runs too, and says what it left out.
+# npm run setup:peers: installs the missing third-party programs that the tests use, from Debian's packages. Without
+# them, `npm test` still runs and reports what it skipped.
 set -euo pipefail
 
 packages=(
@@ -9,20 +9,20 @@ packages=(
   python3-kazoo           # the Python client
   libcurator-recipes-java # Curator, the fluent Java client
   libcurator-discovery-java # its service discovery
-  default-jdk-headless    # to run the tests' programs with Curator
+  default-jdk-headless    # to compile the tests' Curator programs
   chromium                # a browser
-  collectd-core           # a collector of metrics that reads ZooKeeper's
-  prometheus              # collects metrics, too, and remembers them
-  etcd-server             # etcd, which came after ZooKeeper
-  etcd-client             # and its shell
-  nghttp2-client          # to put a load on it
-  systemd                 # looks over the unit for it
+  collectd-core           # a metrics collector with a ZooKeeper plugin
+  prometheus              # to scrape the metrics endpoint
+  etcd-server             # etcd, for the comparison in chapter 33
+  etcd-client             # etcdctl
+  nghttp2-client          # to generate load for etcd
+  systemd                 # to validate the unit file
 )
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
-  echo "setup:peers: this is no Debian (there is no apt-get). The tests run without these programs and skip what" >&2
-  echo "needs them; on another system install Apache ZooKeeper 3.8, its C client and kazoo at the paths that" >&2
-  echo "chapters/testing/peers/peers.node.ts names." >&2
+  echo 'setup:peers: apt-get not found; this script supports only Debian. The tests skip whatever needs a missing' >&2
+  echo 'program. On another system, install Apache ZooKeeper 3.8, its C client and kazoo at the paths listed in' >&2
+  echo 'chapters/testing/peers/peers.node.ts.' >&2
   exit 1
 fi
 
@@ -33,7 +33,7 @@ for package in "${packages[@]}"; do
 done
 
 if [ ${#missing[@]} -eq 0 ]; then
-  echo "setup:peers: all there: ${packages[*]}"
+  echo "setup:peers: already installed: ${packages[*]}"
   exit 0
 fi
 

@@ -1,6 +1,6 @@
 /**
- * `npm run site`, `npm run site:build`, `npm run serve`, and the part `site` of `npm test`. The site has packages of its
- * own; they are installed at the first use, and again when their list has changed.
+ * Implements `npm run site`, `npm run site:build`, `npm run serve`, and the `site` part of `npm test`. The site's
+ * packages are installed on first use, and again when its lockfile changes.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -22,13 +22,13 @@ const ENVIRONMENT = {
 };
 
 const actions = {
-  /** Shows it, and shows changes at once. */
+  /** Starts the development server, with live reload. */
   start: async (extraArgs: readonly string[]) => run('docusaurus', ['start', ...extraArgs]),
-  /** Into site/build. Fails on a broken link, a symbol that there is not, a warning of typedoc. */
+  /** Builds into site/build. Fails on a broken link, an unknown symbol or a TypeDoc warning. */
   build: async (extraArgs: readonly string[]) => run('docusaurus', ['build', ...extraArgs]),
-  /** Shows what was built, as a web server would. Docusaurus names it at the end of a build: `npm run serve`. */
+  /** Serves the built site. Docusaurus suggests `npm run serve` after a build. */
   serve: async (extraArgs: readonly string[]) => run('docusaurus', ['serve', ...extraArgs]),
-  /** Types, build, and tests of what was built. */
+  /** Checks types, builds the site, and tests the result. */
   test: async (extraArgs: readonly string[]) => {
     await run('tsc', ['-p', '.']);
     await run('docusaurus', ['build']);
@@ -37,7 +37,7 @@ const actions = {
 } as const satisfies Record<string, (extraArgs: readonly string[]) => Promise<void>>;
 
 await new Command('npm run site --')
-  .description('Shows the book as a site, builds it, or tests it. What follows goes to the program behind it.')
+  .description('Serves, builds or tests the site. Further options go to Docusaurus or Vitest.')
   .addArgument(new Argument('[action]').choices(Object.keys(actions)).default('start'))
   .argument('[options...]')
   .allowUnknownOption()
@@ -55,7 +55,7 @@ async function installPackages(): Promise<void> {
     .digest('hex');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfileHash) return;
   console.log('Installing the packages of site/, which takes a minute or two.');
-  // None of them needs to run anything to be installed.
+  // None of the packages needs its install script.
   await run('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund']);
   writeFileSync(stamp, lockfileHash);
 }
@@ -69,7 +69,7 @@ async function run(command: string, args: readonly string[]): Promise<void> {
       env: { ...process.env, ...ENVIRONMENT },
     });
     child.once('error', (error) => {
-      console.error(`${command} can't be started: ${error.message}`);
+      console.error(`cannot start ${command}: ${error.message}`);
       resolve(1);
     });
     child.once('exit', (exitCode) => resolve(exitCode ?? 1));

@@ -16,12 +16,12 @@ test("vitest's tests are counted one by one", () => {
   expect(countsFromVitest(outcome, 1)).toEqual({ passed: 5, failed: 2, skipped: 4 });
 });
 
-test('vitest that fails without a failure that is known, or without an outcome, is one failure', () => {
+test('a nonzero exit code without a reported failure counts as one failure', () => {
   expect(countsFromVitest({ ...outcome, failures: [] }, 1)).toEqual({ passed: 5, failed: 1, skipped: 4 });
   expect(countsFromVitest(null, 1)).toEqual({ passed: 0, failed: 1, skipped: 0 });
 });
 
-test('all parts are added into one line', () => {
+test('the summary line totals all parts', () => {
   const sum = [countsFromExitCode(0), countsFromExitCode(1), countsFromVitest(outcome, 1)].reduce(
     addCounts,
     ZERO_COUNTS,

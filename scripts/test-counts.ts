@@ -1,4 +1,4 @@
-/** Adds up how the parts of `npm test` went. */
+/** Totals the results of the parts of `npm test`. */
 import type { VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
 
 export interface Counts {
@@ -13,13 +13,13 @@ export function addCounts(a: Counts, b: Counts): Counts {
   return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
 }
 
-/** A part that is not counted test by test. */
+/** Counts a whole part as one test. */
 export const countsFromExitCode = (exitCode: number): Counts =>
   exitCode === 0 ? { ...ZERO_COUNTS, passed: 1 } : { ...ZERO_COUNTS, failed: 1 };
 
 /**
- * @param outcome null when vitest wrote none
- * @param exitCode what vitest ended with: not 0 without a failure is one too
+ * @param outcome null if Vitest wrote no outcome file
+ * @param exitCode a nonzero code counts as one failure if none was reported
  */
 export function countsFromVitest(outcome: VitestOutcome | null, exitCode: number): Counts {
   const { passed, skipped, failures } = outcome ?? { ...ZERO_COUNTS, failures: [] };

@@ -5,7 +5,7 @@
 
 export interface TestPart {
   readonly name: string;
-  /** What it makes sure of, for the help. */
+  /** What the part checks, for `--help`. */
   readonly description: string;
   readonly command: string;
   readonly args: readonly string[];
@@ -13,15 +13,15 @@ export interface TestPart {
   readonly isLong?: boolean;
 }
 
-/** The part whose tests are counted one by one; each other part counts as one. */
+/** The only part whose tests are counted individually. Every other part counts as one. */
 export const VITEST = 'vitest';
 
 /**
- * Test files that `npm test` leaves out, so that it answers within minutes: they search for rare cases with thousands of
- * runs, or start whole programs again and again. A file that needs more than about five seconds of CPU time belongs here.
+ * Test files that `npm test` omits to finish within minutes. They run thousands of cases or start many processes. A
+ * file that needs more than about five seconds of CPU time belongs here.
  */
 export const longTests = {
-  'changed bytes, random requests, power cuts and failing disks': [
+  'fuzzing, random requests, power loss and disk failures': [
     'chapters/simulator/cluster/server/simulated-disk-faults.test.ts',
     'chapters/simulator/cluster/server/simulated-durability.test.ts',
     'chapters/simulator/cluster/ensemble/ensemble-defects.test.ts',
@@ -33,7 +33,7 @@ export const longTests = {
     'chapters/testing/differential/self-test.test.ts',
     'chapters/testing/fuzz/fuzz.test.ts',
   ],
-  "locks and the like, shared with other clients' programs": [
+  'recipes shared with Curator and kazoo': [
     'chapters/13-curator/cache-interop.test.ts',
     'chapters/21-distributed-lock/counter-interop.test.ts',
     'chapters/21-distributed-lock/double-barrier-interop.test.ts',
@@ -45,10 +45,8 @@ export const longTests = {
     'chapters/22-distributed-id/sequence-interop.test.ts',
     'chapters/23-load-balancing/discovery-interop.test.ts',
   ],
-  "an ensemble that changes, with Apache's servers in it": [
-    'chapters/25-production-ensemble/apache-reconfiguration.test.ts',
-  ],
-  "TLS and SASL, beside Apache's server, its shell and Java's key stores": [
+  "reconfiguration with Apache's servers": ['chapters/25-production-ensemble/apache-reconfiguration.test.ts'],
+  "TLS and SASL with Apache's server and shell, and Java key stores": [
     'chapters/security/tls/key-store.node.test.ts',
     'chapters/25-production-ensemble/apache-quorum-sasl.test.ts',
     'chapters/25-production-ensemble/apache-quorum-tls.test.ts',
@@ -63,11 +61,9 @@ export const longTests = {
     'chapters/26-monitoring/memory/memory-monitor.node.test.ts',
     'chapters/32-storage/apache-divergence.test.ts',
   ],
-  'the tools for data files in little memory': ['chapters/commands/files/bounded-memory.node.test.ts'],
-  "purging, beside Apache's tool": ['chapters/commands/server/purge-command.node.test.ts'],
-  'a backup of servers that go on writing, and the way back to it': [
-    'chapters/27-log-purging/backup-commands.node.test.ts',
-  ],
+  'the data file tools with a small heap': ['chapters/commands/files/bounded-memory.node.test.ts'],
+  "purging, compared with Apache's tool": ['chapters/commands/server/purge-command.node.test.ts'],
+  'backup and restore under write load': ['chapters/27-log-purging/backup-commands.node.test.ts'],
   'chapter figures that need many simulated runs': [
     'chapters/08-cluster-startup/figures.test.ts',
     'chapters/10-client-cnxn/figures.test.ts',
@@ -111,19 +107,19 @@ export const longTests = {
     'chapters/testing/harness/describe-servers.test.ts',
     'scripts/lint-rules.test.ts',
   ],
-  "ensembles of Apache's servers and ours whose networks fail, and whose programs are exchanged": [
+  'mixed ensembles under network faults and rolling replacement': [
     'chapters/17-leader/apache-addresses.test.ts',
     'chapters/17-leader/apache-sessions.test.ts',
     'chapters/19-observer/apache-observers.test.ts',
     'chapters/25-production-ensemble/rolling-restart.test.ts',
   ],
-  'the image, the pods and the service of deploy/': ['scripts/deploy.test.ts'],
-  'the packed library in other tools': [
+  'the files in deploy/': ['scripts/deploy.test.ts'],
+  'the packed library in other loaders and bundlers': [
     'chapters/commands/package-loaders.test.ts',
     'chapters/commands/packaging.test.ts',
   ],
-  "an ensemble on a learner's own files, for other people's clients": ['labs/runner/finale/failover-run.node.test.ts'],
-  'the grader of the labs as a program': [
+  "the finale: an ensemble that runs a learner's files": ['labs/runner/finale/failover-run.node.test.ts'],
+  'the lab runner as a process': [
     'labs/runner/main.node.test.ts',
     'labs/runner/verify/answer-types.node.test.ts',
     'labs/runner/grading/grade.node.test.ts',
@@ -142,8 +138,8 @@ export const testParts: readonly TestPart[] = [
   { name: 'style', description: 'format and lint (Biome)', command: 'biome', args: ['check', '.'] },
   { name: 'types', description: 'types (tsc)', command: 'tsc', args: ['-p', '.'] },
   {
-    name: 'floors',
-    description: 'who imports whom (dependency-cruiser)',
+    name: 'layers',
+    description: 'import layers (dependency-cruiser)',
     command: 'depcruise',
     args: [
       '--output-type',
@@ -158,47 +154,47 @@ export const testParts: readonly TestPart[] = [
   },
   {
     name: 'jute',
-    description: 'the generated records are those of the .jute files',
+    description: 'the generated records match the .jute files',
     command: 'npm',
     args: ['run', '--silent', 'jute', '--', '--check'],
   },
   {
     name: 'labs',
-    description: 'starters, answer patches and imports are those of the @lab tags',
+    description: 'starters, answer patches and imports match the @lab tags',
     command: 'npm',
     args: ['run', '--silent', 'labs:generate', '--', '--check'],
   },
   {
     name: 'build',
-    description: 'dist/ can be made; tests start its programs, which takes a tenth of the time that the sources take',
+    description: 'dist/ builds; the tests start servers from it',
     command: 'npm',
     args: ['run', '--silent', 'build'],
   },
   { name: VITEST, description: 'all tests', command: 'vitest', args: ['run'] },
   {
     name: 'site',
-    description: 'the site: types, build, and its tests in a browser',
+    description: "the site's types, build and browser tests",
     command: 'tsx',
     args: ['scripts/site.node.ts', 'test'],
     isLong: true,
   },
   {
     name: 'faults',
-    description: 'real servers survive each kind of fault once (npm run faults)',
+    description: 'real servers survive each kind of fault once',
     command: 'npm',
     args: ['run', '--silent', 'faults', '--', '--seed', '1'],
     isLong: true,
   },
   {
     name: ANSWERS,
-    description: 'starters fail, right answers pass, wrong ones and mutants are caught (labs:verify)',
+    description: 'labs accept right answers and reject wrong ones and mutants',
     command: 'npm',
     args: ['run', '--silent', 'labs:verify', '--'],
     isLong: true,
   },
   {
     name: 'bugs',
-    description: 'every case of npm run bug shows its symptom (bugs:verify)',
+    description: 'every case of npm run bug shows its symptom',
     command: 'npm',
     args: ['run', '--silent', 'bugs:verify'],
     isLong: true,

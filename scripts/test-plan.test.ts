@@ -6,7 +6,7 @@ import { fullPlan, planForParts, quickPlan, stagesOf, type TestPlan } from './te
 const namesOf = ({ parts }: TestPlan): string[] => parts.map(({ name }) => name);
 const argsOf = ({ parts }: TestPlan, part: string) => parts.find(({ name }) => name === part)?.args;
 
-test('the quick run says all that it leaves out, and the command that runs it', () => {
+test('the quick plan lists everything that it omits, and the command that runs it', () => {
   const plan = quickPlan(false);
   const missing = testParts.filter(({ name }) => !namesOf(plan).includes(name));
   expect(missing.map(({ name }) => name)).toEqual(['site', 'faults', 'answers', 'bugs']);
@@ -19,12 +19,12 @@ test('the quick run says all that it leaves out, and the command that runs it', 
     }
   }
   expect(plan.omitted?.command).toBe('npm run test:all');
-  const peers = 'tests beside Apache ZooKeeper, other clients and a browser';
+  const peers = 'tests with Apache ZooKeeper, other clients and a browser';
   expect(plan.omitted?.descriptions).toContain(peers);
   expect(quickPlan(true).omitted?.descriptions).not.toContain(peers);
 });
 
-test('the whole run has every part and every lab, and uses no cache or retries', () => {
+test('the full plan has every part and every lab, and uses no cache or retries', () => {
   const plan = fullPlan();
   expect(namesOf(plan)).toEqual(testParts.map(({ name }) => name));
   expect(plan.includesPeerTests).toBe(true);
@@ -33,7 +33,7 @@ test('the whole run has every part and every lab, and uses no cache or retries',
   expect(plan.omitted).toBeNull();
 });
 
-test('what is named runs whole, and nothing else does', () => {
+test('named parts run in full, and nothing else runs', () => {
   const plan = planForParts([VITEST], ['12-request', '02-watch']);
   expect(namesOf(plan)).toEqual([VITEST]);
   expect(argsOf(plan, VITEST)).toEqual(['run', '12-request', '02-watch']);

@@ -1,17 +1,17 @@
-/** What a call of `npm test` or `npm run test:all` runs, and what it leaves to another one. */
+/** Decides what an invocation of `npm test` or `npm run test:all` runs and omits. */
 import { ANSWERS, longTests, type TestPart, testParts, VITEST } from './test-parts.js';
 
 export interface TestPlan {
   readonly parts: readonly TestPart[];
-  /** Whether the tests beside programs of others run. */
+  /** Whether to run the tests that need third-party programs. */
   readonly includesPeerTests: boolean;
-  /** What does not run though nobody has chosen, and the command that runs it. */
+  /** What is omitted by default, and the command that runs it. */
   readonly omitted: { readonly descriptions: readonly string[]; readonly command: string } | null;
 }
 
 /**
- * What is named runs whole.
- * @param filters parts of the paths of test files; none for all of them
+ * Runs the named parts in full.
+ * @param filters substrings of test file paths; empty for all files
  */
 export function planForParts(names: readonly string[], filters: readonly string[]): TestPlan {
   const parts = testParts
@@ -20,10 +20,10 @@ export function planForParts(names: readonly string[], filters: readonly string[
   return { parts, includesPeerTests: true, omitted: null };
 }
 
-/** Answers within minutes, unless the tests beside programs of others are wanted. */
+/** Finishes within minutes, unless the peer tests are included. */
 export function quickPlan(includesPeerTests: boolean): TestPlan {
   const descriptions = [
-    ...(includesPeerTests ? [] : ['tests beside Apache ZooKeeper, other clients and a browser']),
+    ...(includesPeerTests ? [] : ['tests with Apache ZooKeeper, other clients and a browser']),
     ...Object.keys(longTests).map((subject) => `tests of ${subject}`),
     ...testParts.filter(({ isLong }) => isLong).map(({ description }) => description),
   ];

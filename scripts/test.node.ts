@@ -1,7 +1,4 @@
-/**
- * `npm test` and `npm run test:all`: run checks and tests, part after part, and end with what was left out and one line of
- * how many passed, failed and were skipped.
- */
+/** `npm test` and `npm run test:all`: run the checks and tests, then list what was omitted and print the totals. */
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
@@ -11,9 +8,10 @@ import { addCounts, formatCounts, ZERO_COUNTS } from './test-counts.js';
 import { type TestPart, testParts, VITEST } from './test-parts.js';
 import { fullPlan, planForParts, quickPlan, stagesOf, type TestPlan } from './test-plan.js';
 
-/** Of each failure, at the end of a run: one must not hide the others. */
+/** Limits each failure in the summary, so that one cannot push the others off the screen. */
 const MAX_FAILURE_LINES = 40;
 const partNames = testParts.map((part) => part.name);
+const PART_ALIASES: ReadonlyMap<string, string> = new Map([['floors', 'layers']]);
 
 interface Options {
   readonly all?: boolean;
@@ -22,10 +20,10 @@ interface Options {
 }
 
 const program = new Command('npm test --')
-  .description('Runs the checks and tests that answer within minutes; what is named runs whole.')
-  .argument('[filters...]', 'run only the test files whose path holds one of these, and no other part')
-  .option('--only <parts>', 'run only these parts, with commas between them', parseParts)
-  .option('--all', 'run everything that this machine can, as npm run test:all does')
+  .description('Runs the quick checks and tests. Parts and files selected by name run in full.')
+  .argument('[filters...]', 'run only the test files whose path contains one of these, and no other part')
+  .option('--only <parts>', 'run only these parts (comma-separated)', parseParts)
+  .option('--all', 'run everything, as npm run test:all does')
   .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', parseSeed)
   .addHelpText(
     'after',
@@ -37,12 +35,12 @@ const program = new Command('npm test --')
   });
 await program.parseAsync();
 
-/** @throws {InvalidArgumentError} for a part that there is not */
+/** @throws {InvalidArgumentError} if a part does not exist */
 function parseParts(names: string): string[] {
-  const parts = names.split(',');
+  const parts = names.split(',').map((name) => PART_ALIASES.get(name) ?? name);
   const unknown = parts.find((part) => !partNames.includes(part));
   if (unknown !== undefined) {
-    throw new InvalidArgumentError(`There is no part "${unknown}"; there are ${partNames.join(', ')}.`);
+    throw new InvalidArgumentError(`Unknown part "${unknown}". The parts are ${partNames.join(', ')}.`);
   }
   return parts;
 }
@@ -66,7 +64,7 @@ async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise
   const results: PartResult[] = [];
   for (const stage of stagesOf(parts)) results.push(...(await runInParallel(stage)));
 
-  // Once more, since the parts after a failed one have printed much.
+  // Repeat the failures, which later output has buried.
   for (const failure of results.flatMap(({ failures }) => failures)) console.log(`\nfailed: ${truncateLines(failure)}`);
   console.log('');
   for (const { part, counts, seconds } of results) {
@@ -74,9 +72,9 @@ async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise
   }
   const missing = missingPeersMessage();
   if (missing) console.log(`\n${missing}`);
-  if (missing && peersAreRequired()) console.log('ZOOWALK_REQUIRE_PEERS=1 is set, so what needs them has failed.');
+  if (missing && peersAreRequired()) console.log('ZOOWALK_REQUIRE_PEERS=1 is set, so the tests that need them failed.');
   if (omitted) {
-    console.log(`\nNot run, but with ${omitted.command}:`);
+    console.log(`\nNot run (use ${omitted.command}):`);
     for (const description of omitted.descriptions) console.log(`  - ${description}`);
   }
   const seed = process.env.ZOOWALK_TEST_SEED;
@@ -100,7 +98,5 @@ async function runInParallel(parts: readonly TestPart[]): Promise<PartResult[]> 
 function truncateLines(text: string): string {
   const lines = text.split('\n');
   if (lines.length <= MAX_FAILURE_LINES) return text;
-  return [...lines.slice(0, MAX_FAILURE_LINES), `(and ${lines.length - MAX_FAILURE_LINES} lines more, above)`].join(
-    '\n',
-  );
+  return [...lines.slice(0, MAX_FAILURE_LINES), `(${lines.length - MAX_FAILURE_LINES} more lines above)`].join('\n');
 }

@@ -1,8 +1,8 @@
-/** What the book consists of: parts, chapters, labs, and where the page of each is written. */
+/** The structure of the book: parts, chapters and labs, and the source file of each page. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-/** Absolute; all paths of pages are relative to it, with `/`. */
+/** The absolute project root. Page paths are relative to it and use `/`. */
 export const project = join(__dirname, '..');
 
 /** The path of a file relative to the project, with `/` on every system. */
@@ -10,24 +10,24 @@ export const projectPath = (file: string): string => relative(project, file).rep
 
 export interface Part {
   readonly title: string;
-  /** What it is about, in a line. */
+  /** A one-line summary. */
   readonly about: string;
-  /** Numbers of chapters, first and last. */
+  /** The first and last chapter numbers. */
   readonly from: number;
   readonly to: number;
 }
 
 export const parts: readonly Part[] = [
-  { title: 'Foundations', about: 'the world a server lives in, the tree, and the bytes', from: 0, to: 6 },
+  { title: 'Foundations', about: 'the runtime, the data tree and the wire protocol', from: 0, to: 6 },
   {
     title: 'Server and client',
-    about: 'one server, from its first line to a client that survives it',
+    about: 'a standalone server, sessions, and a client that survives failures',
     from: 7,
     to: 13,
   },
-  { title: 'The ensemble', about: 'several servers that act as one', from: 14, to: 20 },
-  { title: 'In practice', about: 'what one builds with it, and how one runs it', from: 21, to: 27 },
-  { title: 'Theory and storage', about: 'why it is right, how it is kept, and what came after', from: 28, to: 33 },
+  { title: 'The ensemble', about: 'leader election, replication and data files', from: 14, to: 20 },
+  { title: 'In practice', about: 'recipes and operations', from: 21, to: 27 },
+  { title: 'Theory and storage', about: 'consensus protocols, the storage engine, and successors', from: 28, to: 33 },
 ];
 
 export interface Chapter {
@@ -35,16 +35,16 @@ export interface Chapter {
   readonly number: string;
   /** `06-network-protocol` */
   readonly folder: string;
-  /** As it stands in the sidebar. */
+  /** The sidebar label. */
   readonly label: string;
   readonly part: Part;
-  /** From the project's folder on. */
+  /** Relative to the project root. */
   readonly page: string;
-  /** From the project's folder on; null when nothing is known about Apache's side. */
+  /** Relative to the project root; null if the chapter has no facts.md. */
   readonly facts: string | null;
 }
 
-/** In the order of the book. */
+/** In reading order. */
 const titles: readonly (readonly [folder: string, label: string])[] = [
   ['00-introduction', 'Introduction'],
   ['01-data-model', 'The data model'],
@@ -104,28 +104,28 @@ export const codeFolders: readonly string[] = [
 ];
 
 export interface Lab {
-  /** Two digits: the chapter it belongs to. */
+  /** The two-digit number of its chapter. */
   readonly number: string;
   readonly folder: string;
   readonly page: string;
 }
 
-/** Those that have a README, by number. */
+/** The labs that have a README, in numeric order. */
 export const labs: readonly Lab[] = (pathExists('labs') ? readdirSync(join(project, 'labs')) : [])
   .filter((folder) => /^\d\d-/.test(folder) && pathExists(`labs/${folder}/README.md`))
   .sort()
   .map((folder) => ({ number: folder.slice(0, 2), folder, page: `labs/${folder}/README.md` }));
 
-/** What all labs have in common. */
+/** The introduction to the labs. */
 export const labsPage = 'labs/README.md';
 
-/** How a course goes with them. */
+/** The course plan. */
 export const teachersPage = 'site/for-teachers.md';
 
-/** What learners can do when they have passed some. */
+/** The guide to `npm run bug`. */
 export const bugsPage = 'site/find-the-bug.md';
 
-/** For those who come for the server or the client and not for the book, by their addresses. */
+/** Guides for users of the server and the client, by URL path. */
 export const guides: Readonly<Record<string, string>> = {
   '/use-it-in-your-tests': 'site/use-it-in-your-tests.md',
   '/client': 'site/the-client.md',
@@ -135,13 +135,13 @@ export const guides: Readonly<Record<string, string>> = {
   '/recipes': 'site/recipes.md',
 };
 
-/** Where typedoc writes to; generated, never committed. */
+/** TypeDoc's output directory, which is not committed. */
 export const apiDirectory = 'site/api';
 
-/** The page of a chapter on the site. */
+/** The URL path of a chapter. */
 export const chapterUrl = (folder: string): string => `/chapters/${folder}`;
 
-/** The chapter that a file of the project belongs to; null for others. */
+/** Returns the chapter that contains a file, or null. */
 export function chapterOf(path: string): Chapter | null {
   const folder = /chapters\/(\d\d-[^/.]+)/.exec(path)?.[1];
   return chapters.find((chapter) => chapter.folder === folder) ?? null;
@@ -151,7 +151,7 @@ function pathExists(path: string): boolean {
   return existsSync(join(project, path));
 }
 
-/** All pages that are texts, from the project's folder on; a pattern for those that are generated. */
+/** Returns all Markdown pages relative to the project root, with a glob for the generated ones. */
 export function allPages(): string[] {
   return [
     ...chapters.map(({ page }) => page),
@@ -165,5 +165,5 @@ export function allPages(): string[] {
   ];
 }
 
-/** What the docs plugin calls a page. */
+/** The id that the docs plugin gives a page. */
 export const pageId = (page: string): string => page.replace(/\.mdx?$/, '');

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# npm run kazoo [-- ARGUMENTS OF PYTEST]: the tests of kazoo, the Python client, with three servers of ours, or with
-# $ZOOKEEPER_CLUSTER_SIZE. They are fetched from $KAZOO_REPOSITORY, an address or a folder, when they are not here yet.
+# npm run kazoo [-- PYTEST ARGUMENTS]: runs the tests of kazoo, the Python client, against $ZOOKEEPER_CLUSTER_SIZE of
+# our servers (default 3). The first run clones them from $KAZOO_REPOSITORY, a URL or a directory.
 set -euo pipefail
 
 repository=${KAZOO_REPOSITORY:-https://github.com/python-zk/kazoo}
@@ -11,20 +11,20 @@ python=/usr/bin/python3
 packages=(python3-{pytest,pytest-timeout,objgraph,pure-sasl,pyjks,openssl,gevent,eventlet})
 
 size=${ZOOKEEPER_CLUSTER_SIZE:-3}
-# Kerberos is not spoken here.
+# Kerberos is not supported.
 left_out=(GSSAPI)
-# This one needs a second server; with Apache's server alone it fails too.
+# This test needs a second server. It also fails against a single Apache server.
 if [ "$size" = 1 ]; then left_out+=(update_host_list); fi
 
 if ! "$python" -c 'import pytest, pytest_timeout, objgraph, puresasl, jks, OpenSSL, gevent, eventlet'; then
-  echo "kazoo's tests need more of Python: apt-get install ${packages[*]}" >&2
+  echo "kazoo's tests need more Python packages: apt-get install ${packages[*]}" >&2
   exit 1
 fi
 
 [ -d "$tests" ] || git clone --quiet "$repository" "$tests"
 git -C "$tests" checkout --quiet "$commit"
 
-echo "Left out: ${left_out[*]} (why: scripts/kazoo/run.sh)"
+echo "Excluded: ${left_out[*]} (see scripts/kazoo/run.sh)"
 cd "$tests"
 expression=$(printf ' and not %s' "${left_out[@]}")
 export PATH="$here:$PATH" ZOOKEEPER_CLASSPATH=none ZOOKEEPER_VERSION=3.8.0 ZOOKEEPER_CLUSTER_SIZE=$size
