@@ -12,7 +12,7 @@ async function start() {
   return { zoo, alice, bob };
 }
 
-test('counts what several programs add at the same time, and leaves nothing behind', async () => {
+test('applies concurrent updates from several clients and leaves no child nodes behind', async () => {
   const { zoo, alice, bob } = await start();
   const counters = [new Counter(alice, '/a/count'), new Counter(bob, '/a/count')];
   expect(await zoo.settle(counters[0]?.value() ?? Promise.reject())).toBe(0);
@@ -31,7 +31,7 @@ test('counts what several programs add at the same time, and leaves nothing behi
 });
 
 test.each(['the connection breaks', 'the server is killed'])(
-  'adds once, wherever %s, and whoever adds meanwhile',
+  'adds exactly once if %s at any step while another client also adds',
   async (what) => {
     const steps = await injectFaultAtEachStep(
       async () => {
@@ -59,7 +59,7 @@ test.each(['the connection breaks', 'the server is killed'])(
   },
 );
 
-test('says what is known when it is given up', async () => {
+test('reports the outcome of an update that times out', async () => {
   const { zoo, alice } = await start();
   const counter = new Counter(alice, '/count');
   zoo.simulation.network.partition('alice', 'server');
@@ -72,18 +72,18 @@ test('says what is known when it is given up', async () => {
   expect(await zoo.settle(counter.add(1))).toBe(1);
 });
 
-test('refuses what it can not hold, and what is no number of its format', async () => {
+test('rejects out-of-range values and data in another format', async () => {
   const { zoo, alice } = await start();
   const small = new Counter(alice, '/small', { format: 'int32' });
   await zoo.settle(small.add(2 ** 31 - 1));
-  await expect(zoo.settle(small.add(1))).rejects.toThrow("/small can't be 2147483648: that is too large for int32");
+  await expect(zoo.settle(small.add(1))).rejects.toThrow('cannot set /small to 2147483648: out of range for int32');
   await expect(zoo.settle(new Counter(alice, '/small').value())).rejects.toThrow(
-    'what /small holds is no int64 up to 9007199254740991: has it another format?',
+    'the data of /small is not a valid int64 up to 9007199254740991; check the format option',
   );
   await zoo.settle(alice.create('/large', Buffer.from('7fffffffffffffff', 'hex')));
-  await expect(zoo.settle(new Counter(alice, '/large').add(1))).rejects.toThrow('what /large holds is no int64 up to');
-  await expect(small.add(0.5)).rejects.toThrow(
-    'difference must be a whole number from -2147483647 to 2147483647, not 0.5',
+  await expect(zoo.settle(new Counter(alice, '/large').add(1))).rejects.toThrow(
+    'the data of /large is not a valid int64',
   );
+  await expect(small.add(0.5)).rejects.toThrow('delta must be an integer from -2147483647 to 2147483647, not 0.5');
   expect(() => new Counter(alice, '/a', { format: 'long' as never })).toThrow('format must be int64, int32 or text');
 });

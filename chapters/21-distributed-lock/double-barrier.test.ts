@@ -14,7 +14,7 @@ async function start() {
 const barrierOf = (client: ZooKeeper | undefined): DoubleBarrier =>
   new DoubleBarrier(client as ZooKeeper, '/a/step', 3);
 
-test('lets nobody begin before all have come, nor end before all want to, round after round', async () => {
+test('in every round, no member starts before all have entered or finishes before all are leaving', async () => {
   const { zoo, connect } = await start();
   const names = ['alice', 'bob', 'carol'];
   const barriers = (await connect(names)).map(barrierOf);
@@ -40,7 +40,7 @@ test('lets nobody begin before all have come, nor end before all want to, round 
   expect(said).toEqual(['1: 0', '2: 0', '3: 0']);
 });
 
-test('goes on with whoever is quick into the next round', async () => {
+test('lets a fast member enter the next round without blocking the current one', async () => {
   const { zoo, connect } = await start();
   const rounds = [0, 0, 0];
   const work = (await connect(['alice', 'bob', 'carol'])).map(async (client, index) => {
@@ -55,7 +55,7 @@ test('goes on with whoever is quick into the next round', async () => {
   await zoo.settle(Promise.all(work));
 });
 
-test('does not take those for present who have ended without leaving', async () => {
+test('does not count members that terminated without leaving', async () => {
   const { zoo, connect } = await start();
   const first = await connect(['alice', 'bob', 'carol']);
   await zoo.settle(Promise.all(first.map((client) => barrierOf(client).enter())));
@@ -72,9 +72,9 @@ test('does not take those for present who have ended without leaving', async () 
   await zoo.settle(Promise.all(together.slice(1).map((participation) => participation.leave())));
 });
 
-test('says what can not be', async () => {
+test('rejects invalid arguments', async () => {
   const { connect } = await start();
   const [client] = (await connect(['alice'])) as [ZooKeeper];
-  expect(() => new DoubleBarrier(client, '/a', 0)).toThrow('count must be a whole number from 1');
-  await expect(barrierOf(client).enter({ timeout: 1 } as never)).rejects.toThrow('"timeout" is unknown');
+  expect(() => new DoubleBarrier(client, '/a', 0)).toThrow('count must be an integer from 1');
+  await expect(barrierOf(client).enter({ timeout: 1 } as never)).rejects.toThrow('unknown option "timeout"');
 });

@@ -3,8 +3,8 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { LeaderElection } from '#21-distributed-lock/leader-election.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
-describe('a leader', () => {
-  test('is followed by the next candidate when its machine is gone', async () => {
+describe('LeaderElection', () => {
+  test("elects the next candidate when the leader's machine crashes", async () => {
     const zoo = new SimulatedServer({ seed: 1 });
     await zoo.settle(zoo.start());
     const candidate = async (name: string) =>
@@ -25,7 +25,7 @@ describe('a leader', () => {
     expect(await zoo.settle(carol.candidates())).toEqual(['bob']);
   });
 
-  test('needs a path, and a name that is a text', async () => {
+  test('rejects an invalid path, name or option', async () => {
     const zoo = new SimulatedServer({ seed: 1 });
     await zoo.settle(zoo.start());
     const client = await zoo.settle(zoo.connect('alice'));

@@ -18,7 +18,7 @@ async function start() {
     connect,
     alice: await connect('alice'),
     bob: await connect('bob'),
-    /** Who stands in line, the first one first. */
+    /** The contenders in queue order. */
     inLine: () =>
       zoo
         .nodes()
@@ -28,7 +28,7 @@ async function start() {
   };
 }
 
-/** Notes who gets a lock, and when. */
+/** Appends `name` to the list once the lock is acquired. */
 function noted(name: string, seen: string[], lock: Promise<HeldLock>): Promise<HeldLock> {
   return lock.then((held) => {
     seen.push(name);
@@ -36,8 +36,8 @@ function noted(name: string, seen: string[], lock: Promise<HeldLock>): Promise<H
   });
 }
 
-describe('a mutex', () => {
-  test('goes from one to the next, in the order in which they came', async () => {
+describe('Mutex', () => {
+  test('grants the lock in FIFO order with increasing tokens', async () => {
     const { zoo, alice, bob, connect, inLine } = await start();
     const carol = await connect('carol');
     const seen: string[] = [];
@@ -59,7 +59,7 @@ describe('a mutex', () => {
     expect((await zoo.settle(third)).token).toBeGreaterThan(held.token);
   });
 
-  test('wakes one when it is released, and not the herd', async () => {
+  test('wakes only the next waiter on release', async () => {
     const { zoo, alice, connect } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     const looks: string[] = [];
@@ -79,7 +79,7 @@ describe('a mutex', () => {
     expect(looks).toEqual(['bob']);
   });
 
-  test('is not waited for longer than the caller likes, and nothing remains in line', async () => {
+  test('removes a waiter from the queue when it times out or is aborted', async () => {
     const { zoo, alice, bob, connect, inLine } = await start();
     const carol = await connect('carol');
     const lock = await zoo.settle(alice.mutex.acquire());
@@ -98,7 +98,7 @@ describe('a mutex', () => {
     await zoo.settle(next);
   });
 
-  test('can be taken again by whoever has it, and goes with the last release', async () => {
+  test('is reentrant, and is released with the last handle', async () => {
     const { zoo, alice, bob, inLine } = await start();
     const outer = await zoo.settle(alice.mutex.acquire({ within: undefined }));
     const inner = await zoo.settle(alice.mutex.acquire({ within: outer }));
@@ -111,10 +111,12 @@ describe('a mutex', () => {
     const anew = await zoo.settle(alice.mutex.acquire({ within: outer }));
     expect(anew.token).toBeGreaterThan(outer.token);
     const other = new Mutex(bob.client, '/locks/others');
-    await expect(other.acquire({ within: anew })).rejects.toThrow('within is no lock of /locks/others');
+    await expect(other.acquire({ within: anew })).rejects.toThrow(
+      'the within option must be a lock held on /locks/others',
+    );
   });
 
-  test('says what can not be', async () => {
+  test('rejects invalid arguments', async () => {
     const { alice } = await start();
     expect(() => new Mutex(alice.client, 'orders')).toThrow('is not a valid znode path');
     expect(() => new Mutex(alice.client, PATH, 7 as never)).toThrow('holder must be a string, not 7');
@@ -122,8 +124,8 @@ describe('a mutex', () => {
   });
 });
 
-describe('the signal of a lock', () => {
-  test('is aborted when the connection breaks, and a lock is not taken again then', async () => {
+describe('HeldLock.signal', () => {
+  test('is aborted on connection loss, after which reentrant acquisition fails', async () => {
     const { zoo, alice, inLine } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     zoo.simulation.network.breakConnections('alice', 'server');
@@ -134,7 +136,7 @@ describe('the signal of a lock', () => {
     expect(inLine()).toEqual([]);
   });
 
-  test('is aborted for who asks after a long pause, before anything else has happened', async () => {
+  test('is already aborted when it is first read after a long process pause', async () => {
     const { zoo, alice } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     zoo.simulation.machine('alice').freeze(60_000);
@@ -144,7 +146,7 @@ describe('the signal of a lock', () => {
     expect(await zoo.settle(seen)).toBe(true);
   });
 
-  test('is aborted when somebody deletes the node', async () => {
+  test('is aborted when another client deletes the node', async () => {
     const { zoo, alice, bob } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     await zoo.settle(bob.client.delete(lock.path));
@@ -153,18 +155,21 @@ describe('the signal of a lock', () => {
     await zoo.settle(lock.release());
   });
 
-  test.each([0, 100])('is aborted when somebody writes into the node, and deletes it %i ms later', async (laterMs) => {
-    const { zoo, alice, bob } = await start();
-    const lock = await zoo.settle(alice.mutex.acquire());
-    const revoked = bob.client.setData(lock.path, '__REVOKE__');
-    await zoo.simulation.runFor(laterMs);
-    expect(lock.signal.aborted).toBe(false);
-    await zoo.settle(Promise.all([revoked, bob.client.delete(lock.path)]));
-    await zoo.simulation.runFor(100);
-    expect(lock.signal.reason).toMatchObject({ code: ErrorCode.NoNode });
-  });
+  test.each([0, 100])(
+    'is aborted when another client writes to the node and deletes it %i ms later',
+    async (laterMs) => {
+      const { zoo, alice, bob } = await start();
+      const lock = await zoo.settle(alice.mutex.acquire());
+      const revoked = bob.client.setData(lock.path, '__REVOKE__');
+      await zoo.simulation.runFor(laterMs);
+      expect(lock.signal.aborted).toBe(false);
+      await zoo.settle(Promise.all([revoked, bob.client.delete(lock.path)]));
+      await zoo.simulation.runFor(100);
+      expect(lock.signal.reason).toMatchObject({ code: ErrorCode.NoNode });
+    },
+  );
 
-  test('is whole for one who had to wait while the connection broke', async () => {
+  test('is not aborted by a connection loss that happened while waiting', async () => {
     const { zoo, alice, bob, inLine } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     const waiting = bob.mutex.acquire();
@@ -179,7 +184,7 @@ describe('the signal of a lock', () => {
     expect((await zoo.settle(waiting)).signal.aborted).toBe(false);
   });
 
-  test('is whole for one whose node was deleted while it waited: it is last in line then', async () => {
+  test('is not aborted for a waiter that rejoined the queue after its node was deleted', async () => {
     const { zoo, alice, bob, connect, inLine } = await start();
     const carol = await connect('carol');
     const lock = await zoo.settle(alice.mutex.acquire());
@@ -195,7 +200,7 @@ describe('the signal of a lock', () => {
     expect((await zoo.settle(waiting)).signal.aborted).toBe(false);
   });
 
-  test('is aborted when the client is closed, and whoever waits with it is told', async () => {
+  test("is aborted when the client is closed, and that client's waiters are rejected", async () => {
     const { zoo, alice, bob } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     const second = alice.mutex.acquire();

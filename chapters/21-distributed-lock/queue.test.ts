@@ -18,8 +18,8 @@ type Run = Awaited<ReturnType<typeof start>>;
 
 const textOf = (item: QueueItem): string => String(item.data);
 
-describe('a queue', () => {
-  test('gives each item to one, in the order in which they were put', async () => {
+describe('Queue', () => {
+  test('delivers each item to one consumer, in insertion order', async () => {
     const { zoo, alice, bob, below } = await start();
     const queues = [new Queue(alice, '/a/jobs'), new Queue(bob, '/a/jobs')] as const;
     const waiting = queues[0].take();
@@ -40,14 +40,14 @@ describe('a queue', () => {
     };
     await zoo.settle(Promise.all(queues.map(work)));
     expect(taken.toSorted((a, b) => a - b)).toEqual(jobs);
-    // Two that work at the same time may be told in the wrong order, but not by much.
+    // Two concurrent consumers may receive items out of order, but only by a few positions.
     expect(Math.max(...taken.map((job, index) => Math.abs(job - index - 1)))).toBeLessThan(3);
     await zoo.settle((await zoo.settle(waiting)).done());
     await zoo.simulation.runFor(1000);
     expect([below('/a/jobs/entries'), below('/a/jobs/taken')]).toEqual([0, 0]);
   });
 
-  test('has what was not finished for the next one, in its old place', async () => {
+  test('redelivers an unfinished item in its original position', async () => {
     const { zoo, alice, bob } = await start();
     const [ours, theirs] = [new Queue(alice, '/jobs'), new Queue(bob, '/jobs')];
     for (const job of ['1', '2', '3']) await zoo.settle(ours.put(job));
@@ -56,7 +56,7 @@ describe('a queue', () => {
     expect([textOf(first), textOf(second), first.signal.aborted]).toEqual(['1', '2', false]);
     await zoo.settle(first.release());
     expect(first.signal.aborted).toBe(true);
-    await expect(first.done()).rejects.toThrow('was given back');
+    await expect(first.done()).rejects.toThrow('has already been released');
     const again = await zoo.settle(theirs.take());
     expect(textOf(again)).toBe('1');
     expect(again.token).toBeGreaterThan(first.token);
@@ -67,7 +67,7 @@ describe('a queue', () => {
     await expect(second.done()).rejects.toMatchObject({ code: ErrorCode.SessionExpired, outcome: 'notDone' });
   });
 
-  test('takes items of a lower priority first, and of Curator all that are one', async () => {
+  test('delivers lower priority numbers first, and a Curator multi-item as one item', async () => {
     const { zoo, alice } = await start();
     const queue = new Queue(alice, '/jobs');
     const forCurator = new Queue(alice, '/jobs', { format: 'curator' });
@@ -88,7 +88,7 @@ describe('a queue', () => {
     await expect(zoo.settle(queue.take({ timeoutMs: 1000 }))).rejects.toMatchObject({ operation: 'take' });
   });
 
-  test('lets those wait who put more than it holds', async () => {
+  test('blocks producers while it is full', async () => {
     const { zoo, alice, bob } = await start();
     const queue = new Queue(alice, '/jobs', { maxItems: 2 });
     await zoo.settle(queue.put('1'));
@@ -103,7 +103,7 @@ describe('a queue', () => {
     expect(await zoo.settle(queue.size())).toBe(2);
   });
 
-  test('says so when it is longer than the client can read', async () => {
+  test("reports an error when the listing exceeds the client's frame limit", async () => {
     const { zoo, alice } = await start();
     const queue = new Queue(alice, '/jobs');
     await zoo.settle(Promise.all(Array.from({ length: 50 }, () => queue.put('x'))));
@@ -113,22 +113,22 @@ describe('a queue', () => {
     );
   });
 
-  test('says what can not be', async () => {
+  test('rejects invalid arguments', async () => {
     const { alice } = await start();
     const queue = new Queue(alice, '/jobs');
     expect(() => new Queue(alice, '/jobs', { maxItems: 0 })).toThrow('maxItems must be an integer from 1');
     await expect(queue.put('x', { priority: 1000 })).rejects.toThrow('priority must be an integer from 0 to 999');
     await expect(queue.put({} as never)).rejects.toThrow('data must be a Uint8Array, a string or null');
     const forCurator = new Queue(alice, '/jobs', { format: 'curator' });
-    await expect(forCurator.put('x', { priority: 1 })).rejects.toThrow('has no priorities');
+    await expect(forCurator.put('x', { priority: 1 })).rejects.toThrow('not supported by the curator format');
     await expect(queue.take({ timeout: 1 } as never)).rejects.toThrow('unknown option "timeout"');
   });
 });
 
-describe('wherever the connection breaks,', () => {
+describe('with a connection loss at any step,', () => {
   const breakConnection = ({ zoo }: Run): void => zoo.simulation.network.breakConnections('alice', 'server');
 
-  test('an item is put once', async () => {
+  test('put adds the item exactly once', async () => {
     const put = ({ alice }: Run) => new Queue(alice, '/jobs').put('x');
     const steps = await injectFaultAtEachStep(start, put, breakConnection, async ({ zoo, below }) => {
       await zoo.simulation.runFor(5000);
@@ -143,7 +143,7 @@ describe('wherever the connection breaks,', () => {
     return run;
   };
 
-  test('an item is taken, and done', async () => {
+  test('take and done remove the item', async () => {
     const work = async ({ alice }: Run) => (await new Queue(alice, '/jobs').take()).done();
     const steps = await injectFaultAtEachStep(startWithItem, work, breakConnection, async ({ zoo, below }) => {
       await zoo.simulation.runFor(5000);
@@ -152,7 +152,7 @@ describe('wherever the connection breaks,', () => {
     expect(steps).toBeGreaterThan(10);
   });
 
-  test('an item is there for others when the one who wants it gives up', async () => {
+  test('an aborted take leaves the item available to other consumers', async () => {
     const controllers = new Map<Run, AbortController>();
     const take = (run: Run) => {
       const controller = new AbortController();

@@ -11,7 +11,7 @@ async function start() {
   return { zoo, lock: new ReadWriteLock(client, '/locks/catalogue', 'alice') };
 }
 
-test('many read at a time, and one writes, in the order in which they came', async () => {
+test('admits many readers or one writer, in FIFO order', async () => {
   const { zoo, lock } = await start();
   const has: string[] = [];
   const ask = async (name: string, how: 'read' | 'write'): Promise<() => Promise<void>> => {
@@ -38,7 +38,7 @@ test('many read at a time, and one writes, in the order in which they came', asy
   expect(seen).toEqual([['reader 1', 'reader 2'], [], ['writer 1'], ['reader 3', 'reader 4'], [], ['writer 2'], []]);
 });
 
-test('is had once more by whoever has it, and who writes may go on reading', async () => {
+test('is reentrant, and a write lock can be downgraded but a read lock not upgraded', async () => {
   const { zoo, lock } = await start();
   const writing = await zoo.settle(lock.write());
   const has: string[] = [];
@@ -52,7 +52,7 @@ test('is had once more by whoever has it, and who writes may go on reading', asy
   await zoo.simulation.runFor(1000);
   expect([has, reading.signal.aborted, writing.signal.aborted]).toEqual([[], false, true]);
   await expect(lock.write({ within: reading })).rejects.toThrow(
-    'within is a lock to read: release it before you write',
+    'cannot upgrade a read lock: release it before acquiring the write lock',
   );
   await zoo.settle(reading.release());
   await zoo.simulation.runFor(1000);
@@ -62,7 +62,7 @@ test('is had once more by whoever has it, and who writes may go on reading', asy
   expect(has).toEqual(['writer']);
 });
 
-test('has a higher token for the next writer than for one that went on reading', async () => {
+test('gives the next writer a higher token than a downgraded lock', async () => {
   const { zoo, lock } = await start();
   const writing = await zoo.settle(lock.write());
   const next = lock.write();
@@ -72,22 +72,24 @@ test('has a higher token for the next writer than for one that went on reading',
   expect((await zoo.settle(next)).token).toBeGreaterThan(reading.token);
 });
 
-test('lets those read who wait for the writer when it only reads any more', async () => {
+test('admits waiting readers when the writer downgrades', async () => {
   const { zoo, lock } = await start();
   const writing = await zoo.settle(lock.write());
   const other = lock.read();
   await zoo.settle(lock.read({ within: writing }));
   await zoo.settle(writing.release());
   await zoo.settle(other);
-  await expect(lock.read({ within: {} as never })).rejects.toThrow('within is no lock of /locks/catalogue');
+  await expect(lock.read({ within: {} as never })).rejects.toThrow(
+    'the within option must be a lock held on /locks/catalogue',
+  );
 });
 
-test('says what can not be, and is not waited for longer than the caller likes', async () => {
+test('times out, and rejects unknown options', async () => {
   const { zoo, lock } = await start();
   await zoo.settle(lock.write());
   const late = { code: ErrorCode.RequestTimeout };
   await expect(zoo.settle(lock.read({ timeoutMs: 100 }))).rejects.toMatchObject({ ...late, operation: 'read' });
   await expect(zoo.settle(lock.write({ timeoutMs: 100 }))).rejects.toMatchObject({ ...late, operation: 'write' });
-  await expect(lock.read({ timeout: 1 } as never)).rejects.toThrow('"timeout" is unknown');
-  await expect(lock.write({ timeout: 1 } as never)).rejects.toThrow('"timeout" is unknown');
+  await expect(lock.read({ timeout: 1 } as never)).rejects.toThrow('unknown option "timeout"');
+  await expect(lock.write({ timeout: 1 } as never)).rejects.toThrow('unknown option "timeout"');
 });

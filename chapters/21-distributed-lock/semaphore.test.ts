@@ -3,7 +3,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { Semaphore } from '#21-distributed-lock/semaphore.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
-test('so many have it at a time, and the others follow in their order', async () => {
+test('grants at most `count` leases at a time, in FIFO order', async () => {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const has: string[] = [];
@@ -18,7 +18,7 @@ test('so many have it at a time, and the others follow in their order', async ()
   expect(has).toEqual(['alice', 'bob']);
   const late = new Semaphore(await zoo.settle(zoo.connect('erin')), '/printers', 2);
   await expect(zoo.settle(late.acquire({ timeoutMs: 500 }))).rejects.toMatchObject({ code: ErrorCode.RequestTimeout });
-  // Not the first one: it does not matter whose lease is free.
+  // Release the second lease, to show that any free lease will do.
   await zoo.settle(asked[1]?.then((lease) => lease.release()) ?? Promise.reject());
   await zoo.simulation.runFor(100);
   expect(has).toEqual(['alice', 'bob', 'carol']);
@@ -30,7 +30,7 @@ test('so many have it at a time, and the others follow in their order', async ()
   expect(inUse.map(({ data }) => String(data)).sort()).toEqual(['carol', 'dave']);
 });
 
-test('says what can not be', async () => {
+test('rejects invalid arguments', async () => {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('alice'));

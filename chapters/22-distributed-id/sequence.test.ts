@@ -12,8 +12,8 @@ async function start() {
   return { zoo, connect, w1: await connect('w1'), w2: await connect('w2') };
 }
 
-describe('a sequence', () => {
-  test('gives each program numbers of its own', async () => {
+describe('Sequence', () => {
+  test('gives each client distinct numbers', async () => {
     const { zoo, w1, w2 } = await start();
     const [first, second] = [w1, w2].map((client) => new Sequence(client, PATH, { blockSize: 3 })) as [
       Sequence,
@@ -25,21 +25,21 @@ describe('a sequence', () => {
     expect(new Set(seen).size).toBe(10);
   });
 
-  test('asks nobody for most of them, and waits for none but the first', async () => {
+  test('allocates from memory and prefetches, so only the first call waits', async () => {
     const { zoo, w1 } = await start();
     const orders = new Sequence(w1, PATH);
     await zoo.settle(orders.next());
     const { eventCount } = zoo.simulation;
     const seen = await Promise.all(Array.from({ length: 49 }, () => orders.next()));
     expect([seen.at(-1), zoo.simulation.eventCount]).toEqual([50, eventCount]);
-    // Half is used up: more is on its way.
+    // This call uses up more than half of the block, which starts a prefetch.
     await orders.next();
     await zoo.simulation.runFor(100);
     const others = await Promise.all(Array.from({ length: 149 }, () => orders.next()));
     expect(others.at(-1)).toBe(200);
   });
 
-  test('waits no longer than the caller likes, and gives the number to the next one', async () => {
+  test('a call that times out or is aborted does not consume a number', async () => {
     const { zoo, w1 } = await start();
     const orders = new Sequence(w1, PATH, { blockSize: 1 });
     zoo.simulation.network.partition('w1', 'server');
@@ -56,7 +56,7 @@ describe('a sequence', () => {
     expect(await zoo.settle(patient)).toBe(1);
   });
 
-  test('uses up what it has when the session is over, and then says so', async () => {
+  test('uses up its reserved numbers after the session ends, and then fails', async () => {
     const { zoo, w1 } = await start();
     const orders = new Sequence(w1, PATH, { blockSize: 2 });
     await zoo.settle(orders.next());
@@ -65,14 +65,14 @@ describe('a sequence', () => {
     await expect(zoo.settle(orders.next())).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
   });
 
-  test('refuses a node that holds something else, and wrong arguments', async () => {
+  test('rejects a node with other data, and invalid arguments', async () => {
     const { zoo, w1 } = await start();
     await zoo.settle(w1.create('/payout', 'batch=7'));
     await expect(zoo.settle(new Sequence(w1, '/payout').next())).rejects.toThrow('/payout holds 7 bytes');
     await zoo.settle(w1.setData('/payout', Buffer.alloc(8, 0xff)));
-    await expect(zoo.settle(new Sequence(w1, '/payout').next())).rejects.toThrow('no count');
+    await expect(zoo.settle(new Sequence(w1, '/payout').next())).rejects.toThrow('not a non-negative 64-bit counter');
     await zoo.settle(w1.setData('/payout', Buffer.from('001fffffffffffff', 'hex')));
-    await expect(zoo.settle(new Sequence(w1, '/payout').next())).rejects.toThrow('no numbers left');
+    await expect(zoo.settle(new Sequence(w1, '/payout').next())).rejects.toThrow('no IDs left');
     expect(() => new Sequence(w1, 'orders')).toThrow('is not a valid znode path');
     expect(() => new Sequence(w1, PATH, { blockSize: 0 })).toThrow('blockSize must be');
     await expect(new Sequence(w1, PATH).next({ timeout: 5 } as never)).rejects.toThrow('unknown option "timeout"');

@@ -17,14 +17,14 @@ async function start() {
     client,
     machine,
     ids: new SnowflakeIds(client, PATH, 'w1'),
-    /** How far an id is ahead of the clock. */
+    /** How far an ID's timestamp is ahead of the clock. */
     aheadMs: (id: bigint) => snowflakeParts(id).madeAt.getTime() - machine.world.clock.wallMs(),
     leases: () => zoo.nodes().filter(({ path }) => path.startsWith(`${PATH}/workers/`)),
   };
 }
 
-describe('an id', () => {
-  test('has the time, the worker and a counter in it, and sorts as a number and as a text', () => {
+describe('a Snowflake ID', () => {
+  test('encodes a timestamp, worker ID and counter, and sorts the same as a number and as a string', () => {
     const atMs = Date.UTC(2026, 11, 24, 9, 30);
     const id = composeSnowflake(tickAt(atMs) + 5, 17);
     expect([id, snowflakeText(id)]).toEqual([261787484160069637n, '03a20e5470011005']);
@@ -36,16 +36,16 @@ describe('an id', () => {
     expect(() => snowflakeText(-1n)).toThrow('id must be a bigint');
   });
 
-  test('fits into 63 bits to the end, and not beyond', () => {
+  test('fits in 63 bits up to the last timestamp, and later times are rejected', () => {
     const lastMs = Date.UTC(2025, 0, 1) + 2 ** 41 - 1;
     expect(composeSnowflake(tickAt(lastMs) + IDS_PER_MS - 1, 1023)).toBe(2n ** 63n - 1n);
-    expect(() => tickAt(lastMs + 1)).toThrow('ids end with 2094-09-07');
+    expect(() => tickAt(lastMs + 1)).toThrow('timestamps end at 2094-09-07');
     expect(tickAt(0)).toBe(0);
   });
 });
 
-describe('ids of a worker', () => {
-  test('need no request after the first, and follow each other when a millisecond is full', async () => {
+describe('SnowflakeIds', () => {
+  test('sends no request after the first ID, and carries a counter overflow into the next millisecond', async () => {
     const { zoo, ids, aheadMs } = await start();
     await zoo.settle(ids.next());
     await zoo.simulation.runFor(5);
@@ -56,7 +56,7 @@ describe('ids of a worker', () => {
     expect(made).toEqual([...new Set(made)].sort((one, other) => (one < other ? -1 : 1)));
   });
 
-  test('go on without a server for a while, and wait for one then', async () => {
+  test('keeps generating IDs without a server until its reservation runs out', async () => {
     const { zoo, ids } = await start();
     await zoo.settle(ids.next());
     zoo.simulation.network.partition('w1', 'server');
@@ -69,7 +69,7 @@ describe('ids of a worker', () => {
     await expect(zoo.settle(ids.next())).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
   });
 
-  test('keep their order when the clock is set back a little', async () => {
+  test('keeps IDs increasing when the clock is set back slightly', async () => {
     const { zoo, ids, machine, aheadMs } = await start();
     const before = await zoo.settle(ids.next());
     machine.jumpWallClock(-10_000);
@@ -78,7 +78,7 @@ describe('ids of a worker', () => {
     expect(aheadMs(after)).toBeGreaterThan(9000);
   });
 
-  test('have the right time soon after the clock was an hour ahead: another number is taken', async () => {
+  test('switches to another worker ID after a clock that was an hour ahead is corrected', async () => {
     const { zoo, ids, machine, aheadMs, leases } = await start();
     const before = await zoo.settle(ids.next());
     machine.jumpWallClock(HOUR_MS);
@@ -92,15 +92,15 @@ describe('ids of a worker', () => {
   });
 });
 
-describe('the number of a worker', () => {
-  test('is free again when it is released, and what was made with it is not made again', async () => {
+describe('a worker ID', () => {
+  test('can be reused after release without repeating an ID', async () => {
     const { zoo, client, ids, leases } = await start();
     const first = await zoo.settle(ids.next());
     expect(leases().map(({ data }) => String(data))).toEqual(['w1']);
     await zoo.settle(ids.release());
     await zoo.settle(ids.release());
     expect(leases()).toEqual([]);
-    // All others are taken.
+    // Occupy all other worker IDs.
     const { worker } = snowflakeParts(first);
     for (let number = 0; number < 1024; number++)
       if (number !== worker) await zoo.settle(client.create(`${PATH}/workers/${number}`));
@@ -108,7 +108,7 @@ describe('the number of a worker', () => {
     expect([snowflakeParts(second).worker, second > first]).toEqual([worker, true]);
   });
 
-  test('is waited for when all are taken', async () => {
+  test('is awaited when all are taken', async () => {
     const { zoo, client, ids } = await start();
     await zoo.settle(client.ensurePath(`${PATH}/workers`));
     for (let number = 0; number < 1024; number++) await zoo.settle(client.create(`${PATH}/workers/${number}`));
@@ -117,7 +117,7 @@ describe('the number of a worker', () => {
     expect(snowflakeParts(await zoo.settle(ids.next())).worker).toBe(700);
   });
 
-  test('may be ahead of the clock when there is no other', async () => {
+  test('is kept despite timestamps ahead of the clock when no other is free', async () => {
     const { zoo, client, ids, machine, aheadMs } = await start();
     const { worker } = snowflakeParts(await zoo.settle(ids.next()));
     for (let number = 0; number < 1024; number++)
@@ -129,7 +129,7 @@ describe('the number of a worker', () => {
   });
 });
 
-test('wrong arguments are refused', async () => {
+test('invalid arguments are rejected', async () => {
   const { client, ids } = await start();
   expect(() => new SnowflakeIds(client, 'ids')).toThrow('is not a valid znode path');
   expect(() => new SnowflakeIds(client, PATH, 7 as never)).toThrow('holder must be a string, not 7');

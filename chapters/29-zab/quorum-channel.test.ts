@@ -147,6 +147,6 @@ test('bytes of a stranger are packets or an error, never a hang', async () => {
   expect([...endings].sort()).toEqual([
     'has not been heard for N ms',
     'has sent what is no packet: Unreasonable length = N',
-    'has sent what is no packet: Unreasonable length = N of a vector',
+    'has sent what is no packet: Unreasonable length = N for a vector',
   ]);
 });

@@ -111,9 +111,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
   test('says what it ignores', async () => {
     writeFileSync(join(folder, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\n');
     const { child, greeting, exitCode } = await startZoowalk('zoo.cfg');
-    expect(greeting).toMatch(
-      /WARN {2}zoo\.cfg, line 3: ticktime has no effect: unknown or unsupported key\n/,
-    );
+    expect(greeting).toMatch(/WARN {2}zoo\.cfg, line 3: ticktime has no effect: unknown or unsupported key\n/);
     child.kill('SIGTERM');
     await exitCode;
   });

@@ -115,7 +115,7 @@ describeSite('a simulation in the page', (site) => {
       const panel = await panelOn(page, 'crash-loses-unsynced-write');
       await rerun(panel, () => panel.getByLabel('forceSync').selectOption('yes'));
       await panel.getByRole('button', { name: 'Run seeds 0 to 99 with forceSync=yes' }).click();
-      await panel.getByText('100 × /payout/config is there').waitFor();
+      await panel.getByText('100 × /payout/config exists').waitFor();
     });
   });
 
@@ -143,7 +143,7 @@ describeSite('a simulation in the page', (site) => {
 
       await line.fill('crate /x');
       await page.keyboard.press('Enter');
-      await panel.getByText('There is no "crate".').waitFor();
+      await panel.getByText('Unknown command "crate".').waitFor();
       await panel.getByRole('button', { name: 'Undo everything' }).click();
       await expect.poll(() => tree.textContent()).not.toContain('it is w1');
     });
@@ -176,16 +176,16 @@ describeSite('an election in the page', (site) => {
       await server(panel, 5).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
       expect(await doing(panel, 4)).toBe('leads, in step');
-      await server(panel, 4).getByRole('button', { name: 'Cut off' }).click();
+      await server(panel, 4).getByRole('button', { name: 'Isolate' }).click();
       await server(panel, 4).getByRole('button', { name: 'Heal' }).waitFor();
       await toEnd();
       await panel.getByRole('button', { name: 'Let 10 s pass' }).click();
       await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain('leads, round 3');
       await toEnd();
       expect(await doing(panel, 3)).toBe('leads, in step');
-      expect(await doing(panel, 4)).toContain('cut off');
+      expect(await doing(panel, 4)).toContain('isolated');
       await panel.getByRole('button', { name: 'Heal all' }).click();
-      await server(panel, 4).getByRole('button', { name: 'Cut off' }).waitFor();
+      await server(panel, 4).getByRole('button', { name: 'Isolate' }).waitFor();
       await toEnd();
       expect(await doing(panel, 4)).toBe('follows 3, in step');
       const undo = panel.getByRole('button', { name: 'Undo everything' });

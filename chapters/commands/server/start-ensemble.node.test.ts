@@ -100,10 +100,8 @@ test('data in a folder that was named are there the next time, for as many membe
 
 test('what can not be started says why', async () => {
   const start = startEnsemble as (...args: unknown[]) => Promise<RunningEnsemble>;
-  await expect(start(1)).rejects.toThrow(
-    new ConfigError('startEnsemble: count must be a whole number from 2 to 9, not 1'),
-  );
-  await expect(start(3, { dir: '/tmp' })).rejects.toThrow('"dir" is unknown; known are dataDir, config');
+  await expect(start(1)).rejects.toThrow(new ConfigError('startEnsemble: count must be an integer from 2 to 9, not 1'));
+  await expect(start(3, { dir: '/tmp' })).rejects.toThrow('unknown option "dir"; valid options are dataDir, config');
   await expect(start(3, { config: { tickTime: 'soon' } })).rejects.toThrow(/member \d has not started: .*tickTime/);
 });
 

@@ -169,7 +169,10 @@ test('keys of zoo.cfg may be numbers and booleans', async () => {
 
 test.each([
   [null, 'startServer: expected an object, not null'],
-  [{ prot: 2181 }, 'startServer: unknown option "prot"; valid options are port, host, dataDir, config, authSchemes, quiet, log'],
+  [
+    { prot: 2181 },
+    'startServer: unknown option "prot"; valid options are port, host, dataDir, config, authSchemes, quiet, log',
+  ],
   [{ dataDir: '' }, 'dataDir must be the path of a folder'],
   [{ port: {} }, 'port must be a string, a number, true or false, not an object'],
   [{ config: 'zoo.cfg' }, 'config: expected an object, not a string'],
@@ -187,7 +190,7 @@ test('a port that is taken is said so, and leaves nothing behind', async () => {
   const before = readdirSync(folder);
   const starting = startServer({ port: server.port, quiet: true });
   await expect(starting).rejects.toThrow(NetworkError);
-  await expect(starting).rejects.toThrow(`127.0.0.1:${server.port}: the port is in use`);
+  await expect(starting).rejects.toThrow(`127.0.0.1:${server.port}: address already in use`);
   expect(readdirSync(folder)).toEqual(before);
 });
 

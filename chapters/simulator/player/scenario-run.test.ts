@@ -24,17 +24,17 @@ async function outcomes(name: string, choices: Readonly<Record<string, string>> 
 const textOf = (entries: readonly RunEntry[]): string => entries.map(({ text }) => text).join('\n');
 
 describe.each(Object.keys(scenarios))('%s', (name) => {
-  test('comes to its end, and is the same again', async () => {
+  test('terminates and is deterministic', async () => {
     const first = await ScenarioRun.of(scenario(name), { seed: 7 });
     expect(first.outcome).not.toBeNull();
     const second = await ScenarioRun.of(scenario(name), { seed: 7 });
     expect(second.text()).toBe(first.text());
-    // Node.js compares the data of large nodes in no time.
+    // For large node data, Node's comparison is much faster than `toEqual`.
     expect(isDeepStrictEqual(second.frames, first.frames)).toBe(true);
     expect((await ScenarioRun.of(scenario(name), { seed: 8 })).text()).not.toBe(first.text());
   });
 
-  test('each frame has something new, in the order of time', async () => {
+  test('has its frames in time order', async () => {
     const { frames, entries } = await ScenarioRun.of(scenario(name), { seed: 7 });
     expect(frames.at(-1)?.entryCount).toBe(entries.length);
     frames.reduce((before, frame) => {
@@ -45,8 +45,8 @@ describe.each(Object.keys(scenarios))('%s', (name) => {
   });
 });
 
-describe('what the plays show', () => {
-  test('one worker leads, and it is not always the same one', async () => {
+describe('scenario outcomes', () => {
+  test('one worker becomes the leader, and which one depends on the seed', async () => {
     expect([...(await outcomes('three-workers')).keys()].sort()).toEqual([
       'w1 is the leader',
       'w2 is the leader',
@@ -54,42 +54,42 @@ describe('what the plays show', () => {
     ]);
   });
 
-  test('an acknowledged write is lost only without a sync', async () => {
+  test('an acknowledged write is lost only without fsync', async () => {
     expect((await outcomes('crash-loses-unsynced-write', { forceSync: 'no' })).size).toBe(2);
     expect([...(await outcomes('crash-loses-unsynced-write', { forceSync: 'yes' })).keys()]).toEqual([
       '/payout/config exists',
     ]);
   });
 
-  test('a snapshot of no moment is exact with the log, and nothing without it', async () => {
+  test('a fuzzy snapshot restores the exact state with the log, and is unusable without it', async () => {
     const withLog = await outcomes('snapshot-of-no-moment');
     expect([...withLog.keys()]).toEqual(['w1 has 40 orders, w2 has 60']);
     const without = await outcomes('snapshot-of-no-moment', { 'the log is': 'gone' });
     expect([...without.keys()]).toEqual(['the server does not start']);
   });
 
-  test('a write that was not acknowledged may be there or not', async () => {
+  test('an unacknowledged write may or may not survive', async () => {
     expect([...(await outcomes('write-overtaken-by-power-cut')).keys()].sort()).toEqual([
       'w1: ConnectionLoss; w3 reads batch=100',
       'w1: ConnectionLoss; w3 reads batch=200',
     ]);
   });
 
-  test('two updates are lost only where any version will do', async () => {
+  test('an update is lost only with an unconditional write', async () => {
     expect([...(await outcomes('two-updates', { version: 'as read' })).keys()]).toEqual(['/payout/done is 30']);
     const any = await outcomes('two-updates', { version: 'any' });
     expect(any.get('/payout/done is 10')).toBeGreaterThan(10);
     expect(any.get('/payout/done is 20')).toBeGreaterThan(10);
   });
 
-  test('who watches and reads again may miss changes, and never the last one', async () => {
+  test('a client that watches and rereads may miss changes, but never the last one', async () => {
     const oneShot = [...(await outcomes('watch-and-read-again')).keys()];
     expect(oneShot.every((outcome) => /^[2-4] events; w2 read 0, .*\b500$/.test(outcome))).toBe(true);
     const persistent = [...(await outcomes('watch-and-read-again', { watch: 'persistent' })).keys()];
     expect(persistent.every((outcome) => /^5 events; w2 read 0, .*\b500$/.test(outcome))).toBe(true);
   });
 
-  test('a session outlives a connection that is gone for less than the time-out, and no other', async () => {
+  test('a session survives a partition only if it is shorter than the session timeout', async () => {
     const outcomesOf = async (cut: string): Promise<string[]> => [
       ...(await outcomes('session-outlives-connection', { 'partition for': cut })).keys(),
     ];
@@ -99,7 +99,7 @@ describe('what the plays show', () => {
     expect(await outcomesOf('9 s')).toEqual(['w1: Expired; /payout/leader is gone']);
   });
 
-  test('a session expires with its bucket, and the log names the path that goes with it', async () => {
+  test('a session expires with its bucket, and the log lists its ephemeral node', async () => {
     const run = await ScenarioRun.of(scenario('session-expires-takes-ephemerals'), { seed: 11 });
     const event = run.entries.find(({ text }) => text === 'event NodeDeleted /payout/leader');
     expect(event?.atMs).toBeGreaterThan(16_000);
@@ -109,7 +109,7 @@ describe('what the plays show', () => {
     expect(textOf(run.entries)).toContain('state: Expired');
   });
 
-  test('chunks are other than packets, and hold the same', async () => {
+  test('chunks differ from packets but carry the same data', async () => {
     const run = await ScenarioRun.of(scenario('frames-cut-by-the-network'), { seed: 7 });
     const whole = run.chunks.flatMap(({ packets }) => packets);
     const sent = run.entries.filter(({ kind }) => kind === 'packet').map(({ text }) => text);
@@ -119,10 +119,10 @@ describe('what the plays show', () => {
   });
 });
 
-describe('what a reader does', () => {
+describe('reader actions', () => {
   const play = scenario('free-play');
 
-  /** One thing after the other, each at the end of the run so far. */
+  /** Applies each action at the end of the run so far. */
   async function doOneByOne(...actions: Action[]): Promise<ScenarioRun> {
     let run = await ScenarioRun.of(play, { seed: 1 });
     const doings: ScheduledAction<Action>[] = [];
@@ -135,7 +135,7 @@ describe('what a reader does', () => {
 
   const nodesOf = (run: ScenarioRun) => run.frames.at(-1)?.nodes.map(({ path }) => path) ?? [];
 
-  test('what was before stays as it was', async () => {
+  test('do not change the earlier steps', async () => {
     const before = await ScenarioRun.of(play, { seed: 1 });
     const after = await doOneByOne({ kind: 'operation', client: 'w2', line: 'create /payout/config batch=100' });
     expect(after.text().startsWith(before.text())).toBe(true);
@@ -144,7 +144,7 @@ describe('what a reader does', () => {
     expect(textOf(after.entries)).toContain('created /payout/config');
   });
 
-  test('a crash, a restart, and what was acknowledged is there', async () => {
+  test('an acknowledged write survives a crash and restart', async () => {
     const run = await doOneByOne(
       { kind: 'operation', client: 'w1', line: 'create /payout/config "two words"' },
       { kind: 'crash' },
@@ -154,7 +154,7 @@ describe('what a reader does', () => {
     expect(nodesOf(run)).toContain('/payout/config');
   });
 
-  test('a killed client keeps its node for the time-out, and no longer', async () => {
+  test("a killed client's ephemeral node lasts until its session times out", async () => {
     const crashed = await doOneByOne(
       { kind: 'operation', client: 'w3', line: 'create -e /payout/leader w3' },
       { kind: 'operation', client: 'w1', line: 'exists -w /payout/leader' },
@@ -171,10 +171,10 @@ describe('what a reader does', () => {
       { kind: 'start-client', client: 'w3' },
     );
     expect(nodesOf(later)).not.toContain('/payout/leader');
-    expect(textOf(later.entries)).toContain('heard NodeDeleted /payout/leader');
+    expect(textOf(later.entries)).toContain('watch event: NodeDeleted /payout/leader');
   });
 
-  test('a broken connection: what was under way is lost with some redraws, and the client knows nothing', async () => {
+  test('when a connection breaks, a request in flight may or may not arrive, and the client gets ConnectionLoss', async () => {
     const start = await ScenarioRun.of(play, { seed: 1 });
     const set: ScheduledAction<Action> = {
       afterFrame: start.frames.length - 1,
@@ -197,27 +197,27 @@ describe('what a reader does', () => {
   });
 
   test.each([
-    ['get -w /payout', '/payout holds "", version 0'],
-    ['set /payout "a b" 0', '/payout has version 1'],
+    ['get -w /payout', '/payout contains "", version 0'],
+    ['set /payout "a b" 0', '/payout is now at version 1'],
     ['set /payout x 5', 'BadVersion for /payout'],
-    ['ls /payout', 'below /payout: nothing'],
+    ['ls /payout', 'children of /payout: none'],
     ['create -es /payout/n-', 'created /payout/n-0000000000'],
     ['create -s /payout/n-', 'created /payout/n-0000000000'],
     ['delete /nothing', 'NoNode for /nothing'],
-    ['exists /nothing', 'there is no /nothing'],
-    ['close', 'the session is closed'],
+    ['exists /nothing', '/nothing does not exist'],
+    ['close', 'session closed'],
   ])('%s', async (line, said) => {
     const run = await doOneByOne({ kind: 'operation', client: 'w1', line });
     expect(run.entries.filter(({ kind }) => kind === 'program').map(({ text }) => text)).toContain(said);
   });
 
   test.each([
-    ['crate /x', /^There is no "crate"\. Type one of: create /],
-    ['create', 'It is: create [-e] [-s] PATH [DATA]'],
-    ['get -x /payout', 'It is: get [-w] PATH'],
-    ['get payout', 'A path begins with /: get [-w] PATH'],
-    ['set /payout x y', 'A version is a number, not "y"'],
-  ])('%s is refused in words', async (line, said) => {
+    ['crate /x', /^Unknown command "crate"\. Commands: create /],
+    ['create', 'Usage: create [-e] [-s] PATH [DATA]'],
+    ['get -x /payout', 'Usage: get [-w] PATH'],
+    ['get payout', 'The path must start with /. Usage: get [-w] PATH'],
+    ['set /payout x y', 'The version must be an integer, not "y"'],
+  ])('%s is rejected with an explanation', async (line, said) => {
     const run = await doOneByOne({ kind: 'operation', client: 'w1', line });
     const told = run.entries.filter(({ kind }) => kind === 'program').map(({ text }) => text);
     expect(told).toEqual([expect.stringMatching(said)].map((one) => (said instanceof RegExp ? one : said)));

@@ -95,7 +95,7 @@ test('a port that is taken, and a number that is none, are named', async () => {
   const second = await runProgram(process.execPath, [program, 'ensemble', '--port', String(port)], {
     cwd: newFolder(),
   });
-  expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: the port is in use/) });
+  expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: address already in use/) });
   expect(second.stderr).toContain('Are its ports taken? Choose others with --port.');
   const wrong = await runProgram(process.execPath, [program, 'ensemble', 'three']);
   expect(wrong).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('It has to be a number from 2 to 9.') });

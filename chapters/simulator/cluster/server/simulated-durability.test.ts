@@ -1,6 +1,6 @@
 /**
- * What an acknowledgement is worth. Clients write without a break while power is cut and processes are killed at any
- * moment; after each restart they look whether the server has kept its word (durability-workload.ts says what that means).
+ * Tests that acknowledged writes are durable. Clients write continuously while power losses and kills strike at random
+ * moments, and verify the tree after each restart (see durability-workload.ts).
  */
 import { describe, expect, test } from 'vitest';
 import { InvariantViolation } from '#00-introduction/invariant.js';
@@ -12,10 +12,10 @@ import {
 } from '#simulator/cluster/server/server-fault-run.js';
 import { FAULTY_NETWORK } from '#simulator/world/network/network-conditions.js';
 
-/** Small files and many snapshots, so that short runs see a lot of them. */
+/** Small files and frequent snapshots, so that short runs exercise many of them. */
 const BUSY_CONFIG = { snapCount: 20, preAllocSizeBytes: 4096 };
 
-/** @param countOf what to add up */
+/** Runs seeds 1 to `seeds` and sums their counters. */
 async function overSeeds(seeds: number, options: Omit<ServerFaultRunOptions, 'seed'>): Promise<Totals> {
   const totals = { acknowledged: 0, unacknowledged: 0, appliedUnacknowledged: 0 };
   const counts = {
@@ -48,7 +48,7 @@ type Totals = Pick<
   | 'truncations'
 >;
 
-/** Says in the message which seed it was. */
+/** Adds the seed to the error message. */
 async function named<T>(seed: number, run: Promise<T>): Promise<T> {
   try {
     return await run;
@@ -63,30 +63,30 @@ function expectOnlyWhatWasAskedFor({ zoo }: ServerFaultRun): void {
   expect(paths.filter((path) => !/^\/(zookeeper.*|(alice|bob|carol)(\/[a-e])?)?$/.test(path))).toEqual([]);
 }
 
-describe('every acknowledged write is there, none that nobody asked for, all in their order', () => {
-  test('after power cuts at any moment, which lose and tear what was not synced', async () => {
-    const totals = await overSeeds(200, { faultTypes: ['power cut'] });
+describe('the tree has every acknowledged write, in order, and no others', () => {
+  test('after power losses at random moments, which drop or tear unsynced data', async () => {
+    const totals = await overSeeds(200, { faultTypes: ['power loss'] });
     expect(totals.acknowledged).toBeGreaterThan(30_000);
     expect(totals.crashes).toBeGreaterThan(600);
     expect(totals.crashesDuringStartup).toBeGreaterThan(50);
     expect(totals.snapshots).toBeGreaterThan(500);
-    // Some of what was not acknowledged is there as well, and some is not: both are allowed.
+    // An unacknowledged write may or may not be applied, and both cases must occur.
     expect(totals.appliedUnacknowledged).toBeGreaterThan(50);
     expect(totals.unacknowledged - totals.appliedUnacknowledged).toBeGreaterThan(50);
-    // Where a log might be damaged and not only torn, the server leaves it to the operator to cut it. That is rare.
+    // If a log may be corrupt and not merely torn, the operator must truncate it. That should be rare.
     expect(totals.truncations).toBeLessThan(totals.crashes / 100);
   });
 
-  test('after a process was killed at any moment', async () => {
+  test('after the process is killed at random moments', async () => {
     const totals = await overSeeds(30, { faultTypes: ['killed process'] });
     expect(totals.acknowledged).toBeGreaterThan(4000);
     expect(totals.crashes).toBeGreaterThan(90);
   });
 
-  test('when the power is cut while a snapshot is written, and while the tree changes under it', async () => {
-    // A snapshot of several slices: the writes of others come in between.
+  test('after a power loss during a fuzzy snapshot', async () => {
+    // The snapshot takes several slices, so other writes interleave with it.
     const totals = await overSeeds(15, {
-      faultTypes: ['power cut'],
+      faultTypes: ['power loss'],
       rounds: 8,
       writesPerClient: 100,
       maxDataBytes: 120_000,
@@ -98,10 +98,10 @@ describe('every acknowledged write is there, none that nobody asked for, all in 
     expect(totals.crashesDuringSnapshot).toBeGreaterThan(8);
   });
 
-  test('when the power is cut while the log goes on in a new file', async () => {
-    // A slow sync: the end of one file is on its way to the disk when the next one is asked for.
+  test('after a power loss during a log roll', async () => {
+    // With a slow fsync, the end of one file is still in flight when the next file is created.
     const totals = await overSeeds(40, {
-      faultTypes: ['power cut'],
+      faultTypes: ['power loss'],
       rounds: 8,
       config: { ...BUSY_CONFIG, snapCount: 2 },
       disk: { syncMs: [5, 40] },
@@ -111,24 +111,24 @@ describe('every acknowledged write is there, none that nobody asked for, all in 
     expect(totals.snapshots).toBeGreaterThan(150);
   });
 
-  test('with logs and snapshots in folders of their own', async () => {
+  test('with logs and snapshots in separate directories', async () => {
     const config = { ...BUSY_CONFIG, dataDir: '/one/snapshots', dataLogDir: '/other/logs' };
-    const totals = await overSeeds(20, { faultTypes: ['power cut'], config });
+    const totals = await overSeeds(20, { faultTypes: ['power loss'], config });
     expect(totals.acknowledged).toBeGreaterThan(3000);
   });
 
-  test('whatever else happens at the same time', async () => {
+  test('with all kinds of fault combined', async () => {
     const totals = await overSeeds(40, {
       faultTypes: [
-        'power cut',
+        'power loss',
         'killed process',
-        'failing sync',
-        'failing write',
-        'failing folder sync',
+        'fsync error',
+        'write error',
+        'directory fsync error',
         'full disk',
         'slow disk',
         'frozen server',
-        'jumping clock',
+        'clock jump',
         'broken connections',
         'partition',
       ],
@@ -141,12 +141,12 @@ describe('every acknowledged write is there, none that nobody asked for, all in 
   });
 });
 
-test('a server that does not sync breaks its promise, and is found out', async () => {
+test('the workload detects the lost writes of a server that does not fsync', async () => {
   const config = { ...BUSY_CONFIG, forceSync: false };
   const outcomes = new Set<unknown>();
   for (let seed = 1; seed <= 60 && !outcomes.has(true); seed++) {
-    const outcome = runServerFaults({ seed, faultTypes: ['power cut'], config }).then(
-      () => 'kept its word',
+    const outcome = runServerFaults({ seed, faultTypes: ['power loss'], config }).then(
+      () => 'no write was lost',
       (error: unknown) => error instanceof GuaranteeViolation || String(error),
     );
     outcomes.add(await outcome);
@@ -154,8 +154,8 @@ test('a server that does not sync breaks its promise, and is found out', async (
   expect(outcomes).toContain(true);
 });
 
-test('a server that finds a mistake in itself is found out as well', async () => {
-  const run = new ServerFaultRun({ seed: 1, faultTypes: ['power cut'] });
+test('an invariant violation inside the server fails the run', async () => {
+  const run = new ServerFaultRun({ seed: 1, faultTypes: ['power loss'] });
   run.zoo.simulation.schedule(50, () => run.zoo.server?.fail(new InvariantViolation('writes-complete-in-order')));
-  await expect(run.run()).rejects.toThrow('invariant broken: writes-complete-in-order');
+  await expect(run.run()).rejects.toThrow('invariant violated: writes-complete-in-order');
 });
