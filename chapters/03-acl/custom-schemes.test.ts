@@ -191,9 +191,7 @@ describe('an auth provider module named in zoo.cfg', () => {
     const auth = 'org.apache.zookeeper.server.auth';
     const config = { 'authProvider.1': `${auth}.X509AuthenticationProvider`, 'authProvider.2': 'com.example.Ldap' };
     await using _ = await startServer({ config, log });
-    expect(logged).toEqual([
-      expect.stringMatching(/^config\.authProvider\.2 is "com\.example\.Ldap": .*Java classes/),
-    ]);
+    expect(logged).toEqual([expect.stringMatching(/^config\.authProvider\.2 is "com\.example\.Ldap": .*Java classes/)]);
     proves('CF-25');
   });
 });
