@@ -152,7 +152,7 @@ describe('simulated runs', () => {
     const due = Math.round(timeOf(/expired: timeout of/, zoo));
     const expired = Math.round(timeOf(/expired: could not reach any server/, zoo));
     const diagram = [
-      `  Note over w1,server: ${timeOf(/^nothing gets through/, zoo)} ms, the network between them is cut`,
+      `  Note over w1,server: ${timeOf(/^network partition/, zoo)} ms, the network between them is cut`,
       `  Note over w1: ${disconnected} ms, Disconnected`,
       `  Note over server: ${due} ms, the bucket is due: session closing`,
       '  Note over server: closeSession is synced, then applied: /payout/leader is deleted',

@@ -23,7 +23,7 @@ const voters = (count: number, of: (id: number) => Partial<PlannedServer> = () =
     ...of(index + 1),
   }));
 
-const calm = (servers: PlannedServer[]) => new SimulatedElection({ seed: 15, network: 'calm', servers });
+const calm = (servers: PlannedServer[]) => new SimulatedElection({ seed: 15, network: 'ideal', servers });
 
 const scenario = (name: string, actions: { afterFrame: number; action: ElectionAction }[] = []) =>
   ElectionRun.of(electionScenarios[name] as ElectionScenario, { seed: 15, actions });
@@ -43,7 +43,7 @@ test('the five-server panel, and a leader that starts a new election', async () 
     `within ${agreed?.atMs} ms all vote for server 5, and after ${lastMs} ms all have said so to each other. ` +
       `Then nothing is said for ${(decided?.atMs ?? 0) - lastMs} ms.`,
   );
-  const anew = { afterFrame: frames.length - 1, action: { kind: 'vote anew', server: 5 } } as const;
+  const anew = { afterFrame: frames.length - 1, action: { kind: 'new election', server: 5 } } as const;
   const { leader } = (await scenario('five-peers', [anew])).zoo;
   expect(TEXT.answerTo('Server 5 leads four followers')).toBe(`Server ${leader?.id}`);
   expect(TEXT.prose).toContain(`Server ${leader?.id} leads, in round ${leader?.vote?.electionEpoch}.`);
@@ -72,13 +72,13 @@ test('a later epoch wins', async () => {
 test('how late server 5 can start and still win', async () => {
   const seeds = 30;
   expect(TEXT.prose).toContain(`Tried with ${seeds} seeds each`);
-  const table = TEXT.table('| server 5 starts at | calm network | ordinary | rough |');
+  const table = TEXT.table('| server 5 starts at | ideal network | normal | faulty |');
   expect(table).toHaveLength(3);
   let inTimeMs = 0;
   for (const [when = '', ...shown] of table) {
     const startMs = Number(/(\d+) ms/.exec(when)?.[1]);
     const counts: string[] = [];
-    for (const network of ['calm', 'ordinary', 'rough'] as const) {
+    for (const network of ['ideal', 'normal', 'faulty'] as const) {
       let led = 0;
       for (let seed = 0; seed < seeds; seed++) {
         const zoo = new SimulatedElection({ seed, network, servers: voters(5, (id) => (id === 5 ? { startMs } : {})) });
@@ -137,19 +137,19 @@ test('the partitioned leader', async () => {
   const { entries } = await scenario('leader-cut-off');
   const at = (machine: string, text: string): number =>
     entries.find((entry) => by(machine)(entry) && entry.text === text)?.atMs ?? Number.NaN;
-  const gaveUpMs = at('zk3', 'gives up: the quorum of followers is gone');
+  const gaveUpMs = at('zk3', 'returns to LOOKING: lost its quorum of followers');
   const alone = entries.filter((entry) => isNotification(entry) && by('zk3')(entry) && entry.atMs >= gaveUpMs);
-  const healedMs = at('zk3', 'can be reached again');
+  const healedMs = at('zk3', 'reachable again');
   const moments = [...new Set(alone.map(({ atMs }) => atMs))].filter((atMs) => atMs < healedMs);
   const pauses = moments.slice(1).map((atMs, index) => Math.round(atMs - (moments[index] as number)));
   expect(TEXT.table('| ms | with seed 15 |')).toEqual([
-    [formatRoundedMs(at('zk3', 'cut off from all others')), 'server 3 leads, and is cut off'],
+    [formatRoundedMs(at('zk3', 'isolated from all other servers')), 'server 3 leads, and is cut off'],
     [
-      formatRoundedMs(at('zk1', 'gives up: the leader is silent')),
+      formatRoundedMs(at('zk1', 'returns to LOOKING: the leader timed out')),
       '1 and 2 have heard nothing of it for four seconds, give up, and begin round 2',
     ],
     [formatRoundedMs(at('zk1', 'follows server 2, round 2')), '1 follows 2'],
-    [formatRoundedMs(at('zk2', 'is in step, epoch 3')), '2 leads in epoch 3'],
+    [formatRoundedMs(at('zk2', 'synchronized, epoch 3')), '2 leads in epoch 3'],
     [formatRoundedMs(gaveUpMs), '3 has heard nothing of a quorum for four seconds, and gives up'],
     [
       `${formatRoundedMs(moments[1] as number)} to ${formatRoundedMs(moments.at(-1) as number)}`,

@@ -70,7 +70,7 @@ async function beHostile(zoo: SimulatedElection, calls: number, idOf: (random: S
 describe('random messages', () => {
   test('from unknown IDs have no effect, during or after an election', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const zoo = new SimulatedElection({ ...createElectionPlan(seed, { faults: 0 }), network: 'ordinary' });
+      const zoo = new SimulatedElection({ ...createElectionPlan(seed, { faults: 0 }), network: 'normal' });
       await beHostile(zoo, 60, (random) => {
         const id = anyLong(random);
         return id >= 1n && id <= 9n ? id + 100n : id;
@@ -85,7 +85,7 @@ describe('random messages', () => {
   test('from spoofed member IDs disrupt the election only while they last', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = new SimulatedElection(
-        { ...createElectionPlan(seed, { faults: 0 }), network: 'ordinary' },
+        { ...createElectionPlan(seed, { faults: 0 }), network: 'normal' },
         { isChecked: false },
       );
       await beHostile(zoo, 60, (random) => BigInt(1 + random.integer(zoo.servers.size)));

@@ -13,7 +13,7 @@ test('reconfiguration violates no invariant under random faults', async () => {
     const { violation, plan } = run;
     if (violation)
       expect.fail(
-        `${violation.invariant} does not hold: ${violation.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
+        `Invariant ${violation.invariant} violated: ${violation.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
       );
     changes += run.nemesis?.reconfigCount ?? 0;
   }

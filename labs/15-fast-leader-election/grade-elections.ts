@@ -80,14 +80,14 @@ export function roundOf(
 
 /** The expectation that a report shows for each invariant of the election checker. */
 const EXPECTED: Readonly<Record<string, string>> = {
-  'a-leader-has-a-quorum-behind-it':
+  'leader-has-a-quorum':
     'a server ends its election only with a quorum, and joins an existing leader only after that leader confirms it',
-  'the-winner-is-the-greatest-of-a-quorum': 'the new leader is the most up-to-date server of a quorum',
+  'leader-is-most-up-to-date-in-quorum': 'the new leader is the most up-to-date server of a quorum',
   'one-leader-per-established-round': 'one leader per established round',
-  'talk-comes-to-an-end': 'two servers do not exchange messages forever',
-  'everybody-decides-in-bounded-time': 'all servers that can reach a quorum eventually agree on one leader',
-  'the-greatest-of-all-wins-when-all-is-quiet': 'the best candidate wins, because no fault delayed its vote',
-  'the-run-comes-to-an-end': 'the run terminates',
+  'message-rate-is-bounded': 'two servers do not exchange messages forever',
+  'election-terminates': 'all servers that can reach a quorum eventually agree on one leader',
+  'best-candidate-wins-without-faults': 'the best candidate wins, because no fault delayed its vote',
+  'run-terminates': 'the run terminates',
 };
 
 /** Runs a plan and fails the attempt if any invariant is violated. */
@@ -120,7 +120,7 @@ export function planOf(
     pastRounds: 0,
     ...member,
   }));
-  return { seed: attempt.seed, servers, network: 'ordinary', faults, permanentlyDown: [] };
+  return { seed: attempt.seed, servers, network: 'normal', faults, permanentlyDown: [] };
 }
 
 /** Creates a simulated election that the check drives itself. */

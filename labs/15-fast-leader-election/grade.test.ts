@@ -289,7 +289,7 @@ simulated(
     seeds: 6,
   },
   async (attempt) => {
-    const zoo = elect(attempt, { ...planOf(attempt, [{}, {}, {}, {}, {}]), network: 'calm' });
+    const zoo = elect(attempt, { ...planOf(attempt, [{}, {}, {}, {}, {}]), network: 'ideal' });
     await expectSettled(attempt, zoo);
     const told = zoo.transcript.entries.filter((entry) => entry.kind === 'message' && entry.vote !== null).length;
     attempt.assert(told <= MOST_NOTIFICATIONS, `at most ${MOST_NOTIFICATIONS} notifications`, `${told} of them`);
@@ -341,7 +341,7 @@ simulated(
     seeds: 12,
   },
   async (attempt) => {
-    await expectGood(attempt, { ...createFaultFreePlan(attempt.seed, { voters: 5, observers: 0 }), network: 'calm' });
+    await expectGood(attempt, { ...createFaultFreePlan(attempt.seed, { voters: 5, observers: 0 }), network: 'ideal' });
     attempt.record('each server started before the finalize wait of the earlier ones had ended');
   },
 );

@@ -114,8 +114,8 @@ simulated(
   async (attempt) => {
     const script = [
       { kind: 'wiped disk', server: 1, atMs: 2000, forMs: 500 },
-      { kind: 'power cut', atMs: 6000, forMs: 500 },
-      { kind: 'power cut', atMs: 10_000, forMs: 500 },
+      { kind: 'power loss', atMs: 6000, forMs: 500 },
+      { kind: 'power loss', atMs: 10_000, forMs: 500 },
     ] as const;
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
   },
@@ -135,7 +135,7 @@ simulated(
 simulated(
   { gap: '16.5', name: 'the power fails while servers come back', invariant: ON_DISK, points: 2, seeds: 4 },
   async (attempt) => {
-    const faults = ['interrupted start', 'crash', 'power cut'] as const;
+    const faults = ['interrupted start', 'crash', 'power loss'] as const;
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, faults }));
   },
 );

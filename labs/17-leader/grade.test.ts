@@ -180,7 +180,7 @@ simulated(
 simulated(
   { gap: '17.2', name: 'what was acknowledged outlives its leader', invariant: ON_DISK, points: 2, seeds: 6 },
   (attempt) =>
-    expectGuaranteesHoldInShortRun(attempt, { faults: ['crash the leader', 'isolate the leader', 'power cut'] }),
+    expectGuaranteesHoldInShortRun(attempt, { faults: ['crash the leader', 'isolate the leader', 'power loss'] }),
 );
 
 simulated(

@@ -155,7 +155,7 @@ simulated(
 simulated(
   { gap: '25.2', name: 'a reconfiguration survives power losses', invariant: KEPT, points: 4, seeds: 3 },
   (attempt) =>
-    expectGuaranteesHoldInShortRun(attempt, { reconfig: true, faults: ['power cut', 'crash', 'interrupted start'] }),
+    expectGuaranteesHoldInShortRun(attempt, { reconfig: true, faults: ['power loss', 'crash', 'interrupted start'] }),
 );
 
 compared(

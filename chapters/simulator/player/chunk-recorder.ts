@@ -1,6 +1,6 @@
 /**
- * Notes what arrives at the server as the network cut it: each chunk, how much of a frame is held after it, and the
- * packets that it completed.
+ * Records client-port traffic as the network chunked it: each chunk, the bytes of an incomplete frame that remain
+ * buffered after it, and the packets that it completed.
  */
 
 import { FrameParser } from '#06-network-protocol/framing.js';
@@ -12,9 +12,9 @@ export interface RecordedChunk {
   readonly from: string;
   readonly to: string;
   readonly bytes: Uint8Array;
-  /** What a parser holds after it: the beginning of a frame. */
+  /** The size of the incomplete frame that the parser holds after this chunk. */
   readonly bufferedBytes: number;
-  /** Packets that are whole with it, one line each. */
+  /** The packets that this chunk completed, one line each. */
   readonly packets: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export class ChunkRecorder {
     this.clientPort = clientPort;
   }
 
-  /** @returns null when nothing arrived with it */
+  /** @returns null unless the event delivered data on a client connection */
   record(event: SimulationEvent, entries: readonly TranscriptEntry[]): RecordedChunk | null {
     if (event.kind === 'connect' && event.port === this.clientPort) {
       for (const from of [event.from, event.to]) {

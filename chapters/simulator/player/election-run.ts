@@ -1,4 +1,4 @@
-/** Runs a scenario of an ensemble that elects, step by step, until all are under one leader, or can't be. */
+/** Runs an election scenario step by step, until the servers agree on a leader or time runs out. */
 import { hex } from '#06-network-protocol/ids.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
@@ -8,47 +8,47 @@ import type { ElectionScenario } from '#simulator/player/election-scenarios.js';
 import { PartitionTracker } from '#simulator/player/partition-tracker.js';
 import { createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
-/** What can be done to the servers of any ensemble. */
+/** The actions that a reader can apply to the servers of any ensemble. */
 export type ServerAction =
-  /** Its power is cut, a new process starts, it is cut off from all others, it can be reached again. */
-  | { readonly kind: 'kill' | 'start' | 'cut off' | 'heal'; readonly server: number }
+  /** Power loss, restart, isolation from all other machines, and the end of that isolation. */
+  | { readonly kind: 'kill' | 'start' | 'isolate' | 'heal'; readonly server: number }
   | { readonly kind: 'heal all' }
   | { readonly kind: 'wait'; readonly durationMs: number };
 
-/** It may look for a leader anew, too. */
-export type ElectionAction = ServerAction | { readonly kind: 'vote anew'; readonly server: number };
+/** In an election scenario, a server can also be forced into a new election. */
+export type ElectionAction = ServerAction | { readonly kind: 'new election'; readonly server: number };
 
-/** How things stand at a moment. */
+/** The state of the run at one step. */
 export interface ElectionFrame {
   readonly atMs: number;
-  /** So many entries have happened. */
+  /** The number of entries up to this step. */
   readonly entryCount: number;
   readonly servers: readonly ServerFrame[];
 }
 
-/** What a server is, thinks, and knows of the others. */
+/** One server's state, and the votes that it has received. */
 export interface ServerFrame {
   readonly id: number;
   readonly state: PeerState | 'down';
   /** `votes 5`, `follows 5`, `leads`, `down`. */
   readonly status: string;
-  /** The number of its round; null when it is down. */
+  /** Its election round; null if it is down. */
   readonly round: number | null;
   /** `epoch 1, zxid 0x100000005` */
   readonly log: string;
-  /** In step with a leader, or with a quorum of followers. */
+  /** Whether it is synchronized with its leader, or with a quorum of followers. */
   readonly isEstablished: boolean;
   readonly isPartitioned: boolean;
-  /** While it looks: what it counts, as `[server, leader]`, itself included. */
+  /** While it is LOOKING: the votes that it counts, as `[server, leader]`, including its own. */
   readonly receivedVotes: readonly (readonly [number, number])[];
 }
 
 const MAX_FRAMES = 900;
-/** When all are under one leader, so much more is shown … */
+/** How long the run continues after the servers agree. */
 const TAIL_MS = 50;
-/** … and when they can't be, so much after the last thing that was done to them. */
+/** How long it continues after the last action if they never agree. */
 const IDLE_TIMEOUT_MS = 30_000;
-/** What the acts of the scenario do is seen a moment before. */
+/** The run continues this long past a scripted action, so that its effect is recorded. */
 const ACTION_MARGIN_MS = 1;
 
 export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, ElectionAction> {
@@ -59,7 +59,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
   private lastActionMs = 0;
   private waitsUntilMs = 0;
 
-  /** Runs it. @returns the whole run */
+  /** Runs the scenario to its end. */
   static async of(scenario: ElectionScenario, options: RunOptions<ElectionAction>): Promise<ElectionRun> {
     const run = new ElectionRun(scenario, options);
     await run.runToEnd();
@@ -75,13 +75,13 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
     for (const { atMs, act } of scenario.actions ?? []) this.zoo.simulation.schedule(atMs, () => act(this.zoo));
   }
 
-  /** Who leads in the end. */
+  /** The final leader. */
   get outcome(): string {
     const { leader } = this.zoo;
-    return leader === null ? 'nobody leads' : `server ${leader.id} leads`;
+    return leader === null ? 'no leader' : `server ${leader.id} leads`;
   }
 
-  /** Everything as text, the same for the same seed and doings. */
+  /** The run as text. The same seed and actions give the same text. */
   text(): string {
     return this.zoo.transcript.text(this.entries);
   }
@@ -94,7 +94,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
       isTail = this.isSettled();
       const untilMs = isTail ? Math.max(simulation.nowMs + TAIL_MS, this.quietFromMs) : this.deadlineMs;
       await simulation.run({ until: () => this.isDirty || this.isSettled() !== isTail, untilMs });
-      // Either it is over, or it has become quiet, or that was too early.
+      // The tail has ended, the servers have just settled, or they became unsettled again during the tail.
       if (isTail) isTail = this.isSettled();
       else if (!this.isSettled()) break;
     }
@@ -110,7 +110,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
     return Math.max(this.lastActionMs, this.quietFromMs) + IDLE_TIMEOUT_MS;
   }
 
-  /** All that run and can be reached are under one of them. */
+  /** Whether all running, reachable servers are synchronized with a leader that is one of them. */
   private isSettled(): boolean {
     const servers = [...this.zoo.servers.values()];
     const unavailable = servers.filter((server) => !server.isRunning || this.partitions.has(server.name));
@@ -144,7 +144,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
     };
   }
 
-  // ----------------------------------------------------------------------------------- what readers do
+  // ------------------------------------------------------------------------------------ reader actions
 
   protected performAction(action: ElectionAction): void {
     const { zoo } = this;
@@ -158,8 +158,8 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
       const server = zoo.server(action.server);
       if (action.kind === 'kill') server.crash();
       else if (action.kind === 'start') server.start();
-      else if (action.kind === 'vote anew') server.restartElection('it is told to');
-      else if (action.kind === 'cut off') simulation.network.isolate(server.name);
+      else if (action.kind === 'new election') server.restartElection('forced by the reader');
+      else if (action.kind === 'isolate') simulation.network.isolate(server.name);
       else simulation.network.heal(server.name);
     }
   }
@@ -177,7 +177,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
   }
 }
 
-/** Introductions, and what becomes of single connections: an election is what is said on them. */
+/** Hides handshakes, connection events, restarts and log lines, so that the votes stand out. */
 function isHidden(entry: ElectionEntry): boolean {
   if (entry.kind === 'message') return entry.vote === null;
   return entry.kind === 'refused' || entry.kind === 'break' || entry.kind === 'restart' || entry.kind === 'log';

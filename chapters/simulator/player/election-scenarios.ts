@@ -1,31 +1,31 @@
-/** Short plays of an ensemble that elects: what a page shows, and a reader takes a hand in. */
+/** The interactive election scenarios that the site shows. */
 import type { ElectionPlan, PlannedServer } from '#simulator/cluster/election/election-plan.js';
 import type { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 
 export interface ElectionScenario {
   readonly title: string;
-  /** What there is to see, in a sentence or two. */
+  /** One or two sentences on what the scenario shows. */
   readonly description: string;
-  /** What the reader may choose, by name; the first value is the default. */
+  /** The reader's options, by name. The first value is the default. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
   readonly plan: (choice: (name: string) => string) => Pick<ElectionPlan, 'servers' | 'network'>;
-  /** What happens whatever the reader does, in the order of time. */
+  /** Scripted actions, in time order, that happen regardless of the reader's. */
   readonly actions?: readonly { readonly atMs: number; readonly act: (zoo: SimulatedElection) => void }[];
 }
 
 const LOGS: Readonly<Record<string, (id: number) => Pick<PlannedServer, 'epoch' | 'transactions'>>> = {
-  'all the same': () => ({ epoch: 1, transactions: 5 }),
+  identical: () => ({ epoch: 1, transactions: 5 }),
   'server 1 is ahead': (id) => ({ epoch: 1, transactions: id === 1 ? 9 : 5 }),
   'server 2 has a later epoch': (id) => ({ epoch: id === 2 ? 2 : 1, transactions: id === 2 ? 0 : 9 }),
 };
 
 const STARTS: Readonly<Record<string, (id: number) => number>> = {
   together: () => 0,
-  'one after the other': (id) => 90 * (id - 1),
-  'server 5 too late': (id) => (id === 5 ? 1000 : 0),
+  'one by one': (id) => 90 * (id - 1),
+  'server 5 is late': (id) => (id === 5 ? 1000 : 0),
 };
 
-const NETWORKS = ['calm', 'ordinary', 'rough'] as const;
+const NETWORKS = ['ideal', 'normal', 'faulty'] as const;
 
 function createVoters(count: number, overridesFor: (id: number) => Partial<PlannedServer>): PlannedServer[] {
   return Array.from({ length: count }, (_, index) => {
@@ -38,21 +38,21 @@ export const electionScenarios: Readonly<Record<string, ElectionScenario>> = {
   'five-peers': {
     title: 'Five servers elect a leader',
     description:
-      'They start, tell each other whom they want, and change their minds. Then it is your turn: kill servers, cut them off, heal the network, let them vote anew.',
+      'The servers start, exchange votes, and switch to better candidates. Then it is your turn: kill servers, isolate them, heal the network, or force a new election.',
     choices: { logs: Object.keys(LOGS), start: Object.keys(STARTS), network: NETWORKS },
     plan: (choice) => ({
       servers: createVoters(5, (id) => ({
         ...LOGS[choice('logs')]?.(id),
         startMs: STARTS[choice('start')]?.(id) ?? 0,
       })),
-      network: NETWORKS.find((name) => name === choice('network')) ?? 'calm',
+      network: NETWORKS.find((name) => name === choice('network')) ?? 'ideal',
     }),
   },
   'leader-cut-off': {
-    title: 'The leader is cut off',
+    title: 'The leader is isolated',
     description:
-      'Three servers have a leader. At 3000 ms nobody hears it any more, and it hears nobody. At 14 000 ms the network is healed.',
-    plan: () => ({ servers: createVoters(3, () => ({})), network: 'calm' }),
+      'Three servers have elected a leader. At 3,000 ms, a network partition isolates it. At 14,000 ms, the partition heals.',
+    plan: () => ({ servers: createVoters(3, () => ({})), network: 'ideal' }),
     actions: [
       {
         atMs: 3000,

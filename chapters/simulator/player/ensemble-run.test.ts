@@ -1,4 +1,4 @@
-/** What pages show of ensembles, and what a reader can do to them. */
+/** Tests the site's ensemble scenarios and the reader's actions on them. */
 import { describe, expect, test } from 'vitest';
 import { threeServers } from '#08-cluster-startup/scenarios/three-servers.js';
 import { divergentHistory } from '#16-leader-follower-sync/scenarios/divergent-history.js';
@@ -9,7 +9,7 @@ import { type EnsembleAction, EnsembleRun } from '#simulator/player/ensemble-run
 import { ensembleScenarios } from '#simulator/player/ensemble-scenarios.js';
 import type { RunOptions } from '#simulator/player/stepped-run.js';
 
-/** Does something each time when all has come to rest. */
+/** Runs three servers, and applies each action once the run has settled. */
 async function runThree(...actions: readonly EnsembleAction[]): Promise<EnsembleRun> {
   let options: RunOptions<EnsembleAction> = { seed: 7 };
   let run = await EnsembleRun.of(threeServers, options);
@@ -26,7 +26,7 @@ const saidBy = (run: EnsembleRun, name: string): string[] =>
   run.entries.flatMap((entry) => (entry.kind === 'program' && entry.machine === name ? [entry.text] : []));
 
 describe.each(Object.entries(ensembleScenarios))('%s', (_, scenario) => {
-  test('comes to its end, and is the same again', async () => {
+  test('terminates and is deterministic', async () => {
     const first = await EnsembleRun.of(scenario, { seed: 7 });
     expect(first.outcome).not.toBeNull();
     const second = await EnsembleRun.of(scenario, { seed: 7 });
@@ -34,7 +34,7 @@ describe.each(Object.entries(ensembleScenarios))('%s', (_, scenario) => {
     expect(second.frames).toEqual(first.frames);
   });
 
-  test('is told from its beginning, in the order of time', async () => {
+  test('starts at time 0 and has its entries in time order', async () => {
     const { frames, entries } = await EnsembleRun.of(scenario, { seed: 7 });
     expect(frames[0]?.atMs).toBe(0);
     expect(frames.at(-1)?.entryCount).toBe(entries.length);
@@ -48,7 +48,7 @@ describe.each(Object.entries(ensembleScenarios))('%s', (_, scenario) => {
 });
 
 describe('three servers', () => {
-  test('do what a reader types', async () => {
+  test("execute the reader's commands", async () => {
     const run = await runThree({ kind: 'operation', client: 'w1', line: 'create -e /payout/leader w1' });
     expect(nodes(run)).toEqual(Array(3).fill('/payout batch=7, /payout/leader w1'));
     expect(saidBy(run, 'w1')).toEqual(['created /payout/leader']);
@@ -56,7 +56,7 @@ describe('three servers', () => {
     expect(saidBy(again, 'w2')).toEqual(['NodeExists for /payout']);
   });
 
-  test('go on without their leader, and take it back', async () => {
+  test('fail over when the leader is killed, and the old leader rejoins as a follower', async () => {
     const crashed = await runThree({ kind: 'kill', server: 3 });
     expect(doing(crashed)).toEqual(['follows 2', 'leads', 'down']);
     expect(nodes(crashed)).toEqual(['/payout batch=7', '/payout batch=7', '']);
@@ -64,21 +64,21 @@ describe('three servers', () => {
     expect(doing(back)).toEqual(['follows 2', 'leads', 'follows 2']);
   });
 
-  test('serve nobody without a quorum', async () => {
+  test('stop serving without a quorum', async () => {
     const run = await runThree({ kind: 'kill', server: 1 }, { kind: 'kill', server: 2 });
     expect(run.frames.at(-1)?.servers[2]).toMatchObject({ state: 'looking', isServing: false, nodes: [] });
   });
 
-  test('lose one that is cut off, and have it again when the network is healed', async () => {
-    const cut = await runThree({ kind: 'cut off', server: 1 }, { kind: 'wait', durationMs: 10_000 });
+  test('lose an isolated server, which rejoins when the partition heals', async () => {
+    const cut = await runThree({ kind: 'isolate', server: 1 }, { kind: 'wait', durationMs: 10_000 });
     expect(cut.frames.at(-1)?.servers[0]).toMatchObject({ isPartitioned: true, isServing: false });
     for (const heal of [{ kind: 'heal', server: 1 }, { kind: 'heal all' }] as const) {
-      const healed = await runThree({ kind: 'cut off', server: 1 }, { kind: 'wait', durationMs: 10_000 }, heal);
+      const healed = await runThree({ kind: 'isolate', server: 1 }, { kind: 'wait', durationMs: 10_000 }, heal);
       expect(healed.frames.at(-1)?.servers[0]).toMatchObject({ isPartitioned: false, isServing: true });
     }
   });
 
-  test('a server that stands still has a write later', async () => {
+  test('a frozen server applies a write late', async () => {
     const run = await runThree(
       { kind: 'freeze', server: 1, forMs: 1000 },
       { kind: 'operation', client: 'w2', line: 'set /payout batch=8' },
@@ -90,7 +90,7 @@ describe('three servers', () => {
   });
 });
 
-test('what a server that comes back is sent depends on both histories', async () => {
+test('the sync mode of a rejoining server depends on both histories', async () => {
   const sent = async (before: string, meanwhile: string): Promise<string | undefined> => {
     const choices = { 'before, zoo3': before, 'meanwhile, the others': meanwhile };
     const { entries, frames } = await EnsembleRun.of(divergentHistory, { seed: 7, choices });
@@ -106,14 +106,14 @@ test('what a server that comes back is sent depends on both histories', async ()
   expect(await sent(nothing, busy)).toBe('DIFF');
 });
 
-test('a follower that hears nothing of its leader tells the past, and sync does not let it', async () => {
+test('a follower that is partitioned from its leader serves stale reads, but not after sync', async () => {
   const outcome = async (w2: string): Promise<string | null> =>
     (await EnsembleRun.of(followerRead, { seed: 7, choices: { w2, zoo1: 'hears nothing of it' } })).outcome;
   expect(await outcome('reads 1 ms later')).toBe('w2 reads batch=7');
   expect(await outcome('calls sync, and reads')).not.toContain('batch=7');
 });
 
-test('one dead server stops a write only when all have to agree', async () => {
+test('one crashed server blocks a write only if a commit needs all servers', async () => {
   const outcome = async (agree: string): Promise<string | null> =>
     (await EnsembleRun.of(quorumVersusUnanimity, { seed: 7, choices: { agree, zoo2: 'is dead' } })).outcome;
   expect(await outcome('a quorum has to')).toBe('done within a second');

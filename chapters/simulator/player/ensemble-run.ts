@@ -1,4 +1,4 @@
-/** Runs a scenario of an ensemble and its clients, step by step, to its end. */
+/** Runs a scenario with an ensemble and its clients, step by step. */
 
 import type { PeerState } from '#14-leader-election/vote.js';
 import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
@@ -25,14 +25,14 @@ import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export type EnsembleAction =
   | ServerAction
-  /** It stands still for a while. */
+  /** Pauses the server's machine. */
   | { readonly kind: 'freeze'; readonly server: number; readonly forMs: number }
   | { readonly kind: 'operation'; readonly client: string; readonly line: string };
 
-/** What clients and servers say to each other, what befell machines, and what servers and programs did. */
+/** Packets, machine events, role changes, and narration. */
 export type EnsembleEntry = TranscriptEntry | QuorumEntry | NoteEntry | RoleEntry;
 
-/** A server has another role, or begins to serve in it. */
+/** A server has changed its role, or started serving in it. */
 export interface RoleEntry {
   readonly kind: 'role';
   readonly atMs: number;
@@ -40,10 +40,10 @@ export interface RoleEntry {
   readonly text: string;
 }
 
-/** How things stand at a moment. */
+/** The state of the run at one step. */
 export interface EnsembleFrame {
   readonly atMs: number;
-  /** So many entries have happened. */
+  /** The number of entries up to this step. */
   readonly entryCount: number;
   readonly servers: readonly MemberFrame[];
 }
@@ -51,20 +51,20 @@ export interface EnsembleFrame {
 export interface MemberFrame {
   readonly id: number;
   readonly state: PeerState | 'down';
-  /** `leads`, `follows 3`, `looks for a leader`, `down`. */
+  /** `leads`, `follows 3`, `looking`, `down`. */
   readonly status: string;
-  /** It has clients, or would take them. */
+  /** Whether it accepts clients. */
   readonly isServing: boolean;
   readonly isPartitioned: boolean;
-  /** The last transaction in its log that a power cut would leave there: `0x100000003 setData /payout`. */
+  /** The last logged transaction that would survive a power loss: `0x100000003 setData /payout`. */
   readonly onDisk: string;
-  /** What its clients can read: `/payout batch=7`. None when it serves nobody. */
+  /** The nodes that its clients can read: `/payout batch=7`. Empty if it is not serving. */
   readonly nodes: readonly string[];
 }
 
 const LIMITS = { maxFrames: 900, idleTimeoutMs: 30_000 };
 const DEFAULT_TAIL_MS = 20;
-/** All are in step by then, and quiet. */
+/** By this time, the ensemble is synchronized and idle. */
 const WARMUP_MS = 3000;
 const DATA_DIR = '/data/version-2';
 
@@ -83,7 +83,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   private quorumCursor = 0;
   private startMs = 0;
 
-  /** Runs it. @returns the whole run, told from the beginning of the play */
+  /** Runs the scenario to its end. Timestamps are relative to the end of the setup. */
   static async of(scenario: EnsembleScenario, options: RunOptions<EnsembleAction>): Promise<EnsembleRun> {
     const run = new EnsembleRun(scenario, options);
     await run.prepare();
@@ -118,14 +118,14 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     };
   }
 
-  /** Everything as text, the same for the same seed and doings. */
+  /** The run as text. The same seed and actions give the same text. */
   text(): string {
     return this.entries
       .map((entry) => `${entry.atMs.toFixed(3)} ${formatSource(entry)} ${abbreviateProtectedNames(entry.text)}\n`)
       .join('');
   }
 
-  // ------------------------------------------------------------------------------- before and after the play
+  // ----------------------------------------------------------------------------------- setup and timestamps
 
   private async prepare(): Promise<void> {
     const { zoo, scenario } = this;
@@ -159,7 +159,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     }
   }
 
-  // --------------------------------------------------------------------------------------- what is shown
+  // ------------------------------------------------------------------------------------------- recording
 
   protected captureFrame(): EnsembleFrame {
     return {
@@ -193,7 +193,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     this.checkAgreement();
   }
 
-  /** What it has changes when a log was synced, when a snapshot gets its name, and when the power fails. */
+  /** The durable state changes when a log is fsynced, when a snapshot is renamed, and at a power loss. */
   private recordDiskState(event: SimulationEvent & { readonly machine: string }): void {
     const isSynced = event.kind === 'sync' && event.error === null && event.path.includes('/log.');
     const isWritten = isSynced || event.kind === 'rename';
@@ -209,7 +209,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     const status = formatStatus(member);
     if (status === this.lastStatus.get(member)) return;
     this.lastStatus.set(member, status);
-    // That it is down was told by what brought it down.
+    // A server that goes down already has a crash or kill entry.
     if (member.peer !== null) this.addNote('role', member.machine.name, status);
   }
 
@@ -217,7 +217,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     this.add({ kind, atMs: this.simulation.nowMs, machine, text });
   }
 
-  // --------------------------------------------------------------------------------- what plays and readers do
+  // ------------------------------------------------------------------------------ script and reader actions
 
   private client(name: string): ZooKeeper {
     const client = this.clients.get(name);
@@ -232,7 +232,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     });
   }
 
-  /** All that run and can be reached are under one leader, and serve; and they are a quorum. */
+  /** Resolves the waiters once the running, reachable servers form a quorum, agree on a leader, and are serving. */
   private checkAgreement(): void {
     if (this.agreementWaiters.length === 0) return;
     const { zoo, partitions } = this;
@@ -255,7 +255,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     if (action.kind === 'kill') member.crash();
     else if (action.kind === 'start') this.track(member.start());
     else if (action.kind === 'freeze') member.machine.freeze(action.forMs);
-    else if (action.kind === 'cut off') network.isolate(member.machine.name);
+    else if (action.kind === 'isolate') network.isolate(member.machine.name);
     else network.heal(member.machine.name);
     this.track(this.untilAgreed());
   }
@@ -271,13 +271,13 @@ const isServing = ({ peer }: SimulatedMember): boolean => !!peer?.currentVote &&
 
 function formatRole({ peer }: SimulatedMember): string {
   if (peer === null) return 'down';
-  return peer.currentVote === null ? 'looks for a leader' : formatVoteState(peer.currentVote);
+  return peer.currentVote === null ? 'looking' : formatVoteState(peer.currentVote);
 }
 
 const formatStatus = (member: SimulatedMember): string =>
-  isServing(member) ? `${formatRole(member)}, and serves` : formatRole(member);
+  isServing(member) ? `${formatRole(member)}, serving` : formatRole(member);
 
-/** What a client says to show that it lives, ordinary log lines, and connections that find nobody. */
+/** Hides pings, log lines, and refused or broken connections. */
 function isHidden(entry: TranscriptEntry): boolean {
   return isPing(entry) || entry.kind === 'log' || entry.kind === 'refused' || entry.kind === 'break';
 }

@@ -1,4 +1,7 @@
-/** A scenario with an ensemble: a short play of clients and faults around servers that are in step when it begins. */
+/**
+ * The type of an ensemble scenario: a short script of client operations and faults that starts from a synchronized
+ * ensemble.
+ */
 
 import type { QuorumPeerOptions } from '#08-cluster-startup/quorum-peer.js';
 import type { SimulatedEnsemble, ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -7,38 +10,37 @@ import type { Choice } from '#simulator/player/scenario.js';
 
 export interface EnsembleScenario {
   readonly title: string;
-  /** What there is to see, in a sentence or two. */
+  /** One or two sentences on what the scenario shows. */
   readonly description: string;
-  /** To which server each client is connected, in the order in which a figure shows them. */
+  /** The server that each client connects to, in the diagram's order. */
   readonly clients: Readonly<Record<string, number>>;
-  /** Default: as long as a client asks for when it is not told. */
+  /** Default: the client's default. */
   readonly sessionTimeoutMs?: number;
-  /** One is enough where the play is about clients. Default: 3. */
+  /** The number of voters. One is enough for a scenario about clients. Default: 3. */
   readonly servers?: number;
-  /** Servers that don't vote, after those. Default: none. */
+  /** The number of observers, with the ids after the voters'. Default: 0. */
   readonly observers?: number;
-  /** What the reader may choose, by name; the first value is the default. */
+  /** The reader's options, by name. The first value is the default. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
-  /** What the servers do in their states; may depend on the choices. Default: they lead, follow and observe. */
+  /** Creates the role for each server state. Default: the real leader, follower and observer. */
   readonly roles?: (choice: Choice) => QuorumPeerOptions['roles'];
-  /** So much time is shown after the play is over. Default: 20 ms. */
+  /** How long the run continues after the script ends. Default: 20 ms. */
   readonly tailMs?: number;
-  /** @returns how it went, in a few words, so that runs with different seeds can be counted */
+  /** @returns a short outcome, by which runs with different seeds are grouped and counted */
   readonly run: (stage: EnsembleScenarioContext) => Promise<string>;
 }
 
-/** What a play is handed. Everything it waits for happens in simulated time. */
+/** The API for a scenario's script. All waiting happens in simulated time. */
 export interface EnsembleScenarioContext {
   readonly zoo: SimulatedEnsemble;
   readonly choice: Choice;
-  /** A client that was connected when the play began. */
+  /** Returns a client that was connected during the setup. */
   client(name: string): ZooKeeper;
-  /** Lets time pass. */
   wait(durationMs: number): Promise<void>;
-  /** Waits until all servers that run are under one leader, and serve. */
+  /** Waits until all running servers agree on a leader and are serving. */
   untilAgreed(): Promise<void>;
-  /** What clients and servers have said to each other so far, signs of life left out. */
+  /** The packets between clients and servers so far, without pings. */
   packets(): readonly PacketEntry[];
-  /** Shows what a program thinks or does. */
+  /** Adds a note to the machine's lane in the diagram. */
   narrate(machine: string, text: string): void;
 }

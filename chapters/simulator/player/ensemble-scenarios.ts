@@ -1,4 +1,4 @@
-/** The scenarios with an ensemble, by the names that pages use. */
+/** The ensemble scenarios, by the names that pages use. */
 
 import { threeServers } from '#08-cluster-startup/scenarios/three-servers.js';
 import { lostReply } from '#13-curator/scenarios/lost-reply.js';

@@ -1,20 +1,18 @@
-/**
- * What a reader types for a client to do, in the manner of Apache's command line: `create -e /payout/leader w1`.
- */
+/** Parses the commands that a reader types for a simulated client, in zkCli syntax: `create -e /payout/leader w1`. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
-/** Carries the operation out. @returns what came of it, in a line */
+/** Executes a parsed command and returns its result as one line. */
 export type Operation = (client: ZooKeeper, onEvent: (text: string) => void) => Promise<string>;
 
 class OperationSyntaxError extends Error {
-  override readonly name = 'OperationLineError';
+  override readonly name = 'OperationSyntaxError';
 }
 
 interface Command {
   readonly usage: string;
   readonly flags: string;
-  /** How many words it takes, least and most. */
+  /** The minimum and maximum number of arguments. */
   readonly words: readonly [number, number];
   readonly operation: (flags: ReadonlySet<string>, words: readonly string[]) => Operation;
 }
@@ -37,7 +35,7 @@ const commands: Readonly<Record<string, Command>> = {
       (flags, [path = '']) =>
       async (client, onEvent) => {
         const { data, stat } = await client.getData(path, toWatchOptions(flags, onEvent));
-        return `${path} holds ${formatData(data)}, version ${stat.version}`;
+        return `${path} contains ${formatData(data)}, version ${stat.version}`;
       },
   },
   exists: {
@@ -47,7 +45,7 @@ const commands: Readonly<Record<string, Command>> = {
     operation:
       (flags, [path = '']) =>
       async (client, onEvent) =>
-        `there is ${(await client.exists(path, toWatchOptions(flags, onEvent))) === null ? 'no' : 'a'} ${path}`,
+        `${path} ${(await client.exists(path, toWatchOptions(flags, onEvent))) === null ? 'does not exist' : 'exists'}`,
   },
   ls: {
     usage: 'ls [-w] PATH',
@@ -57,7 +55,7 @@ const commands: Readonly<Record<string, Command>> = {
       (flags, [path = '']) =>
       async (client, onEvent) => {
         const { children } = await client.getChildren(path, toWatchOptions(flags, onEvent));
-        return `below ${path}: ${children.length === 0 ? 'nothing' : children.join(', ')}`;
+        return `children of ${path}: ${children.length === 0 ? 'none' : children.join(', ')}`;
       },
   },
   set: {
@@ -67,7 +65,7 @@ const commands: Readonly<Record<string, Command>> = {
     operation:
       (_flags, [path = '', data = '', version = '-1']) =>
       async (client) =>
-        `${path} has version ${(await client.setData(path, data, parseVersion(version))).version}`,
+        `${path} is now at version ${(await client.setData(path, data, parseVersion(version))).version}`,
   },
   delete: {
     usage: 'delete PATH [VERSION]',
@@ -77,7 +75,7 @@ const commands: Readonly<Record<string, Command>> = {
       (_flags, [path = '', version = '-1']) =>
       async (client) => {
         await client.delete(path, parseVersion(version));
-        return `${path} is deleted`;
+        return `deleted ${path}`;
       },
   },
   close: {
@@ -86,34 +84,34 @@ const commands: Readonly<Record<string, Command>> = {
     words: [0, 0],
     operation: () => async (client) => {
       await client.close();
-      return 'the session is closed';
+      return 'session closed';
     },
   },
 };
 
-/** What can be typed, for a help text. */
+/** The usage line of each command, for help text. */
 export const operationUsages: readonly string[] = Object.values(commands).map(({ usage }) => usage);
 
-/** @throws {OperationSyntaxError} when nobody can make sense of the line; the message says what could be typed */
+/** @throws {OperationSyntaxError} if the line is invalid; the message shows the correct usage */
 export function parseOperation(line: string): Operation {
   const [name = '', ...rest] = tokenize(line);
   const command = commands[name];
   if (command === undefined) {
-    throw new OperationSyntaxError(`There is no "${name}". Type one of: ${operationUsages.join(' · ')}`);
+    throw new OperationSyntaxError(`Unknown command "${name}". Commands: ${operationUsages.join(' · ')}`);
   }
   const flags = new Set<string>();
   while (/^-[a-z]+$/.test(rest[0] ?? '')) for (const flag of (rest.shift() as string).slice(1)) flags.add(flag);
   const unknown = [...flags].find((flag) => !command.flags.includes(flag));
   const [minArgs, maxArgs] = command.words;
   if (unknown !== undefined || rest.length < minArgs || rest.length > maxArgs) {
-    throw new OperationSyntaxError(`It is: ${command.usage}`);
+    throw new OperationSyntaxError(`Usage: ${command.usage}`);
   }
   if (minArgs > 0 && !rest[0]?.startsWith('/'))
-    throw new OperationSyntaxError(`A path begins with /: ${command.usage}`);
+    throw new OperationSyntaxError(`The path must start with /. Usage: ${command.usage}`);
   return command.operation(flags, rest);
 }
 
-/** Words are separated by spaces; one in double quotes may hold some. */
+/** Splits at whitespace, except inside double quotes. */
 function tokenize(line: string): string[] {
   return [...line.matchAll(/"([^"]*)"|(\S+)/g)].map((match) => match[1] ?? match[2] ?? '');
 }
@@ -124,7 +122,7 @@ function modeOf(flags: ReadonlySet<string>): CreateMode {
 }
 
 function parseVersion(text: string): number {
-  if (!/^-?\d+$/.test(text)) throw new OperationSyntaxError(`A version is a number, not "${text}"`);
+  if (!/^-?\d+$/.test(text)) throw new OperationSyntaxError(`The version must be an integer, not "${text}"`);
   return Number(text);
 }
 
@@ -133,7 +131,10 @@ function toWatchOptions(
   onEvent: (text: string) => void,
 ): Parameters<ZooKeeper['getData']>[1] {
   if (!flags.has('w')) return {};
-  return { watch: ({ type, path }) => onEvent(type === 'None' ? 'heard of the connection' : `heard ${type} ${path}`) };
+  return {
+    watch: ({ type, path }) =>
+      onEvent(type === 'None' ? 'watch event: connection state changed' : `watch event: ${type} ${path}`),
+  };
 }
 
 function formatData(data: Uint8Array | null): string {

@@ -3,40 +3,47 @@ import { ProtocolRun, type ProtocolScenario } from '#simulator/player/protocol-r
 import { protocolScenarios } from '#simulator/player/protocol-scenarios.js';
 
 const ALL_OR_NONE = protocolScenarios['all-or-none'] as ProtocolScenario;
-const WAIT = 'some wait, and don’t know for what';
-const SPLIT = 'some have done it, and others have not';
+const WAIT = 'blocked: some are waiting for the decision';
+const SPLIT = 'inconsistent: some committed and some aborted';
 
 const outcome = async (choices: Readonly<Record<string, string>>): Promise<string> =>
   (await ProtocolRun.of(ALL_OR_NONE, { seed: 1, choices })).outcome;
 
 test.each([
-  ['two phases', 'never', 'all have done it'],
-  ['two phases', 'when it has asked all', WAIT],
-  ['two phases', 'when it has decided', WAIT],
-  ['two phases', 'when it has told one', 'all have done it'],
-  ['three phases', 'never', 'all have done it'],
-  ['three phases', 'when it has asked all', 'none has done it'],
-  ['three phases', 'when it has decided', 'all have done it'],
-])('in %s, when w1 dies %s: %s', async (protocol, dies, expected) => {
-  expect(await outcome({ protocol, 'w1 dies': dies })).toBe(expected);
+  ['two phases', 'never', 'all committed'],
+  ['two phases', 'after requesting all votes', WAIT],
+  ['two phases', 'after logging its decision', WAIT],
+  ['two phases', 'after notifying one participant', 'all committed'],
+  ['three phases', 'never', 'all committed'],
+  ['three phases', 'after requesting all votes', 'none committed'],
+  ['three phases', 'after logging its decision', 'all committed'],
+])('with %s, if w1 crashes %s: %s', async (protocol, dies, expected) => {
+  expect(await outcome({ protocol, 'w1 crashes': dies })).toBe(expected);
 });
 
-test('with the network cut, two phases wait, and three phases split', async () => {
-  const network = 'w1 and bank1 are cut off from the others';
+test('under a network partition, two-phase commit blocks and three-phase commit becomes inconsistent', async () => {
+  const network = 'w1 and bank1 are partitioned from the others';
   expect(await outcome({ protocol: 'two phases', network })).toBe(WAIT);
   expect(await outcome({ protocol: 'three phases', network })).toBe(SPLIT);
 });
 
-test('what a reader does is part of the run', async () => {
-  const before = await ProtocolRun.of(ALL_OR_NONE, { seed: 1, choices: { 'w1 dies': 'when it has decided' } });
+test("a reader's action extends the run without changing its earlier steps", async () => {
+  const before = await ProtocolRun.of(ALL_OR_NONE, {
+    seed: 1,
+    choices: { 'w1 crashes': 'after logging its decision' },
+  });
   const afterFrame = before.frames.length - 1;
   const actions = [{ afterFrame, action: { kind: 'start', name: 'w1' } }] as const;
-  const after = await ProtocolRun.of(ALL_OR_NONE, { seed: 1, choices: { 'w1 dies': 'when it has decided' }, actions });
+  const after = await ProtocolRun.of(ALL_OR_NONE, {
+    seed: 1,
+    choices: { 'w1 crashes': 'after logging its decision' },
+    actions,
+  });
   expect(after.text().startsWith(before.text())).toBe(true);
-  expect([before.outcome, after.outcome]).toEqual([WAIT, 'all have done it']);
+  expect([before.outcome, after.outcome]).toEqual([WAIT, 'all committed']);
 });
 
-test('whoever dies, there is one value', async () => {
+test('Paxos chooses one value despite a crash', async () => {
   const actions = [{ afterFrame: 12, action: { kind: 'kill', name: 'zoo3' } }] as const;
   const run = await ProtocolRun.of(protocolScenarios['one-value'] as ProtocolScenario, { seed: 2, actions });
   expect(run.outcome).toMatch(/^w\d leads$/);

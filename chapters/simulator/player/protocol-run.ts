@@ -1,17 +1,17 @@
-/** Runs a small protocol step by step, until everybody knows what to do, or nobody ever will. */
+/** Runs a scenario of a small protocol (2PC, 3PC, Paxos or Raft) step by step, until it finishes or is blocked. */
 
 import type { ProtocolEntry, SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import { createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
 export type ProtocolAction =
-  /** Its power is cut, it starts again, it is cut off from all others. */
-  | { readonly kind: 'kill' | 'start' | 'cut off'; readonly name: string }
+  /** Power loss, restart, and isolation from all other nodes. */
+  | { readonly kind: 'kill' | 'start' | 'isolate'; readonly name: string }
   | { readonly kind: 'heal all' }
   | { readonly kind: 'wait'; readonly durationMs: number };
 
 export interface ProtocolFrame {
   readonly atMs: number;
-  /** So many entries have happened. */
+  /** The number of entries up to this step. */
   readonly entryCount: number;
   readonly nodes: readonly {
     readonly name: string;
@@ -21,38 +21,36 @@ export interface ProtocolFrame {
   }[];
 }
 
-/** A play of a small protocol. */
 export interface ProtocolScenario {
   readonly title: string;
-  /** What there is to see, in a sentence or two. */
+  /** One or two sentences on what the scenario shows. */
   readonly description: string;
-  /** What the reader may choose, by name; the first value is the default. */
+  /** The reader's options, by name. The first value is the default. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
   readonly run: (choice: (name: string) => string, seed: number) => ScenarioInstance;
 }
 
 export interface ScenarioInstance {
-  // What they say to each other is nobody's business here.
+  // The message type does not matter to the player.
   readonly nodes: Omit<SimulatedNodes<never>, 'node'> & { node(name: string): { readonly status: string } | null };
-  /** Lets it begin. */
   start(): Promise<void>;
-  /** Nothing more is to be expected. */
+  /** Whether the protocol has terminated. */
   isFinished(): boolean;
-  /** What has come of it, in a few words. */
+  /** A short description of the result. */
   outcome(): string;
 }
 
 const MAX_FRAMES = 300;
-/** When it is over, so much more is shown … */
+/** How long the run continues after the protocol finishes. */
 const TAIL_MS = 20;
-/** … and when it never is, so much after the last thing that was done. */
+/** How long it continues after the last action if the protocol never finishes. */
 const IDLE_TIMEOUT_MS = 3000;
 
 export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, ProtocolAction> {
   private readonly instance: ScenarioInstance;
   private quietFromMs = 0;
 
-  /** Runs it. @returns the whole run */
+  /** Runs the scenario to its end. */
   static async of(scenario: ProtocolScenario, options: RunOptions<ProtocolAction>): Promise<ProtocolRun> {
     const run = new ProtocolRun(scenario, options);
     run.instance.nodes.listen((entry) => run.add(entry));
@@ -70,7 +68,7 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
     return this.instance.outcome();
   }
 
-  /** Everything as text, the same for the same seed and doings. */
+  /** The run as text. The same seed and actions give the same text. */
   text(): string {
     return this.entries
       .map((entry) => {
@@ -99,7 +97,7 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
       entryCount: this.entries.length,
       nodes: nodes.names.map((name) => ({
         name,
-        status: nodes.node(name)?.status ?? 'is dead',
+        status: nodes.node(name)?.status ?? 'is down',
         isRunning: nodes.isRunning(name),
         isPartitioned: nodes.isPartitioned(name),
       })),
@@ -112,6 +110,6 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
     if (action.kind === 'heal all') nodes.heal();
     else if (action.kind === 'kill') nodes.crash(action.name);
     else if (action.kind === 'start') void nodes.restart(action.name);
-    else if (action.kind === 'cut off') nodes.partition(action.name);
+    else if (action.kind === 'isolate') nodes.partition(action.name);
   }
 }

@@ -64,8 +64,8 @@ describe('scenario outcomes', () => {
   test('a fuzzy snapshot restores the exact state with the log, and is unusable without it', async () => {
     const withLog = await outcomes('snapshot-of-no-moment');
     expect([...withLog.keys()]).toEqual(['w1 has 40 orders, w2 has 60']);
-    const without = await outcomes('snapshot-of-no-moment', { 'the log is': 'gone' });
-    expect([...without.keys()]).toEqual(['the server does not start']);
+    const without = await outcomes('snapshot-of-no-moment', { 'transaction log': 'deleted' });
+    expect([...without.keys()]).toEqual(['the server refuses to start']);
   });
 
   test('an unacknowledged write may or may not survive', async () => {

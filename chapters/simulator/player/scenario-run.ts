@@ -1,4 +1,4 @@
-/** Runs a scenario of a server and its clients, step by step, to its end. */
+/** Runs a scenario with a standalone server and its clients, step by step. */
 
 import type { FileView, NodeView } from '#simulator/cluster/server/data-views.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
@@ -11,7 +11,7 @@ import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
-/** What is shown in its order: packets and faults, the disk's work, what programs say. */
+/** Packets, faults, disk operations, and narration. */
 export type RunEntry = TranscriptEntry | NoteEntry;
 
 export interface NoteEntry {
@@ -21,10 +21,10 @@ export interface NoteEntry {
   readonly text: string;
 }
 
-/** How things stand at a moment. */
+/** The state of the run at one step. */
 export interface Frame {
   readonly atMs: number;
-  /** So many entries have happened, and chunks arrived. */
+  /** The number of entries and chunks up to this step. */
   readonly entryCount: number;
   readonly chunkCount: number;
   readonly nodes: readonly NodeView[];
@@ -47,7 +47,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
   private readonly chunkRecorder: ChunkRecorder | null;
   private transcriptOffset = 0;
 
-  /** Runs it. @returns the whole run */
+  /** Runs the scenario to its end. */
   static async of(scenario: Scenario, options: RunOptions<Action>): Promise<ScenarioRun> {
     const run = new ScenarioRun(scenario, options);
     await run.runScript(scenario.run(run.context));
@@ -78,7 +78,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
     };
   }
 
-  /** Everything as text, the same for the same seed and doings. */
+  /** The run as text. The same seed and actions give the same text. */
   text(): string {
     return this.entries.map((entry) => `${entry.atMs.toFixed(3)} ${formatSource(entry)} ${entry.text}\n`).join('');
   }
@@ -95,7 +95,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
     };
   }
 
-  // ----------------------------------------------------------------------------- what plays and readers do
+  // ------------------------------------------------------------------------------ script and reader actions
 
   protected performAction(action: Action): void {
     this.extendDeadline();
@@ -138,7 +138,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
     }
   }
 
-  /** Signs of life, ordinary log lines, and the second half of what happens to both directions at once. */
+  /** Hides pings, info log lines, and the second direction of a symmetric partition or heal. */
   private isHidden(entry: TranscriptEntry): boolean {
     if (isPing(entry)) return !this.scenario.shows?.pings;
     if (entry.kind === 'log' && entry.text.startsWith('log info')) return true;
@@ -148,7 +148,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
   }
 
   private recordArrival(atMs: number): void {
-    // The ones that arrive are among the last: nothing stays under way for long.
+    // Search backward: packets are not in flight for long, so an arriving one is near the end.
     for (let index = this.entries.length - 1; index >= 0; index--) {
       const entry = this.entries[index];
       if (entry?.kind === 'packet' && entry.arrivedMs === atMs) {
@@ -167,13 +167,13 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
 }
 
 function formatDiskEvent(event: SimulationEvent & { kind: 'write' | 'sync' }, name: string): string {
-  if (event.kind === 'sync') return event.error === null ? `${name} is synced` : `the sync of ${name} fails`;
-  // A log is filled before it is used, so that a sync need not write its size.
+  if (event.kind === 'sync') return event.error === null ? `fsync of ${name} completes` : `fsync of ${name} fails`;
+  // A log is preallocated, so that an fsync does not have to update the file's size.
   const isPreallocation = event.sizeBytes > PREALLOCATION_THRESHOLD_BYTES;
-  return isPreallocation ? `fills ${name} with zeroes` : `writes ${event.sizeBytes} bytes to ${name}`;
+  return isPreallocation ? `preallocates ${name}` : `writes ${event.sizeBytes} bytes to ${name}`;
 }
 
-/** No transaction of a play is as large as that. */
+/** Larger than any transaction in a scenario. */
 const PREALLOCATION_THRESHOLD_BYTES = 32_768;
 
 function formatSource(entry: RunEntry): string {

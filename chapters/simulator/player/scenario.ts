@@ -1,6 +1,6 @@
 /**
- * A scenario: a short play of clients and faults around one simulated server, to be watched step by step. The pages show
- * them and the tests run them, the same code in both.
+ * The type of a standalone scenario: a short script of client operations and faults for one simulated server, viewed
+ * step by step. The site and the tests run the same code.
  */
 
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
@@ -9,39 +9,38 @@ import type { NetworkConditions } from '#simulator/world/network/network-conditi
 
 export interface Scenario {
   readonly title: string;
-  /** What there is to see, in a sentence or two. */
+  /** One or two sentences on what the scenario shows. */
   readonly description: string;
-  /** The clients' machines, in the order in which a figure shows them. */
+  /** The client machines, in the diagram's order. */
   readonly clients: readonly string[];
-  /** What a figure calls the server. Default: server. */
+  /** The server's label in the diagram. Default: server. */
   readonly serverLabel?: string;
-  /** What the reader may choose, by name; the first value is the default. */
+  /** The reader's options, by name. The first value is the default. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
-  /** What of the configuration is not as Apache ZooKeeper has it by default; may depend on the choices. */
+  /** Overrides of Apache ZooKeeper's defaults. */
   readonly config?: (choice: Choice) => Partial<ServerConfig>;
-  /** Default: a calm network, which takes a millisecond for everything. */
+  /** Default: an ideal network with a constant latency of 1 ms. */
   readonly network?: Partial<NetworkConditions>;
-  /** What is shown beside packets and faults. */
+  /** What to show in addition to packets and faults. */
   readonly shows?: { readonly disk?: boolean; readonly chunks?: boolean; readonly pings?: boolean };
-  /** What the clients ask for. Default: 10 s. */
+  /** The session timeout that the clients request. Default: 10 s. */
   readonly sessionTimeoutMs?: number;
-  /** So much time is shown after the play is over. Default: 20 ms. */
+  /** How long the run continues after the script ends. Default: 20 ms. */
   readonly tailMs?: number;
-  /** @returns how it went, in a few words, so that runs with different seeds can be counted */
+  /** @returns a short outcome, by which runs with different seeds are grouped and counted */
   readonly run: (context: ScenarioContext) => Promise<string>;
 }
 
-/** What the reader chose. */
+/** Returns the value that the reader selected for an option. */
 export type Choice = (name: string) => string;
 
-/** What a play is handed. Everything it waits for happens in simulated time. */
+/** The API for a scenario's script. All waiting happens in simulated time. */
 export interface ScenarioContext {
   readonly zoo: SimulatedServer;
   readonly choice: Choice;
-  /** Connects a client. The reader can make it do something, too. */
+  /** Connects a client, which the reader can then send commands through. */
   connect(name: string): Promise<ZooKeeper>;
-  /** Lets time pass. */
   wait(durationMs: number): Promise<void>;
-  /** Shows what a program thinks or does. */
+  /** Adds a note to the machine's lane in the diagram. */
   narrate(machine: string, text: string): void;
 }

@@ -1,14 +1,14 @@
-/** A run that follows a play, and goes on as long as something in it is unfinished: the play, or what a reader has begun. */
+/** A stepped run that follows a script, and continues while the script or one of the reader's actions is pending. */
 
 import { type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 
 export interface ScriptLimits {
-  /** A run that has more to show than this is cut. */
+  /** A longer run is truncated. */
   readonly maxFrames: number;
-  /** So much is shown after all is finished. */
+  /** How long the run continues once nothing is pending. */
   readonly tailMs: number;
-  /** So long after the last doing, what is still unfinished is left unfinished. */
+  /** How long after the last action the run abandons whatever is still pending. */
   readonly idleTimeoutMs: number;
 }
 
@@ -26,7 +26,7 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
     this.limits = limits;
   }
 
-  /** What came out of the play; null when it did not come to its end. */
+  /** The script's result; null if it did not finish. */
   get outcome(): string | null {
     return this.result;
   }
@@ -41,7 +41,7 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
     return super.runToEnd();
   }
 
-  /** Waits for a promise of the play or of the reader's; a rejection is told, never thrown. */
+  /** Keeps the run going until the promise settles. A rejection becomes the outcome and is never thrown. */
   protected track(promise: Promise<unknown>): void {
     this.pendingCount++;
     const done = (): void => {
@@ -54,7 +54,7 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
     });
   }
 
-  /** Something is done now, or will be: a play that waits is not stuck. */
+  /** Postpones the idle timeout, so that a script that is waiting does not count as stuck. */
   protected extendDeadline(durationMs = 0): void {
     this.lastActionMs = Math.max(this.lastActionMs, this.simulation.nowMs + durationMs);
   }

@@ -1,17 +1,17 @@
-/** What a reader may do to a server and its clients. */
+/** The actions that a reader can apply to a standalone server and its clients. */
 
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { parseOperation } from '#simulator/player/operation-parser.js';
 import type { ScenarioContext } from '#simulator/player/scenario.js';
 
 export type Action =
-  /** The server's machine loses power, its process is killed, or it starts again. */
+  /** The server's machine loses power, its process is killed, or it restarts. */
   | { readonly kind: 'crash' | 'kill' | 'restart' }
-  /** A client's machine loses power, or a new program starts on it. */
+  /** A client's machine loses power, or a new client starts on it. */
   | { readonly kind: 'crash-client' | 'start-client'; readonly client: string }
   /**
-   * The client's connection breaks. How much of what is under way still arrives is drawn; `redraws` are numbers drawn
-   * before, for another outcome.
+   * The client's connection breaks, and a random part of the data in flight still arrives. `redraws` discards that many
+   * random numbers first, to get a different outcome.
    */
   | { readonly kind: 'break'; readonly client: string; readonly redraws: number }
   | { readonly kind: 'partition' | 'heal'; readonly client: string }
@@ -21,8 +21,8 @@ export type Action =
 const SERVER = 'server';
 
 /**
- * @param client of the action, when it has one and that is connected
- * @returns what to wait for; it gives a line about what came of it, or none
+ * @param client the action's client, if it has one that is connected
+ * @returns a promise of a one-line result, which may be empty; null if there is nothing to wait for
  */
 export function applyAction(
   action: Action,

@@ -1,4 +1,4 @@
-/** All scenarios by the names that the text calls them. */
+/** The standalone scenarios, by the names that pages use. */
 import { crashLosesUnsyncedWrite } from '#00-introduction/scenarios/crash-loses-unsynced-write.js';
 import { leaderCrashes } from '#00-introduction/scenarios/leader-crashes.js';
 import { threeWorkers } from '#00-introduction/scenarios/three-workers.js';

@@ -1,4 +1,4 @@
-/** What a server has on its disk and in its tree, in a few words: beside others one sees who is behind. */
+/** Short summaries of a server's disk and tree, which show at a glance which replica is behind. */
 import { Buffer } from 'node:buffer';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { formatData } from '#06-network-protocol/decoder/packet-summary.js';
@@ -11,7 +11,7 @@ import { toNodeViews } from '#simulator/cluster/server/data-views.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import type { SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
 
-/** Up to where its logs and snapshots go: `0x100000003 setData /payout`, or `a snapshot up to 0x200000001`. */
+/** The last zxid in the logs and snapshots: `0x100000003 setData /payout`, or `a snapshot up to 0x200000001`. */
 export function formatLastOnDisk(disk: SimulatedDisk, directory: string): string {
   let last: { readonly zxid: Zxid; readonly text: string } = { zxid: 0n as Zxid, text: 'nothing' };
   for (const name of disk.namespace.list(directory)) {
@@ -29,7 +29,7 @@ export function formatLastOnDisk(disk: SimulatedDisk, directory: string): string
   return abbreviateProtectedNames(last.text);
 }
 
-/** Its nodes, without ZooKeeper's own: `/payout batch=7`. What is no text is shown in hex. */
+/** The nodes, except the root and `/zookeeper`: `/payout batch=7`. Binary data is shown in hex. */
 export function formatNodes(tree: DataTree): string[] {
   return toNodeViews(tree)
     .filter(({ path }) => path !== '/' && !path.startsWith('/zookeeper'))

@@ -1,6 +1,6 @@
 /**
- * Recipes put a random id before the names of their nodes, which would fill a picture.
- * @returns the text with `/locks/_c_…-lock-0000000001` in place of a whole one
+ * Abbreviates the UUID that recipes put in protected node names, which is too long for a diagram.
+ * @returns the text with names such as `/locks/_c_…-lock-0000000001`
  */
 export function abbreviateProtectedNames(text: string): string {
   return text.replaceAll(/_c_[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}-/g, '_c_…-');

@@ -1,47 +1,46 @@
 /**
- * A run of which a frame is kept at each step, so that one can go forwards and backwards in it. What a reader does is part
- * of what a run is made from, like the seed: going back and doing something else is a new run, the same as the old one
- * up to that step.
+ * A run that records a frame at each step, so that the reader can move forward and backward through it. The reader's
+ * actions are inputs, like the seed: going back and acting differently creates a new run that is identical up to that
+ * step.
  */
 
-/** What a reader does to a run, and when. */
+/** A reader's action, and the step at which it applies. */
 export interface ScheduledAction<Action> {
-  /** After which frame, counted from 0. */
+  /** The zero-based index of the frame after which it applies. */
   readonly afterFrame: number;
   readonly action: Action;
 }
 
 export interface RunOptions<Action> {
   readonly seed: number;
-  /** Values of the scenario's choices; the first of each when left out. */
+  /** The selected value of each of the scenario's options. Default: its first value. */
   readonly choices?: Readonly<Record<string, string>>;
   readonly actions?: readonly ScheduledAction<Action>[];
 }
 
-/** A scenario, as far as readers have something to choose. */
+/** The part of a scenario that declares its options. */
 interface ScenarioChoices {
   readonly choices?: Readonly<Record<string, readonly string[]>>;
 }
 
 export abstract class SteppedRun<Entry, Frame, Action> {
-  /** What has happened, in its order. */
+  /** In chronological order. */
   readonly entries: readonly Entry[] = [];
   readonly frames: readonly Frame[] = [];
-  /** Something has come since the last frame that is worth one. */
+  /** Whether anything visible has happened since the last frame. */
   protected isDirty = false;
   private readonly actions: readonly ScheduledAction<Action>[];
   private readonly maxFrames: number;
 
-  /** @param maxFrames a run that has more to show than this is cut */
+  /** @param maxFrames a longer run is truncated */
   protected constructor({ actions = [] }: RunOptions<Action>, maxFrames: number) {
     this.actions = actions;
     this.maxFrames = maxFrames;
   }
 
-  /** How things stand now. */
   protected abstract captureFrame(): Frame;
   protected abstract performAction(action: Action): void;
-  /** @returns false when nothing more is to be expected */
+  /** @returns false if nothing more will happen */
   protected abstract runUntilDirty(): Promise<boolean>;
 
   protected async runToEnd(): Promise<void> {
@@ -59,7 +58,7 @@ export abstract class SteppedRun<Entry, Frame, Action> {
     this.isDirty = true;
   }
 
-  /** What the reader does after the last frame there is. */
+  /** The actions scheduled after the latest frame. */
   private get dueActions(): readonly ScheduledAction<Action>[] {
     return this.actions.filter(({ afterFrame }) => afterFrame === this.frames.length - 1);
   }
@@ -70,7 +69,7 @@ export abstract class SteppedRun<Entry, Frame, Action> {
   }
 }
 
-/** @returns what was chosen of each name, else the first there is to choose */
+/** @returns a lookup of each option's selected value, which defaults to its first value */
 export function createChooser(
   scenario: ScenarioChoices,
   { choices = {} }: RunOptions<unknown>,

@@ -13,7 +13,7 @@ const plan = createEnsemblePlan(1, { participants: 3, observers: 0, clients: 1, 
 
 test('a promise that is broken is told, and the diagram ends with what shows it', async () => {
   const attempt = new SimulatedAttempt(1, false);
-  const defect = ENSEMBLE_DEFECTS.find(({ assumption }) => assumption.startsWith('What all were sent'));
+  const defect = ENSEMBLE_DEFECTS.find(({ assumption }) => assumption.startsWith('A proposal that was sent to all'));
   await expect(expectGuaranteesHold(attempt, plan, defect?.roles)).rejects.toMatchObject({
     expected: 'nothing committed is lost',
     got: expect.stringMatching(/^zoo\d leads in epoch 2 with 0x1\w+, but 0x1\w+ was committed$/),
@@ -52,7 +52,7 @@ test('what a server relies on, and is not so, is told in words', async () => {
 });
 
 test('servers that are right pass, though a disk of theirs may fail', async () => {
-  const broken: EnsembleFault[] = [...script, { kind: 'failing sync', server: 1, atMs: 12_000, forMs: 1000 }];
+  const broken: EnsembleFault[] = [...script, { kind: 'fsync error', server: 1, atMs: 12_000, forMs: 1000 }];
   const run = await expectGuaranteesHold(new SimulatedAttempt(1, false), { ...plan, faults: broken });
   expect(run.zoo.members.some(({ machine }) => machine.disk.faults.failSyncs === 0)).toBe(true);
 });

@@ -81,7 +81,7 @@ const GUARANTEE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   'total-order': 'all servers have the same transactions in the same order',
   agreement: 'what takes effect on one server takes effect on all',
   'one-leader-an-epoch': 'an epoch has one leader',
-  'only-a-broken-disk-stops-a-server': 'the servers go on',
+  'only-disk-errors-stop-a-server': 'the servers go on',
 };
 
 /** As the diagram calls them. */

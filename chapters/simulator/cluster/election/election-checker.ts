@@ -1,17 +1,18 @@
 /**
- * Watches a simulated election from outside, and knows what nobody in it can know: what each server has really said,
- * what the others have really heard of it, and what is in all logs.
+ * Checks the invariants of a simulated election. It has a global view that no server has: every notification sent,
+ * every notification delivered, and every server's log.
  *
- * Invariants, by name:
+ * Invariants:
  *
- * - `a-leader-has-a-quorum-behind-it`: when a server ends its search, a quorum of voters is for that leader, by the last
- *   words of each that this server has heard in this search: in that round, its own vote included, or else as servers
- *   that have a leader, and then the leader itself has said that it leads.
- * - `the-winner-is-the-greatest-of-a-quorum`: when a server begins to lead, none of the voters of some quorum behind it
- *   had a greater (epoch, zxid, id) when it said so; and the vote says of the leader what is true.
- * - `one-leader-per-established-round`: a leader under which a quorum has come in a round is the only one of that round.
- *   A server that forgets, because it has crashed or because it has gone back to an earlier round, begins anew.
- * - `talk-comes-to-an-end`: no server says more to another one within a second than an election can need.
+ * - `leader-has-a-quorum`: when a server ends its election, a quorum of voters supports its leader, judging by the
+ *   latest notification that it received from each during this election. The quorum is either in the leader's round,
+ *   counting the server's own vote, or consists of servers that already have a leader; in that case the leader itself
+ *   must have reported that it is LEADING.
+ * - `leader-is-most-up-to-date-in-quorum`: a new leader has a quorum of supporters of which none had a higher (epoch,
+ *   zxid, id) when it voted, and the winning vote matches the leader's actual log.
+ * - `one-leader-per-established-round`: at most one leader gains a quorum in a round. A server's record is discarded
+ *   when it crashes or returns to an earlier round.
+ * - `message-rate-is-bounded`: no server sends a peer more messages per second than an election can need.
  */
 import { invariant } from '#00-introduction/invariant.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -20,25 +21,25 @@ import type { Vote } from '#14-leader-election/vote.js';
 import type { Candidate } from '#15-fast-leader-election/election-round.js';
 import { formatCandidate } from '#15-fast-leader-election/vote-format.js';
 
-/** What a server has said, and what was in its own log at that moment. */
+/** A vote, and the state of the sender's own log when it was sent. */
 export interface SentVote {
   readonly vote: Vote;
   readonly senderLog: Candidate;
 }
 
-/** Of what one server says to another one within a second. The most that was seen in ten thousand runs is a half of it. */
+/** Per sender and receiver. This is twice the maximum seen in 10,000 runs. */
 const MAX_MESSAGES_PER_SECOND = 50;
 
 export class ElectionChecker {
   private readonly verifier: QuorumVerifier;
-  /** By listener and speaker: everything that was heard since the listener's search began. */
+  /** By receiver and sender: every vote delivered since the receiver's election started. */
   private readonly receivedVotes = new Map<ServerId, Map<ServerId, SentVote[]>>();
-  /** By server and round: the leaders under which it has been in that round. */
+  /** By server and round: the leaders that it has accepted in that round. */
   private readonly leaders = new Map<ServerId, Map<bigint, Set<ServerId>>>();
 
-  /** What was looked at last: when an invariant is broken, what went wrong. */
+  /** Describes the most recent check, and so explains a violation. */
   details = '';
-  /** By speaker and listener: how much was said since when. */
+  /** By sender and receiver: the messages sent in the current one-second window. */
   private readonly sendRates = new Map<string, { sinceMs: number; messages: number }>();
 
   constructor(verifier: QuorumVerifier) {
@@ -55,9 +56,9 @@ export class ElectionChecker {
     }
     rate.messages++;
     if (rate.messages > MAX_MESSAGES_PER_SECOND) {
-      this.details = `server ${sender} has sent ${rate.messages} messages to ${receiver} within a second`;
+      this.details = `server ${sender} sent ${rate.messages} messages to ${receiver} within one second`;
     }
-    invariant('talk-comes-to-an-end', rate.messages <= MAX_MESSAGES_PER_SECOND);
+    invariant('message-rate-is-bounded', rate.messages <= MAX_MESSAGES_PER_SECOND);
   }
 
   onElectionStart(receiver: ServerId): void {
@@ -71,16 +72,16 @@ export class ElectionChecker {
     else bySender?.set(sender, [sentVote]);
   }
 
-  /** The server has lost what was not in its log. */
+  /** The server has lost its volatile state. */
   crashed(server: ServerId): void {
     this.receivedVotes.delete(server);
     this.leaders.delete(server);
   }
 
   /**
-   * A server has ended its search.
-   * @param lastOwnVote what it voted for when it did
-   * @param self what is in its own log
+   * Checks a server that has ended its election.
+   * @param lastOwnVote its own vote at that moment
+   * @param self the state of its own log
    * @throws {InvariantViolation}
    */
   elected(
@@ -98,10 +99,10 @@ export class ElectionChecker {
     const ownVote =
       lastOwnVote.leader === vote.leader && lastOwnVote.electionEpoch === vote.electionEpoch ? [server] : [];
     this.details =
-      `server ${server} ends its search with server ${vote.leader}, round ${vote.electionEpoch}; for that are in this ` +
-      `round ${formatIds([...inRound.keys(), ...ownVote])}, and as their leader have it ${formatIds(established.keys())}`;
+      `server ${server} chose server ${vote.leader} as its leader in round ${vote.electionEpoch}; votes for it in this ` +
+      `round: ${formatIds([...inRound.keys(), ...ownVote])}; servers that already have it as their leader: ${formatIds(established.keys())}`;
     invariant(
-      'a-leader-has-a-quorum-behind-it',
+      'leader-has-a-quorum',
       this.isQuorum([...inRound.keys(), ...ownVote]) ||
         (this.isQuorum(established.keys()) && established.get(vote.leader)?.vote.state === 'leading'),
     );
@@ -110,7 +111,7 @@ export class ElectionChecker {
     this.checkRound(vote.electionEpoch);
   }
 
-  /** Who is for the leader of a vote, by the last word of each of which something is true. */
+  /** The senders whose latest matching notification names the same leader as `vote`. */
   private supporters(server: ServerId, vote: Vote, matches: (peerVote: Vote) => boolean): Map<ServerId, SentVote> {
     const supporters = new Map<ServerId, SentVote>();
     for (const [sender, sentVotes] of this.receivedVotes.get(server) ?? []) {
@@ -128,10 +129,10 @@ export class ElectionChecker {
     const notGreater = [...supporters].filter(([, { senderLog }]) => !isGreater(senderLog, vote)).map(([id]) => id);
     const greater = [...supporters].filter(([, { senderLog }]) => isGreater(senderLog, vote));
     this.details =
-      `server ${server} leads with ${formatCandidate(vote)}, and has in its log ${formatCandidate(self)}; ` +
-      `of those for it are greater: ${greater.map(([, { senderLog }]) => formatCandidate(senderLog)).join(', ') || 'none'}`;
+      `server ${server} won with the vote ${formatCandidate(vote)}, and its log is at ${formatCandidate(self)}; ` +
+      `supporters that are more up to date: ${greater.map(([, { senderLog }]) => formatCandidate(senderLog)).join(', ') || 'none'}`;
     invariant(
-      'the-winner-is-the-greatest-of-a-quorum',
+      'leader-is-most-up-to-date-in-quorum',
       this.isQuorum([server, ...notGreater]) && vote.zxid === self.zxid && vote.peerEpoch === self.peerEpoch,
     );
   }
@@ -152,14 +153,14 @@ export class ElectionChecker {
     }
     const established = [...followers.values()].filter((servers) => this.verifier.containsQuorum(servers));
     if (established.length > 1)
-      this.details = `in round ${round} quorums have been under ${formatIds(followers.keys())}`;
+      this.details = `in round ${round}, more than one of the leaders ${formatIds(followers.keys())} had a quorum`;
     invariant('one-leader-per-established-round', established.length <= 1);
   }
 }
 
 const formatIds = (servers: Iterable<ServerId>): string => [...servers].sort().join(', ') || 'none';
 
-/** The order of the facts, written down once more: the checker must not believe the code that it checks. */
+/** Deliberately duplicates the vote ordering: the checker must not depend on the code under test. */
 function isGreater(one: Candidate, other: Candidate): boolean {
   if (one.peerEpoch !== other.peerEpoch) return one.peerEpoch > other.peerEpoch;
   return one.zxid === other.zxid ? one.leader > other.leader : one.zxid > other.zxid;

@@ -1,6 +1,6 @@
 /**
- * What simulated elections have come to see. A run in which nothing difficult happens proves nothing; so it is counted
- * what did, and tests ask for each of these at least so many times.
+ * Coverage marks for simulated elections. A run that never reaches a hard case proves nothing, so these cases are
+ * counted, and the tests require a minimum count of each.
  */
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
@@ -9,47 +9,47 @@ import type { ElectionEvent } from '#15-fast-leader-election/fast-leader-electio
 import type { QuorumCnxEvent } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 export const COVERAGE_MARKS = [
-  /** Two candidates of one round each had a vote besides their own. */
+  /** Two candidates in one round each had a vote besides their own. */
   'split vote',
-  /** The winner had supporters whose logs were as good as its own. */
-  'tie broken by the id',
-  /** The winner's log was longer than that of some supporter, of the same epoch. */
-  'won by the zxid',
-  /** A supporter had more transactions, and the winner a later epoch. */
-  'won by the epoch',
-  /** A leader was found that others had elected. */
+  /** The winner had a supporter with the same epoch and zxid. */
+  'tie broken by server id',
+  /** The winner had a higher zxid than a supporter in the same epoch. */
+  'won by zxid',
+  /** A supporter had more transactions, but the winner had a later epoch. */
+  'won by epoch',
+  /** A server joined a leader that others had already elected. */
   'late joiner',
   /** An observer found its leader. */
   'observer',
-  /** Somebody better, because of a later epoch, turned up. */
+  /** A server switched its vote to a candidate with a later epoch. */
   'vote changed for a newer epoch',
-  /** A quorum was there, and in the time of waiting somebody better turned up. */
+  /** A better vote arrived during the finalize wait, after a quorum had agreed. */
   'wait ended by a better vote',
-  /** A server heard of a later round. */
-  'round left behind',
-  /** A server found its leader in an earlier round than the one that it was in. */
-  'round went back',
-  /** A vote of an earlier round arrived. */
-  'vote of an old round',
-  /** A server in an earlier round was told so. */
+  /** A server learned of a later round and moved to it. */
+  'advanced to a later round',
+  /** A server joined a leader that was elected in an earlier round than its own. */
+  'joined a leader from an earlier round',
+  /** A vote from an earlier round arrived. */
+  'vote from an earlier round',
+  /** A server replied to a peer that was in an earlier round. */
   'straggler answered',
-  /** Silence: the vote was said again. */
-  'said again',
-  /** A connection was closed since its opener had the smaller id. */
-  'dropped by the sid rule',
-  /** A new connection began with the last message of the one before. */
-  'last message repeated',
-  /** A server that was down takes part again. */
+  /** A server received nothing before its timeout and resent its vote. */
+  'vote resent after a timeout',
+  /** A connection was closed because its initiator had the lower server id. */
+  'connection dropped by the server id rule',
+  /** A new connection started by resending the last message of the previous one. */
+  'last message resent',
+  /** A crashed server restarted. */
   'restart',
-  /** The one that leads did not get enough followers, or lost them. */
-  'leader gave up',
-  /** Two servers believed at the same time that they lead. */
+  /** A leader never gained a quorum of followers, or lost it. */
+  'leader stepped down',
+  /** Two servers were in the LEADING state at the same time. */
   'two leaders at once',
 ] as const;
 
 export type CoverageMark = (typeof COVERAGE_MARKS)[number];
 
-/** A tally of situations. */
+/** How often each mark was reached. */
 export type CoverageTally = Record<CoverageMark, number>;
 
 export const emptyTally = (): CoverageTally =>
@@ -58,13 +58,13 @@ export const emptyTally = (): CoverageTally =>
 export class ElectionCoverage {
   readonly tally: CoverageTally = emptyTally();
   private readonly verifier: QuorumVerifier;
-  /** What each server votes for. */
+  /** Each server's current vote. */
   private readonly ownVotes = new Map<ServerId, Vote>();
-  /** What each server voted for when its last search began. */
+  /** Each server's vote at the start of its latest election. */
   private readonly initialVotes = new Map<ServerId, Vote>();
-  /** By listener and speaker: the last word that was heard in the present search. */
+  /** By receiver and sender: the latest vote delivered in the current election. */
   private readonly lastReceived = new Map<ServerId, Map<ServerId, Vote>>();
-  /** By round and candidate: who else voted for it. */
+  /** By round and candidate: the other servers that voted for it. */
   private readonly supporters = new Map<bigint, Map<ServerId, Set<ServerId>>>();
   private readonly leading = new Set<ServerId>();
 
@@ -77,25 +77,25 @@ export class ElectionCoverage {
   }
 
   onConnectionEvent(event: QuorumCnxEvent): void {
-    if (event === 'connect-back requested') this.count('dropped by the sid rule');
-    if (event === 'last message resent') this.count('last message repeated');
+    if (event === 'connect-back requested') this.count('connection dropped by the server id rule');
+    if (event === 'last message resent') this.count('last message resent');
   }
 
   onNotification(receiver: ServerId, sender: ServerId, vote: Vote): void {
     const ownVote = this.ownVotes.get(receiver);
     if (ownVote === undefined) return;
     const isOld = vote.state === 'looking' && vote.electionEpoch < ownVote.electionEpoch;
-    if (isOld && this.verifier.votingMembers.has(sender)) this.count('vote of an old round');
+    if (isOld && this.verifier.votingMembers.has(sender)) this.count('vote from an earlier round');
     this.lastReceived.get(receiver)?.set(sender, vote);
   }
 
-  /** As `FastLeaderElection` tells it. */
+  /** Receives the events of `FastLeaderElection`. */
   onElectionEvent(server: ServerId, event: ElectionEvent, vote: Vote, other: ServerId): void {
     const previous = this.ownVotes.get(server);
     if (event === 'started') this.onElectionStart(server, vote);
     else if (event === 'vote changed') this.onVoteChange(server, previous, vote);
-    else if (event === 'round advanced') this.count('round left behind');
-    else if (event === 'vote resent') this.count('said again');
+    else if (event === 'round advanced') this.count('advanced to a later round');
+    else if (event === 'vote resent') this.count('vote resent after a timeout');
     else if (event === 'replied') this.onReply(vote, other);
     else if (event === 'joined') this.onJoin(server, previous, vote);
     else if (event === 'elected' && vote.leader === server) this.onWin(server, vote);
@@ -112,7 +112,7 @@ export class ElectionCoverage {
   private onElectionStart(server: ServerId, vote: Vote): void {
     this.lastReceived.set(server, new Map());
     this.initialVotes.set(server, vote);
-    if (this.leading.delete(server)) this.count('leader gave up');
+    if (this.leading.delete(server)) this.count('leader stepped down');
     this.ownVotes.set(server, vote);
   }
 
@@ -140,7 +140,8 @@ export class ElectionCoverage {
 
   private onJoin(server: ServerId, previous: Vote | undefined, vote: Vote): void {
     this.count('late joiner');
-    if (previous !== undefined && vote.electionEpoch < previous.electionEpoch) this.count('round went back');
+    if (previous !== undefined && vote.electionEpoch < previous.electionEpoch)
+      this.count('joined a leader from an earlier round');
     if (!this.verifier.votingMembers.has(server)) this.count('observer');
   }
 
@@ -148,11 +149,11 @@ export class ElectionCoverage {
     const losers = [...(this.lastReceived.get(server) ?? [])].filter(([, peerVote]) => peerVote.leader === server);
     const logs = losers.flatMap(([id]) => this.initialVotes.get(id) ?? []);
     const sameEpoch = logs.filter(({ peerEpoch }) => peerEpoch === vote.peerEpoch);
-    if (sameEpoch.some((log) => log.zxid === vote.zxid)) this.count('tie broken by the id');
-    if (sameEpoch.some((log) => log.zxid < vote.zxid)) this.count('won by the zxid');
+    if (sameEpoch.some((log) => log.zxid === vote.zxid)) this.count('tie broken by server id');
+    if (sameEpoch.some((log) => log.zxid < vote.zxid)) this.count('won by zxid');
     const transactions = (zxid: bigint): bigint => zxid & 0xffff_ffffn;
     const earlier = logs.filter(({ peerEpoch }) => peerEpoch < vote.peerEpoch);
-    if (earlier.some((log) => transactions(log.zxid) > transactions(vote.zxid))) this.count('won by the epoch');
+    if (earlier.some((log) => transactions(log.zxid) > transactions(vote.zxid))) this.count('won by epoch');
   }
 
   private onElectionEnd(server: ServerId, vote: Vote): void {

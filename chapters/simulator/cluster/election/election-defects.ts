@@ -1,6 +1,6 @@
 /**
- * Elections that are wrong, each in one way that somebody could believe to be right. The simulation has to find every
- * one of them, or it would not find others.
+ * Deliberately broken elections, each based on one plausible but false assumption. The simulation must catch all of
+ * them; otherwise it cannot be trusted to catch real bugs.
  */
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
@@ -8,14 +8,14 @@ import { type Candidate, ElectionRound, type Elector } from '#15-fast-leader-ele
 import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 
 export interface ElectionDefect {
-  /** What somebody could believe. */
+  /** The false assumption behind the defect. */
   readonly assumption: string;
   readonly Election: typeof FastLeaderElection;
-  /** What breaks, one of these. */
+  /** The defect must violate one of these invariants. */
   readonly caughtBy: readonly string[];
 }
 
-/** An election that is right but for its round. */
+/** A correct election that uses the given round class. */
 function withRound(Round: typeof ElectionRound): typeof FastLeaderElection {
   return class extends FastLeaderElection {
     protected override createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
@@ -24,15 +24,15 @@ function withRound(Round: typeof ElectionRound): typeof FastLeaderElection {
   };
 }
 
-const LEADER_HAS_QUORUM = 'a-leader-has-a-quorum-behind-it';
-const WINNER_IS_GREATEST = 'the-winner-is-the-greatest-of-a-quorum';
-const GREATEST_WINS_WITHOUT_FAULTS = 'the-greatest-of-all-wins-when-all-is-quiet';
-const BOUNDED_MESSAGE_RATE = 'talk-comes-to-an-end';
-const BOUNDED_DECISION_TIME = 'everybody-decides-in-bounded-time';
+const LEADER_HAS_QUORUM = 'leader-has-a-quorum';
+const WINNER_IS_GREATEST = 'leader-is-most-up-to-date-in-quorum';
+const GREATEST_WINS_WITHOUT_FAULTS = 'best-candidate-wins-without-faults';
+const BOUNDED_MESSAGE_RATE = 'message-rate-is-bounded';
+const BOUNDED_DECISION_TIME = 'election-terminates';
 
 export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   {
-    assumption: 'The longest log is the best one, whatever its epoch.',
+    assumption: 'The longest log is the most up to date, regardless of its epoch.',
     caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
@@ -45,7 +45,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'Among equals the one that was first in the list leads.',
+    assumption: 'The lowest server id wins a tie.',
     caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
@@ -57,7 +57,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'Only the id matters in the end.',
+    assumption: 'Comparing server ids is enough.',
     caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
@@ -68,7 +68,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'A vote is a vote, also when it is of an earlier round.',
+    assumption: 'Votes from earlier rounds still count.',
     caughtBy: [LEADER_HAS_QUORUM],
     Election: withRound(
       class extends ElectionRound {
@@ -83,7 +83,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'Observers are servers too, and count.',
+    assumption: 'Observers count toward a quorum.',
     caughtBy: [LEADER_HAS_QUORUM],
     Election: class extends FastLeaderElection {
       protected override createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
@@ -101,7 +101,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     },
   },
   {
-    assumption: 'Whoever has answered is the quorum: more than half of those that were heard.',
+    assumption: 'A majority of the servers that have responded is a quorum.',
     caughtBy: [LEADER_HAS_QUORUM],
     Election: withRound(
       class extends ElectionRound {
@@ -112,7 +112,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'A quorum has spoken, so there is nothing to wait for.',
+    assumption: 'Once a quorum agrees, there is no need to wait for a better vote.',
     caughtBy: [GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
@@ -123,7 +123,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'The wait begins with the first quorum, whoever it was for.',
+    assumption: 'The finalize wait starts with the first quorum and does not restart when the vote changes.',
     caughtBy: [GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
@@ -138,14 +138,14 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'Whoever has no leader waits until the others have told it.',
+    assumption: 'A LOOKING server never has to resend its vote.',
     caughtBy: [BOUNDED_DECISION_TIME],
     Election: class extends FastLeaderElection {
       protected override resendNotifications(): void {}
     },
   },
   {
-    assumption: 'Who comes late will be told by the leader, nobody else has to answer.',
+    assumption: 'Only the leader has to reply to a server that joins late.',
     caughtBy: [BOUNDED_DECISION_TIME],
     Election: class extends FastLeaderElection {
       protected override shouldReply(ownVote: Vote, received: Vote, isVoter: boolean): boolean {
@@ -154,7 +154,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     },
   },
   {
-    assumption: 'The own round is the right one; votes of later rounds are for later.',
+    assumption: 'Votes from later rounds can be ignored.',
     caughtBy: [BOUNDED_DECISION_TIME, GREATEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
@@ -165,7 +165,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'If a quorum says that it follows, its leader must be there.',
+    assumption: 'If a quorum reports that it follows a leader, that leader is alive.',
     caughtBy: [LEADER_HAS_QUORUM, WINNER_IS_GREATEST],
     Election: withRound(
       class extends ElectionRound {
@@ -176,7 +176,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'One server that follows knows who leads.',
+    assumption: 'A single server that reports LEADING can be trusted.',
     caughtBy: [LEADER_HAS_QUORUM],
     Election: withRound(
       class extends ElectionRound {
@@ -187,7 +187,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     ),
   },
   {
-    assumption: 'Whoever looks for a leader and asks is answered, always.',
+    assumption: 'Every notification from a LOOKING server needs a reply.',
     caughtBy: [BOUNDED_MESSAGE_RATE],
     Election: class extends FastLeaderElection {
       protected override shouldReply(_ownVote: Vote, received: Vote): boolean {
@@ -196,7 +196,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
     },
   },
   {
-    assumption: 'To change the own vote is enough, others will see.',
+    assumption: 'A server that changes its vote does not have to broadcast it.',
     caughtBy: [LEADER_HAS_QUORUM, BOUNDED_DECISION_TIME],
     Election: withRound(
       class extends ElectionRound {

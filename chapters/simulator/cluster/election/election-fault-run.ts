@@ -1,6 +1,12 @@
 /**
- * Runs a plan: lets everything go wrong that is in it, mends it all, and asks whether the servers that can reach each
- * other come to an end. A plan that fails is made smaller until nothing more can be left out of it.
+ * Runs an election plan: injects its faults, heals them all, and checks that the remaining servers agree on a leader. A
+ * failing plan can be shrunk to a minimal one.
+ *
+ * Invariants, in addition to those of `ElectionChecker`:
+ *
+ * - `election-terminates`: soon after the faults are healed, all running servers are synchronized with one leader.
+ * - `best-candidate-wins-without-faults`, provided that the servers start at about the same time.
+ * - `run-terminates`: the simulation stays within its limits.
  */
 import { InvariantViolation, invariant } from '#00-introduction/invariant.js';
 import {
@@ -19,32 +25,29 @@ import { shrinkPlan } from '#simulator/world/shrink-plan.js';
 import { SimulationError } from '#simulator/world/simulation.js';
 
 /**
- * What has to hold besides what `ElectionChecker` looks at: `everybody-decides-in-bounded-time`, and where nothing goes
- * wrong and all begin together, `the-greatest-of-all-wins-when-all-is-quiet`.
- *
- * So many ticks after everything is mended, all have decided and are in step with one leader. Most of it is silence: the
- * pause between two notifications has doubled up to here, and a leader without followers waits for five ticks.
+ * How long `election-terminates` allows after healing. Most of it is idle time: the notification backoff may have grown
+ * this far, and a leader without followers waits five ticks before it steps down.
  */
 const DECISION_LIMIT_TICKS = 20;
 
-/** A run that broke an invariant, or did not come to an end. */
+/** A run that violated an invariant or did not terminate. */
 export interface FailedRun {
   readonly plan: ElectionPlan;
   /** The name of the invariant. */
   readonly invariant: string;
-  /** What was so instead, in a sentence. */
+  /** One sentence on what happened instead. */
   readonly details: string;
   readonly zoo: SimulatedElection;
 }
 
 export interface ElectionRunResult {
   readonly zoo: SimulatedElection;
-  /** How long it took after everything was mended. */
+  /** The time from healing all faults to agreement. */
   readonly decisionMs: number;
   readonly failure: FailedRun | null;
 }
 
-/** @param onCreated is shown the ensemble before anything happens */
+/** @param onCreated called before the simulation starts */
 export async function runElectionPlan(
   plan: ElectionPlan,
   options: SimulatedElectionOptions = {},
@@ -63,10 +66,10 @@ export async function runElectionPlan(
       untilMs: healedMs + DECISION_LIMIT_TICKS * TICK_MS,
     });
     const decisionMs = zoo.simulation.nowMs - healedMs;
-    zoo.checker.details = `${(decisionMs / 1000).toFixed(0)} s after all was mended: ${zoo.stateSummary}`;
-    invariant('everybody-decides-in-bounded-time', zoo.isSettled(plan.permanentlyDown));
+    zoo.checker.details = `${(decisionMs / 1000).toFixed(0)} s after all faults were healed: ${zoo.stateSummary}`;
+    invariant('election-terminates', zoo.isSettled(plan.permanentlyDown));
     zoo.checker.details = `server ${zoo.leader?.id} leads`;
-    if (isFaultFree(plan)) invariant('the-greatest-of-all-wins-when-all-is-quiet', greatestLeads(plan, zoo));
+    if (isFaultFree(plan)) invariant('best-candidate-wins-without-faults', greatestLeads(plan, zoo));
     return { zoo, decisionMs, failure: null };
   } catch (error) {
     const name = violatedInvariant(error);
@@ -75,7 +78,7 @@ export async function runElectionPlan(
   }
 }
 
-/** Makes the plan of a failed run smaller, as long as the same invariant fails. */
+/** Shrinks the plan of a failed run for as long as it violates the same invariant. */
 export async function shrinkElectionPlan(
   failure: FailedRun,
   options: SimulatedElectionOptions = {},
@@ -88,15 +91,15 @@ export async function shrinkElectionPlan(
   return shrinkPlan(failure, shrinkCandidates, fails, maxRuns);
 }
 
-/** What a person needs to understand a failed run. */
+/** The violation, the plan and the transcript of a failed run. */
 export function formatFailure({ plan, invariant, details, zoo }: FailedRun): string {
-  return `${invariant} does not hold: ${details}.\n\n${formatPlan(plan)}\n${zoo.transcript.text()}`;
+  return `Invariant ${invariant} violated: ${details}.\n\n${formatPlan(plan)}\n${zoo.transcript.text()}`;
 }
 
-/** The name of what is wrong; null for an error that is something else. */
+/** Returns null for an error that is not a violation. */
 function violatedInvariant(error: unknown): string | null {
   if (error instanceof InvariantViolation) return error.invariant;
-  return error instanceof SimulationError ? 'the-run-comes-to-an-end' : null;
+  return error instanceof SimulationError ? 'run-terminates' : null;
 }
 
 function planEndMs({ faults, servers }: ElectionPlan): number {

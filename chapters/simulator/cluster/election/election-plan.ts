@@ -1,16 +1,16 @@
 /**
- * What is to happen in a simulated election: which servers there are, what they have in their logs, and what goes wrong
- * when. A plan comes from a seed, and can be made smaller when a run of it has failed.
+ * The plan of a simulated election: the servers, the state of their logs, and the schedule of faults. A plan is
+ * generated from a seed, and can be shrunk after a failed run.
  */
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 export interface ElectionPlan {
   readonly seed: number;
-  /** Those that vote come first. */
+  /** Voters first, then observers. */
   readonly servers: readonly PlannedServer[];
-  readonly network: 'calm' | 'ordinary' | 'rough';
+  readonly network: 'ideal' | 'normal' | 'faulty';
   readonly faults: readonly PlannedFault[];
-  /** Servers that are switched off at the end of it all, and stay so. The others have a quorum without them. */
+  /** Servers that are shut down for good when the faults are healed. The rest still form a quorum. */
   readonly permanentlyDown: readonly number[];
 }
 
@@ -18,39 +18,39 @@ export interface PlannedServer {
   readonly id: number;
   readonly role: 'participant' | 'observer';
   readonly epoch: number;
-  /** How many transactions its log has in that epoch. */
+  /** The number of transactions that it has logged in that epoch. */
   readonly transactions: number;
   readonly startMs: number;
-  /** In how many rounds it has been before the run begins. */
+  /** The number of election rounds that it went through before the run. */
   readonly pastRounds: number;
 }
 
 export type PlannedFault = { readonly atMs: number; readonly forMs: number } & (
-  | { readonly kind: 'crash' | 'freeze' | 'isolate' | 'start over'; readonly server: number }
-  /** Whoever leads at the time; nobody, if nobody does. */
+  | { readonly kind: 'crash' | 'freeze' | 'isolate' | 'reset'; readonly server: number }
+  /** Targets the current leader, and has no effect if there is none. */
   | { readonly kind: 'crash the leader' | 'isolate the leader' }
-  /** Nothing passes between those named and all others. */
+  /** Separates `side` from all other servers. */
   | { readonly kind: 'partition'; readonly side: readonly number[] }
-  /** The same, off and on again. */
+  /** A partition that repeatedly forms and heals. */
   | { readonly kind: 'flapping partition'; readonly side: readonly number[]; readonly everyMs: number }
   | { readonly kind: 'one-way partition'; readonly from: number; readonly to: number }
   | { readonly kind: 'break connections'; readonly one: number; readonly other: number }
-  /** Everything to and from a server takes its time. */
+  /** Adds latency to all traffic to and from a server. */
   | { readonly kind: 'slow server'; readonly server: number; readonly latencyMs: number }
   | { readonly kind: 'slow link'; readonly from: number; readonly to: number; readonly latencyMs: number }
   | { readonly kind: 'clock jump'; readonly server: number; readonly byMs: number }
 );
 
 export interface PlanOptions {
-  /** Default: 3, 5 or 7, by chance. */
+  /** Default: 3, 5 or 7, at random. */
   readonly voters?: number;
-  /** Default: 0 to 2, by chance. */
+  /** Default: 0 to 2, at random. */
   readonly observers?: number;
   /** Default: up to 7. */
   readonly faults?: number;
 }
 
-/** Faults begin before this time, and are over soon after. */
+/** Faults start before this time, and end soon after it. */
 export const FAULTS_UNTIL_MS = 40_000;
 const MAX_FAULT_MS = 15_000;
 
@@ -60,7 +60,7 @@ export function createElectionPlan(seed: number, options: PlanOptions = {}): Ele
   const voters = options.voters ?? pick([3, 3, 5, 5, 7]);
   const observers = options.observers ?? pick([0, 0, 1, 2]);
   const ids = Array.from({ length: voters + observers }, (_, index) => index + 1);
-  // Ties are what elections are about: only few different logs.
+  // Draw from only a few distinct logs, so that ties are common.
   const servers = ids.map((id, index) => ({
     id,
     role: index < voters ? ('participant' as const) : ('observer' as const),
@@ -74,12 +74,12 @@ export function createElectionPlan(seed: number, options: PlanOptions = {}): Ele
   const permanentlyDown = random.withProbability(1 / 3)
     ? shuffled(ids.slice(0, voters), random).slice(0, (voters - 1) >> 1)
     : [];
-  return { seed, servers, network: pick(['calm', 'ordinary', 'ordinary', 'rough']), faults, permanentlyDown };
+  return { seed, servers, network: pick(['ideal', 'normal', 'normal', 'faulty']), faults, permanentlyDown };
 }
 
 /**
- * A plan in which nothing goes wrong, and the greatest has to win: all start at about the same time, or one after the
- * other, each before those that came earlier have waited to the end.
+ * A plan without faults, which the best candidate must win. The servers start either at about the same time or one by
+ * one, each before the finalize wait of the earlier ones has ended.
  */
 export function createFaultFreePlan(seed: number, options: Omit<PlanOptions, 'faults'> = {}): ElectionPlan {
   const random = new SeededRandom(seed).fork('quiet plan');
@@ -93,15 +93,15 @@ export function createFaultFreePlan(seed: number, options: Omit<PlanOptions, 'fa
   return {
     ...plan,
     servers: servers.sort(byId),
-    network: random.withProbability(1 / 2) ? 'calm' : 'ordinary',
+    network: random.withProbability(1 / 2) ? 'ideal' : 'normal',
     permanentlyDown: [],
   };
 }
 
-/** Who has started is heard of in less time than that, and then a wait of 200 ms is not over. */
+/** Short enough for a new server's vote to arrive before the others' 200 ms finalize wait ends. */
 const MAX_START_GAP_MS = 150;
 
-/** Whether the greatest has to win: nothing goes wrong, and whoever is better than all before comes in time. */
+/** Whether the best candidate must win: there are no faults, and every better candidate starts in time. */
 export function isFaultFree({ faults, permanentlyDown, network, servers }: ElectionPlan): boolean {
   const voters = servers.filter(({ role }) => role === 'participant').sort((a, b) => a.startMs - b.startMs);
   let best = voters[0] as PlannedServer;
@@ -110,10 +110,10 @@ export function isFaultFree({ faults, permanentlyDown, network, servers }: Elect
     if (voter.startMs - best.startMs >= MAX_START_GAP_MS) return false;
     best = voter;
   }
-  return faults.length === 0 && permanentlyDown.length === 0 && network !== 'rough';
+  return faults.length === 0 && permanentlyDown.length === 0 && network !== 'faulty';
 }
 
-/** The last of those that vote is the one that should win. */
+/** Sorts observers first and the best candidate last. */
 export function compareCandidates(one: PlannedServer, other: PlannedServer): number {
   return (
     Number(one.role === 'participant') - Number(other.role === 'participant') ||
@@ -129,7 +129,7 @@ export const FAULT_KINDS: readonly PlannedFault['kind'][] = [
   'crash',
   'freeze',
   'isolate',
-  'start over',
+  'reset',
   'crash the leader',
   'isolate the leader',
   'partition',
@@ -141,7 +141,7 @@ export const FAULT_KINDS: readonly PlannedFault['kind'][] = [
   'clock jump',
 ];
 
-/** @param kinds one of them is taken, by chance */
+/** @param kinds the fault's kind is drawn from these */
 export function randomFault(
   random: SeededRandom,
   ids: readonly number[],
@@ -154,7 +154,7 @@ export function randomFault(
     case 'crash':
     case 'freeze':
     case 'isolate':
-    case 'start over':
+    case 'reset':
       return { ...timing, kind, server };
     case 'crash the leader':
     case 'isolate the leader':
@@ -181,9 +181,9 @@ function shuffled<T>(items: readonly T[], random: SeededRandom): T[] {
   return items.map(() => left.splice(random.integer(left.length), 1)[0] as T);
 }
 
-// -------------------------------------------------------------------------------------------- smaller plans
+// ------------------------------------------------------------------------------------------------ shrinking
 
-/** Plans that have a little less in them, those that leave out most first. */
+/** Slightly smaller plans, largest reductions first. */
 export function* shrinkCandidates(plan: ElectionPlan): Generator<ElectionPlan> {
   const { faults, servers, permanentlyDown } = plan;
   for (let size = faults.length; size >= 1; size >>= 1) {
@@ -207,7 +207,7 @@ export function* shrinkCandidates(plan: ElectionPlan): Generator<ElectionPlan> {
   if (servers.some(({ pastRounds }) => pastRounds > 0)) {
     yield { ...plan, servers: servers.map((server) => ({ ...server, pastRounds: 0 })) };
   }
-  if (plan.network !== 'calm') yield { ...plan, network: 'calm' };
+  if (plan.network !== 'ideal') yield { ...plan, network: 'ideal' };
 }
 
 function withoutServers(plan: ElectionPlan, removed: readonly number[]): ElectionPlan {
@@ -236,17 +236,47 @@ function withoutServers(plan: ElectionPlan, removed: readonly number[]): Electio
   };
 }
 
-/** A plan as people read it. */
 export function formatPlan(plan: ElectionPlan): string {
   const servers = plan.servers.map(({ id, role, epoch, transactions, startMs, pastRounds }) => {
     const label = `${role === 'observer' ? 'observer' : 'server'} ${id}`;
     const rounds = pastRounds > 0 ? `, after round ${pastRounds}` : '';
     return `  ${label}: epoch ${epoch}, ${transactions} transactions, starts at ${startMs} ms${rounds}\n`;
   });
-  const faults = plan.faults.map(({ kind, atMs, forMs, ...details }) => {
-    return `  ${atMs} ms: ${kind} ${JSON.stringify(details)} for ${forMs} ms\n`;
-  });
+  const faults = plan.faults.map((fault) => `  ${fault.atMs} ms: ${formatFault(fault)}\n`);
   const permanentlyDown =
-    plan.permanentlyDown.length > 0 ? `  at the end switched off: ${plan.permanentlyDown.join(', ')}\n` : '';
+    plan.permanentlyDown.length > 0 ? `  permanently down at the end: ${plan.permanentlyDown.join(', ')}\n` : '';
   return `seed ${plan.seed}, ${plan.network} network\n${servers.join('')}${faults.join('')}${permanentlyDown}`;
+}
+
+/** `server 2 crashes and restarts after 500 ms` */
+export function formatFault(fault: PlannedFault): string {
+  const duration = `for ${fault.forMs} ms`;
+  switch (fault.kind) {
+    case 'crash':
+      return `server ${fault.server} crashes and restarts after ${fault.forMs} ms`;
+    case 'crash the leader':
+      return `the leader crashes and restarts after ${fault.forMs} ms`;
+    case 'freeze':
+      return `server ${fault.server} freezes ${duration}`;
+    case 'reset':
+      return `server ${fault.server} loses its volatile state and starts a new election`;
+    case 'isolate':
+      return `server ${fault.server} is isolated ${duration}`;
+    case 'isolate the leader':
+      return `the leader is isolated ${duration}`;
+    case 'partition':
+      return `partition between {${fault.side.join(', ')}} and the other servers ${duration}`;
+    case 'flapping partition':
+      return `partition between {${fault.side.join(', ')}} and the other servers, flapping every ${fault.everyMs} ms, ${duration}`;
+    case 'one-way partition':
+      return `one-way partition from server ${fault.from} to server ${fault.to} ${duration}`;
+    case 'break connections':
+      return `the connections between servers ${fault.one} and ${fault.other} break`;
+    case 'slow server':
+      return `all links of server ${fault.server} have at least ${fault.latencyMs} ms of latency ${duration}`;
+    case 'slow link':
+      return `the link from server ${fault.from} to server ${fault.to} has at least ${fault.latencyMs} ms of latency ${duration}`;
+    case 'clock jump':
+      return `the wall clock of server ${fault.server} jumps by ${fault.byMs} ms`;
+  }
 }

@@ -1,12 +1,12 @@
 /**
- * What happened in a simulated election, as people read it: every message between the election ports, decoded, what
- * befell the machines, and what became of the servers.
+ * A readable transcript of a simulated election: the decoded messages between the election ports, machine events such
+ * as crashes, and the servers' state changes.
  *
- *      1.203 ms  zk3 -> zk1  this is server 3, at zk3:3888
+ *      1.203 ms  zk3 -> zk1  handshake: server 3 at zk3:3888
  *      1.203 ms  zk3 -> zk1  round 1, votes 3 (epoch 0, zxid 0x0)
  *    204.870 ms  zk3         leads, round 1
  *
- * It is made from the bytes that passed, so nobody whose code is tried here can tell a tale.
+ * Messages are decoded from the bytes on the wire, so the code under test cannot misreport them.
  */
 import { Buffer } from 'node:buffer';
 import { formatAddress } from '#14-leader-election/quorum-server.js';
@@ -21,22 +21,22 @@ import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export type ElectionEntry = ElectionMessageEntry | ServerEntry | MachineEntry;
 
-/** A message, at the moment when its last byte was sent. */
+/** A message, timestamped when its last byte was sent. */
 export interface ElectionMessageEntry {
   readonly kind: 'message';
   readonly atMs: number;
-  /** When its last byte arrived; null as long as it has not, and for ever if it is lost. */
+  /** When its last byte arrived; null while it is in flight, or if it was lost. */
   readonly arrivedMs: number | null;
-  /** Names of machines. */
+  /** Machine names. */
   readonly from: string;
   readonly to: string;
   readonly connection: number;
-  /** What it says; null for an introduction, and for what is no notification. */
+  /** Null for the initial message and for a malformed notification. */
   readonly vote: Vote | null;
   readonly text: string;
 }
 
-/** What became of a server. */
+/** A server's state change. */
 export interface ServerEntry {
   readonly kind: 'server';
   readonly atMs: number;
@@ -47,10 +47,10 @@ export interface ServerEntry {
 export interface ElectionTranscriptOptions {
   /** Connections to this port are decoded. */
   readonly electionPort: number;
-  /** Whether log lines are written down, too. */
+  /** Whether to include log lines. */
   readonly withLogs?: boolean;
   readonly onSent?: (entry: ElectionMessageEntry) => void;
-  /** Told before the receiver gets the last byte. */
+  /** Called before the receiver gets the last byte. */
   readonly onArrived?: (entry: ElectionMessageEntry) => void;
 }
 
@@ -69,12 +69,12 @@ export class ElectionTranscript {
     simulation.onEvent((event) => this.onEvent(event));
   }
 
-  /** Writes down what became of a server. */
+  /** Records a server's state change. */
   addServerEntry(machine: string, text: string): void {
     this.add({ kind: 'server', atMs: this.simulation.nowMs, machine, text });
   }
 
-  /** The lines of the entries, or of some of them. */
+  /** Formats the given entries, by default all, one per line. */
   text(entries: readonly ElectionEntry[] = this.entries): string {
     const rows = entries.map(
       (entry) => [`${entry.atMs.toFixed(3)} ms`, formatSource(entry), formatEntry(entry)] as const,
@@ -113,7 +113,7 @@ export class ElectionTranscript {
 
 type TransferEvent = Extract<SimulationEvent, { kind: 'send' | 'data' }>;
 
-/** One connection: the one who opened it introduces itself, then both send frames. */
+/** Decodes one connection: the initiator's initial message, then frames in both directions. */
 class ConnectionDecoder {
   private readonly initiator: string;
   private readonly fromInitiator: StreamDecoder;
@@ -143,7 +143,7 @@ class StreamDecoder {
   private readonly from: string;
   private readonly to: string;
   private isHandshakeDone: boolean;
-  /** Sent, and not yet a whole message. */
+  /** Bytes that were sent but do not form a complete message yet. */
   private buffered: Buffer = Buffer.alloc(0);
   private readonly inFlight = new InFlightMessages<ElectionMessageEntry>();
 
@@ -195,11 +195,11 @@ function readInitialMessage(bytes: Buffer): DecodedMessage | null {
     const decoded = decodeInitialMessage(bytes);
     if (decoded === null) return null;
     const { sender, addresses } = decoded.message;
-    const text = `this is server ${sender}, at ${addresses.map(formatAddress).join(', ') || 'no address'}`;
+    const text = `handshake: server ${sender} at ${addresses.map(formatAddress).join(', ') || 'no address'}`;
     return { vote: null, text, sizeBytes: decoded.sizeBytes };
   } catch (error) {
     if (!(error instanceof InitialMessageError)) throw error;
-    return { vote: null, text: `no introduction: ${error.message}`, sizeBytes: bytes.length };
+    return { vote: null, text: `malformed handshake: ${error.message}`, sizeBytes: bytes.length };
   }
 }
 
@@ -209,7 +209,7 @@ function readVote(message: Buffer): { readonly vote: Vote | null; readonly text:
     return { vote, text: formatVote(vote) };
   } catch (error) {
     if (!(error instanceof NotificationError)) throw error;
-    return { vote: null, text: `no notification: ${error.message}` };
+    return { vote: null, text: `malformed notification: ${error.message}` };
   }
 }
 
@@ -219,5 +219,5 @@ function formatSource(entry: ElectionEntry): string {
 }
 
 function formatEntry(entry: ElectionEntry): string {
-  return entry.kind === 'message' && entry.arrivedMs === null ? `${entry.text}  (has not arrived)` : entry.text;
+  return entry.kind === 'message' && entry.arrivedMs === null ? `${entry.text}  (not delivered)` : entry.text;
 }

@@ -1,10 +1,9 @@
 /**
- * What follows an election, as far as the next election depends on it: followers that find their leader or not, a leader
- * that gets enough of them or not, a new epoch, transactions that some have and others don't, and the silence after
- * which either gives up. It takes the place of ZAB in simulations of elections, and has its time-outs and nothing else
- * of it.
+ * A stand-in for Zab in election simulations. It keeps Zab's timeouts and models only what affects the next election:
+ * whether followers reach their leader, whether the leader gains a quorum, the new epoch, and logs of different
+ * lengths.
  *
- * A message is a byte that says what it is, and two longs: an id or an epoch, and a zxid.
+ * A message is a type byte and two longs: a server id or an epoch, and a zxid.
  */
 import { Buffer } from 'node:buffer';
 import type { Address, Connection, ConnectionHandler, Listener, Timer, World } from '#00-introduction/world.js';
@@ -13,7 +12,7 @@ import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 
-/** What a server keeps over crashes. */
+/** The state that survives a crash. */
 export interface SimulatedLogState {
   zxid: Zxid;
   epoch: bigint;
@@ -26,16 +25,15 @@ export interface FakeRoleOptions {
   readonly log: SimulatedLogState;
   /** Where leaders listen for followers. */
   readonly quorumPort: number;
-  /** Leader and follower are in step, in this epoch. Called once. */
+  /** Called once, when leader and follower are synchronized in this epoch. */
   readonly onEstablished: (epoch: bigint) => void;
-  /** It is over: time to look for a leader again. Called once. */
+  /** Called once, when the role ends and the server must start a new election. */
   readonly onShutdown: (reason: string) => void;
 }
 
 export const TICK_MS = 2000;
 const INIT_LIMIT_TICKS = 5;
 const SYNC_LIMIT_TICKS = 2;
-/** A follower tries so often to reach its leader. */
 const MAX_CONNECT_ATTEMPTS = 5;
 const RETRY_DELAY_MS = 1000;
 
@@ -43,7 +41,7 @@ const HELLO = 1;
 const PING = 2;
 const MESSAGE_BYTES = 17;
 
-/** Under a leader, or as one, until something goes wrong. */
+/** A leader or follower role, which runs until it fails or is stopped. */
 export abstract class FakeRole {
   protected readonly options: FakeRoleOptions;
   private readonly timers = new Set<Timer>();
@@ -53,7 +51,7 @@ export abstract class FakeRole {
     this.options = options;
   }
 
-  /** Ends it without a word. */
+  /** Ends the role without calling `onShutdown`. */
   stop(): void {
     this.isStopped = true;
     for (const timer of this.timers) timer.cancel();
@@ -95,7 +93,7 @@ export class FakeLeader extends FakeRole {
     super(options);
     void this.listen();
     this.schedule(INIT_LIMIT_TICKS * TICK_MS, () => {
-      if (!this.isEstablished) this.shutdown('too few followers came');
+      if (!this.isEstablished) this.shutdown('timed out waiting for a quorum of followers');
     });
   }
 
@@ -111,7 +109,7 @@ export class FakeLeader extends FakeRole {
       if (this.isRunning) this.listener = listener;
       else void listener.close();
     } catch {
-      this.shutdown('the port for followers is taken');
+      this.shutdown('the quorum port is in use');
     }
   }
 
@@ -142,7 +140,7 @@ export class FakeLeader extends FakeRole {
     return verifier.containsQuorum(new Set([id, ...live.flatMap((follower) => follower.id ?? [])]));
   }
 
-  /** A new epoch, later than any that a follower has seen. */
+  /** Starts an epoch higher than any that a follower has seen. */
   private establish(): void {
     const { log, onEstablished } = this.options;
     const epochs = [log.epoch, ...[...this.followers.values()].map(({ epoch }) => epoch)];
@@ -153,9 +151,12 @@ export class FakeLeader extends FakeRole {
     this.tick();
   }
 
-  /** Writes something now and then, which followers get with the next ping. A leader that dies before has it alone. */
+  /**
+   * Occasionally appends transactions, which followers receive with the next ping. If the leader crashes before that,
+   * only its own log has them.
+   */
   private tick(): void {
-    if (!this.hasQuorum()) this.shutdown('the quorum of followers is gone');
+    if (!this.hasQuorum()) this.shutdown('lost its quorum of followers');
     if (!this.isRunning) return;
     for (const connection of this.followers.keys()) this.ping(connection);
     const { world, log } = this.options;
@@ -204,7 +205,8 @@ export class FakeFollower extends FakeRole {
 
   private onConnectionLost(): void {
     if (!this.isRunning) return;
-    if (this.isEstablished || this.attempts === MAX_CONNECT_ATTEMPTS) this.shutdown('the leader is gone');
+    if (this.isEstablished || this.attempts === MAX_CONNECT_ATTEMPTS)
+      this.shutdown('lost the connection to the leader');
     else this.schedule(RETRY_DELAY_MS, () => this.connect());
   }
 
@@ -220,7 +222,7 @@ export class FakeFollower extends FakeRole {
 
   private waitForPing(ticks: number): void {
     this.pingTimer?.cancel();
-    this.pingTimer = this.schedule(ticks * TICK_MS, () => this.shutdown('the leader is silent'));
+    this.pingTimer = this.schedule(ticks * TICK_MS, () => this.shutdown('the leader timed out'));
   }
 }
 

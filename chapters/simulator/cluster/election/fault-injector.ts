@@ -1,35 +1,34 @@
-/** What goes wrong in a planned run, and how it is mended. */
+/** Injects the faults of a plan into a simulated cluster, and heals them. */
 
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PlannedFault } from '#simulator/cluster/election/election-plan.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 
-/** Servers that something can go wrong with: those of an election, or of a whole ensemble. */
+/** The servers to inject faults into: those of an election, or of a full ensemble. */
 export interface FaultTargetCluster {
   readonly simulation: Simulation;
   readonly servers: ReadonlyMap<ServerId, FaultTarget>;
   readonly leader: FaultTarget | null;
-  /** @throws {Error} there is none */
+  /** @throws {Error} if there is no such server */
   server(id: number): FaultTarget;
 }
 
 export interface FaultTarget {
   readonly id: ServerId;
   readonly machine: SimulatedMachine;
-  /** Does nothing when it runs. */
+  /** Does nothing if the server is running. */
   start(): void;
   crash(): void;
-  /** Forgets its leader, and what else it has not written down. */
+  /** Discards the current leader and all other state that is not on disk. */
   resetVolatileState(): void;
 }
 
-/** Faults may overlap: a link is open again when none of them holds it. */
+/** Faults may overlap: a link heals only when no fault blocks it any longer. */
 export class FaultInjector {
   private readonly zoo: FaultTargetCluster;
-  /** How many faults hold a link, by its two ends. */
+  /** By directed link: the number of faults that block it. */
   private readonly blockCounts = new Map<string, number>();
-  /** What has to be undone still. */
   private readonly pendingUndos = new Set<() => void>();
 
   constructor(zoo: FaultTargetCluster) {
@@ -40,7 +39,7 @@ export class FaultInjector {
     for (const undo of this.apply(fault)) this.scheduleUndo(fault.forMs, undo);
   }
 
-  /** Opens all links and starts all servers, but for those that are lost for good. */
+  /** Heals all links and starts all servers, except those that are permanently down. */
   healAll(permanentlyDown: readonly number[]): void {
     for (const undo of [...this.pendingUndos]) this.undo(undo);
     for (const server of this.zoo.servers.values()) {
@@ -49,7 +48,7 @@ export class FaultInjector {
     }
   }
 
-  /** @returns what undoes it */
+  /** @returns the functions that undo the fault */
   private apply(fault: PlannedFault): (() => void)[] {
     const { zoo } = this;
     switch (fault.kind) {
@@ -60,7 +59,7 @@ export class FaultInjector {
       case 'freeze':
         zoo.server(fault.server).machine.freeze(fault.forMs);
         return [];
-      case 'start over':
+      case 'reset':
         zoo.server(fault.server).resetVolatileState();
         return [];
       case 'clock jump':
@@ -113,7 +112,7 @@ export class FaultInjector {
     return [() => network.setLatency(from, to, network.conditions.latencyMs)];
   }
 
-  /** Nothing passes between some and all others. */
+  /** Blocks all traffic between `side` and the other servers. */
   private partition(side: readonly number[]): (() => void)[] {
     return side.flatMap((one) =>
       this.idsOutside(side).flatMap((other) => [...this.blockLink(one, other), ...this.blockLink(other, one)]),
@@ -142,14 +141,14 @@ export class FaultInjector {
     return [
       () => {
         if (this.adjustBlockCount(one, other, -1) > 0) return;
-        // It opens both ways.
+        // `heal` opens both directions, so the reverse one may have to be blocked again.
         network.heal(one, other);
         if (this.adjustBlockCount(other, one, 0) > 0) network.partitionOneWay(other, one);
       },
     ];
   }
 
-  /** @returns how many faults hold the link now */
+  /** @returns the number of faults that still block the link */
   private adjustBlockCount(from: string, to: string, delta: number): number {
     const link = `${from} ${to}`;
     const count = (this.blockCounts.get(link) ?? 0) + delta;

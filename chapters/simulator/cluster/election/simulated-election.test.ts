@@ -1,4 +1,4 @@
-/** Elections under faults: from fixed seeds, and with wrong ones among them, which have to be found. */
+/** Runs elections under faults from fixed seeds, and checks that deliberately broken elections are caught. */
 import { describe, expect, test } from 'vitest';
 import { COVERAGE_MARKS, emptyTally } from '#simulator/cluster/election/election-coverage.js';
 import { ELECTION_DEFECTS } from '#simulator/cluster/election/election-defects.js';
@@ -18,13 +18,13 @@ import { proves } from '#testing/harness/proves.js';
 
 const SEEDS = 400;
 
-/** Each of the difficult situations has to come up so often. */
+/** The minimum count for each coverage mark. */
 const LEAST_OFTEN = 20;
 
-/** Quiet runs and troubled ones in turns. */
+/** Every fourth plan is free of faults. */
 const planOf = (seed: number): ElectionPlan => (seed % 4 === 0 ? createFaultFreePlan(seed) : createElectionPlan(seed));
 
-/** @returns the first run that fails; null when none does */
+/** @returns the first failing run, or null if all pass */
 async function firstFailure(options: SimulatedElectionOptions): Promise<FailedRun | null> {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { failure } = await runElectionPlan(planOf(seed), options);
@@ -33,7 +33,7 @@ async function firstFailure(options: SimulatedElectionOptions): Promise<FailedRu
   return null;
 }
 
-test('a leader is elected, whatever goes wrong, and everything that could be difficult was', async () => {
+test('a leader is elected under any faults, and the runs reach every coverage mark', async () => {
   proves('EL-01', 'EL-05', 'EL-06', 'EL-08', 'EL-09', 'QC-05', 'QC-08');
   const tally = emptyTally();
   for (let seed = 1; seed <= SEEDS; seed++) {
@@ -45,7 +45,7 @@ test('a leader is elected, whatever goes wrong, and everything that could be dif
   expect(rare.map((situation) => `${situation}: ${tally[situation]}`)).toEqual([]);
 });
 
-test.each([3, 5, 7])('all of %i servers agree on the greatest when nothing goes wrong', async (voters) => {
+test.each([3, 5, 7])('%i servers elect the best candidate when there are no faults', async (voters) => {
   for (let seed = 1; seed <= 40; seed++) {
     const { zoo, failure } = await runElectionPlan(createFaultFreePlan(seed, { voters, observers: seed % 3 }));
     if (failure) expect.fail(formatFailure(failure));
@@ -53,15 +53,15 @@ test.each([3, 5, 7])('all of %i servers agree on the greatest when nothing goes 
   }
 });
 
-describe('an election is found to be wrong when it goes by:', () => {
-  test.each(ELECTION_DEFECTS)('$belief', async ({ Election, caughtBy }) => {
+describe('the simulation catches an election that assumes:', () => {
+  test.each(ELECTION_DEFECTS)('$assumption', async ({ Election, caughtBy }) => {
     const failure = await firstFailure({ Election });
     expect(caughtBy).toContain(failure?.invariant);
   });
 });
 
-test('a run that fails is made smaller, and told', async () => {
-  const defect = ELECTION_DEFECTS.find(({ assumption }) => assumption.startsWith('A vote is a vote'));
+test('a failing run is shrunk and reported', async () => {
+  const defect = ELECTION_DEFECTS.find(({ assumption }) => assumption.startsWith('Votes from earlier rounds'));
   const options = defect ? { Election: defect.Election } : {};
   const failure = (await firstFailure(options)) as FailedRun;
   const smallest = await shrinkElectionPlan(failure, options);
@@ -71,15 +71,15 @@ test('a run that fails is made smaller, and told', async () => {
   const size = ({ plan }: FailedRun): number => plan.servers.length + plan.faults.length;
   expect(size(smallest)).toBeLessThan(size(failure));
   const text = formatFailure(smallest);
-  expect(text).toContain(`${failure.invariant} does not hold`);
+  expect(text).toContain(`Invariant ${failure.invariant} violated`);
   expect(text).toContain(`seed ${failure.plan.seed}`);
   expect(text).toMatch(/ms +zk\d -> zk\d +round \d+, votes \d/);
-  // A plan that does not fail any more would be no help.
+  // The shrunk plan must still reproduce the failure.
   const { failure: again } = await runElectionPlan(smallest.plan, options);
   expect(again?.invariant).toBe(failure.invariant);
 });
 
-test('the same seed gives the same run, byte by byte', async () => {
+test('the same seed gives a byte-identical run', async () => {
   const [one, other] = [await runElectionPlan(createElectionPlan(7)), await runElectionPlan(createElectionPlan(7))];
   expect(one.zoo.transcript.text()).toBe(other.zoo.transcript.text());
   expect(one.zoo.transcript.entries.length).toBeGreaterThan(100);
@@ -87,14 +87,14 @@ test('the same seed gives the same run, byte by byte', async () => {
   expect(another.zoo.transcript.text()).not.toBe(one.zoo.transcript.text());
 });
 
-test('an observer of a later round, and a voter that looks, do not talk without end', async () => {
+test('an observer in a later round and a LOOKING voter do not exchange messages forever', async () => {
   const at = { transactions: 0, epoch: 1, startMs: 0 };
   const servers = [
     { ...at, id: 1, role: 'participant' as const, pastRounds: 0 },
     { ...at, id: 2, role: 'participant' as const, pastRounds: 0, startMs: 3000 },
     { ...at, id: 3, role: 'observer' as const, pastRounds: 5 },
   ];
-  const zoo = new SimulatedElection({ seed: 1, network: 'calm', servers });
+  const zoo = new SimulatedElection({ seed: 1, network: 'ideal', servers });
   await zoo.simulation.runFor(2900);
   const between = zoo.transcript.entries.filter((entry) => entry.kind === 'message' && entry.to !== 'zk2');
   expect(between.length).toBeLessThan(20);

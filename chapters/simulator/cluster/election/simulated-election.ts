@@ -1,15 +1,14 @@
 /**
- * An ensemble that elects leaders, in one simulation. What can be told, tried and proved about elections, can be told,
- * tried and proved with this; tests, the grader of the lab and the site use the same one.
+ * A simulated ensemble that only elects leaders. The tests, the lab grader and the site all use it.
  *
  *     const zoo = new SimulatedElection(createElectionPlan(7, { voters: 5, faults: 0 }));
  *     await zoo.runUntilSettled();
- *     zoo.crash(3);
+ *     zoo.server(3).crash();
  *     await zoo.simulation.runFor(20_000);
  *     console.log(zoo.transcript.text());
  *
- * What a server does once it has a leader is only hinted at (`fake-zab.ts`); everything before it is the real
- * thing. In every run an `ElectionChecker` looks on.
+ * The election runs the production code, and `fake-zab.ts` stands in for everything after it. An `ElectionChecker`
+ * checks every run.
  */
 
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -38,18 +37,18 @@ import { Simulation } from '#simulator/world/simulation.js';
 export const ELECTION_PORT = 3888;
 const QUORUM_PORT = 2888;
 
-/** An observer that has lost its leader waits up to so long, so that not all of them come at once. */
+/** Maximum jitter before an observer that lost its leader starts an election, so that they do not all start at once. */
 const OBSERVER_DELAY_MS = 200;
 
 export interface SimulatedElectionOptions {
-  /** Elections and connections that are not right, for tests of the tests. */
+  /** Replacement classes, for testing that the checker catches defects. */
   readonly Election?: typeof FastLeaderElection;
   readonly Connections?: typeof QuorumCnxManager;
-  /** Whether log lines stand in the transcript. */
+  /** Whether the transcript includes log lines. */
   readonly withLogs?: boolean;
-  /** False when there are others on the network than the servers, who may tell any tale. Default: true. */
+  /** Set to false if other machines on the network may send forged votes. Default: true. */
   readonly isChecked?: boolean;
-  /** Another configuration than a majority of those that vote. */
+  /** Default: a majority of the voters. */
   readonly verifier?: QuorumVerifier;
 }
 
@@ -64,7 +63,7 @@ export class SimulatedElection {
 
   constructor(plan: Pick<ElectionPlan, 'seed' | 'servers' | 'network'>, options: SimulatedElectionOptions = {}) {
     this.simulation = new Simulation({ seed: plan.seed });
-    const conditions = { calm: IDEAL_NETWORK, ordinary: DEFAULT_NETWORK, rough: FAULTY_NETWORK }[plan.network];
+    const conditions = { ideal: IDEAL_NETWORK, normal: DEFAULT_NETWORK, faulty: FAULTY_NETWORK }[plan.network];
     Object.assign(this.simulation.network.conditions, conditions);
     this.verifier = options.verifier ?? new QuorumMaj(plan.servers.map(toQuorumServer));
     this.checker = new ElectionChecker(this.verifier);
@@ -87,17 +86,17 @@ export class SimulatedElection {
     return server;
   }
 
-  /** The one that leads, and whose followers are in step with it; null when there is none. */
+  /** The leader that has synchronized with a quorum of followers; null if there is none. */
   get leader(): ElectionServer | null {
     return [...this.servers.values()].find((server) => server.state === 'leading' && server.isEstablished) ?? null;
   }
 
-  /** What each of them is doing, in one line. */
+  /** The state of every server, on one line. */
   get stateSummary(): string {
     return [...this.servers.values()].map(({ id, stateDescription }) => `server ${id}: ${stateDescription}`).join('; ');
   }
 
-  /** All servers that run, and are reached, are in step with one leader. */
+  /** Whether all servers, apart from `except`, are synchronized with one leader. */
   isSettled(except: readonly number[] = []): boolean {
     const { leader } = this;
     if (leader === null) return false;
@@ -105,7 +104,7 @@ export class SimulatedElection {
     return expected.every((server) => server.isEstablished && server.vote?.leader === leader.id);
   }
 
-  /** @throws {SimulationError} there is no end to it */
+  /** @throws {SimulationError} if the servers do not settle in time */
   async runUntilSettled(withinMs = 120_000): Promise<void> {
     await this.simulation.runUntil(() => this.isSettled(), { withinMs });
   }
@@ -132,18 +131,18 @@ export class SimulatedElection {
   }
 }
 
-/** One of the servers: a machine, what is on its disk, and the process that runs on it. */
+/** One server: its machine, its persistent state, and its process. */
 export class ElectionServer {
   readonly id: ServerId;
-  /** What is on the disk. */
+  /** Survives crashes. */
   readonly log: SimulatedLogState;
-  /** In step with its leader, or with a quorum of followers. */
+  /** Whether it is synchronized with its leader, or with a quorum of followers. */
   isEstablished = false;
   private readonly zoo: SimulatedElection;
   private readonly options: SimulatedElectionOptions;
   private lastRound: bigint;
   private peer: VotingPeer | null = null;
-  /** What it has said last in a search. */
+  /** Its latest own vote in an election. */
   private ownVote: Vote | null = null;
   private fakeRole: FakeRole | null = null;
 
@@ -172,7 +171,6 @@ export class ElectionServer {
     return this.peer !== null;
   }
 
-  /** 'down' when it does not run. */
   get state(): PeerState | 'down' {
     return this.peer?.state ?? 'down';
   }
@@ -184,27 +182,27 @@ export class ElectionServer {
     return proposal === null ? 'down' : formatVote(proposal);
   }
 
-  /** Under whom it is; null when it is looking. */
+  /** The vote that ended its election; null while it is LOOKING. */
   get vote(): Vote | null {
     return this.peer?.currentVote ?? null;
   }
 
-  /** What it votes for at this moment, while it is looking. */
+  /** Its current vote while it is LOOKING. */
   get proposal(): Vote | null {
     return this.peer?.election.round?.vote ?? null;
   }
 
-  /** While it is looking: what it counts, by sender, its own vote included. */
+  /** While it is LOOKING: the votes that it counts, by sender, including its own. */
   get votes(): ReadonlyMap<ServerId, Vote> {
     return this.peer?.election.round?.votes ?? new Map();
   }
 
-  /** What would speak for it. */
+  /** The server as a candidate, based on its log. */
   get candidate(): Candidate {
     return { leader: this.id, zxid: this.log.zxid as Zxid, peerEpoch: this.log.epoch };
   }
 
-  /** Starts a process on the machine, unless one runs. */
+  /** Starts a process on the machine, unless one is running. */
   start(): void {
     if (this.peer !== null) return;
     const { zoo, options } = this;
@@ -230,7 +228,7 @@ export class ElectionServer {
     void peer.start();
   }
 
-  /** Cuts its power. */
+  /** Simulates a power loss. */
   crash(): void {
     if (this.peer === null) return;
     this.fakeRole = null;
@@ -242,7 +240,7 @@ export class ElectionServer {
     this.machine.crash();
   }
 
-  /** Gives up its leader, and looks for another one. */
+  /** Leaves the current role and starts a new election. */
   restartElection(reason: string): void {
     const { peer } = this;
     if (peer === null || peer.state === 'looking') return;
@@ -250,7 +248,7 @@ export class ElectionServer {
     this.fakeRole?.stop();
     this.fakeRole = null;
     this.isEstablished = false;
-    this.zoo.transcript.addServerEntry(this.name, `gives up: ${reason}`);
+    this.zoo.transcript.addServerEntry(this.name, `returns to LOOKING: ${reason}`);
     const { clock, random } = this.machine.world;
     const lookAgain = (): void => {
       if (this.peer === peer && peer.state !== 'looking') peer.lookForLeader();
@@ -260,7 +258,7 @@ export class ElectionServer {
   }
 
   resetVolatileState(): void {
-    this.restartElection('it was asked to');
+    this.restartElection('reset by the fault plan');
   }
 
   private onElectionEvent(event: ElectionEvent, vote: Vote, other: ServerId): void {
@@ -284,7 +282,7 @@ export class ElectionServer {
       onEstablished: (epoch: bigint) => {
         this.isEstablished = true;
         peer.joinEpoch(epoch);
-        zoo.transcript.addServerEntry(this.name, `is in step, epoch ${epoch}`);
+        zoo.transcript.addServerEntry(this.name, `synchronized, epoch ${epoch}`);
       },
       onShutdown: (reason: string) => this.restartElection(reason),
     };

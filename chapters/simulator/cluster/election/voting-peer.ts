@@ -1,8 +1,9 @@
 /**
- * A server that can do nothing but vote. Elections need no more, and so they can be tried without all that comes after
- * them: in simulations, and among servers of Apache.
+ * A server that only takes part in elections. It lets elections be tested without the rest of Zab, both in simulations
+ * and against Apache's servers.
  *
- * What it does under a leader, or as one, is up to whoever made it: `onElected` is told, and `lookForLeader` begins anew.
+ * The owner implements what follows an election: it receives the result in `onElected`, and starts the next election
+ * with `lookForLeader`.
  */
 import type { World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -17,13 +18,13 @@ import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-electio
 export interface VotingPeerOptions {
   readonly id: ServerId;
   readonly verifier: QuorumVerifier;
-  /** What it votes with. Asked for at the beginning of each search. */
+  /** The position that it votes with, read at the start of each election. */
   readonly log: { readonly zxid: Zxid; readonly epoch: bigint };
-  /** A search has ended; the state has changed already. */
+  /** Called when an election ends, after the state has changed. */
   readonly onElected?: (vote: Vote) => void;
   readonly connections?: Partial<QuorumCnxOptions>;
   readonly election?: FastLeaderElectionOptions;
-  /** Another election, for tests that need a wrong one. */
+  /** A replacement class, for tests that need a broken election. */
   readonly Election?: typeof FastLeaderElection;
   readonly Connections?: typeof QuorumCnxManager;
 }
@@ -37,7 +38,7 @@ export class VotingPeer implements ElectingPeer {
   private readonly options: VotingPeerOptions;
   private vote: Vote | null = null;
 
-  /** @throws {Error} the configuration has no such server */
+  /** @throws {Error} if the server is not in the configuration */
   constructor(world: World, options: VotingPeerOptions) {
     const { id, verifier } = options;
     const self = verifier.allMembers.get(id);
@@ -65,13 +66,13 @@ export class VotingPeer implements ElectingPeer {
     return this.vote;
   }
 
-  /** Listens for other servers, and looks for a leader. */
+  /** Opens the election port and starts an election. */
   async start(): Promise<void> {
     await this.election.start();
     this.lookForLeader();
   }
 
-  /** Gives up its leader, or its own lead, and looks for another one. */
+  /** Leaves the current role and starts a new election. */
   lookForLeader(): void {
     this.vote = null;
     void this.election.lookForLeader();
@@ -81,7 +82,7 @@ export class VotingPeer implements ElectingPeer {
     this.election.shutdown();
   }
 
-  /** It is in step with its leader: from now on its answers name the leader's new epoch. */
+  /** Call once synchronized with the leader. Later replies carry the leader's new epoch. */
   joinEpoch(peerEpoch: bigint): void {
     if (this.vote !== null) this.vote = { ...this.vote, peerEpoch };
   }

@@ -1,6 +1,6 @@
 /**
- * A client that never rests: it writes and reads what others write and read as well, watches it, and makes nodes that go
- * with its session. It draws no conclusions; whether all answers were right is for somebody else to say.
+ * A client workload for simulated ensembles. It continuously reads, writes and watches znodes that it shares with other
+ * clients, and creates ephemeral nodes. It checks nothing itself; `checkSessions` verifies the replies afterward.
  */
 import type { Random } from '#00-introduction/world.js';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
@@ -14,7 +14,7 @@ import {
 const REGISTERS = ['/one', '/two', '/three'];
 const MAX_CONCURRENT_REQUESTS = 4;
 const MAX_PAUSE_MS = 400;
-/** Short enough to end now and then. */
+/** Short enough that sessions sometimes expire. */
 const SESSION_TIMEOUT_MS = 4000;
 
 export class ClientWorkload {
@@ -25,7 +25,7 @@ export class ClientWorkload {
   private isStopped = false;
   private writeCount = 0;
 
-  /** @param isWriter false: it only looks at what others do */
+  /** @param isWriter false for a read-only client */
   constructor(zoo: SimulatedEnsemble, name: string, isWriter = true) {
     this.zoo = zoo;
     this.name = name;
@@ -37,7 +37,7 @@ export class ClientWorkload {
     this.isStopped = true;
   }
 
-  /** @returns when it was stopped, and has looked at everything once more */
+  /** Resolves after `stop`, once the client has read every register a final time. */
   async run(): Promise<void> {
     for (;;) {
       const zooKeeper = await ignoreClientErrors(this.zoo.connect(this.name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }));
@@ -45,7 +45,7 @@ export class ClientWorkload {
     }
   }
 
-  /** @returns false when the session has ended before */
+  /** @returns false if the session ended before the final reads */
   private async runSession(zooKeeper: ZooKeeper): Promise<boolean> {
     for (const register of REGISTERS) await ignoreClientErrors(zooKeeper.create(register));
     while (!this.isStopped) {
@@ -86,7 +86,7 @@ export class ClientWorkload {
 
 const isSessionEnded = ({ state }: ZooKeeper): boolean => state === 'Expired' || state === 'Closed';
 
-/** @returns null instead of what goes wrong when servers are lost */
+/** @returns null instead of the errors that server failures cause */
 async function ignoreClientErrors<T>(reply: Promise<T>): Promise<T | null> {
   try {
     return await reply;

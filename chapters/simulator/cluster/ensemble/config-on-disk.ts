@@ -1,6 +1,6 @@
 /**
- * A zoo.cfg on the disk of a simulated member, and what belongs to it. Where clients may change the ensemble it has to be read
- * from there at each start: what this server has agreed to outlives its process.
+ * The zoo.cfg and related files on the disk of a simulated member. With reconfiguration enabled, they must be read at
+ * every start, because a configuration that the server has accepted outlives its process.
  */
 import { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
@@ -13,15 +13,15 @@ import { replaceFile } from '#runtime/atomic-file.js';
 const ZOO_CFG = '/conf/zoo.cfg';
 
 /**
- * @param initial what the member begins with; of what clients can't change it counts at each start
- * @throws {ConfigError | DiskError} no server can start with what is there
+ * @param initial the configuration for the first start; its static settings apply to every start
+ * @throws {ConfigError | DiskError} if the files on disk do not allow a server to start
  */
 export function loadConfigurationFromDisk(disk: Disk, initial: PeerConfiguration): PeerConfiguration {
   if (!disk.exists(ZOO_CFG)) writeInitialConfig(disk, initial);
   const file = { name: ZOO_CFG, text: decodeConfigFile(disk.readFile(ZOO_CFG)) };
   rejoinAsObserver(disk, file.text, initial);
   const loaded = readConfiguration({ file }, { disk, absolutePath: (path) => path });
-  if (loaded.kind !== 'peer') throw new Error("a simulated member can't run alone");
+  if (loaded.kind !== 'peer') throw new Error('a simulated member cannot run in standalone mode');
   const { quorum, lastSeenQuorum, configFile, server } = loaded;
   const { clientPort, clientPortAddress } = server;
   return {
@@ -33,7 +33,7 @@ export function loadConfigurationFromDisk(disk: Disk, initial: PeerConfiguration
   };
 }
 
-/** @param initial zoo.cfg comes last: with it, all is there */
+/** Writes zoo.cfg last, so that its presence implies that the other files exist. */
 export function writeInitialConfig(disk: Disk, { myId, quorum, server, peer }: PeerConfiguration): void {
   const [version, ...servers] = quorum.toText().split('\n').reverse() as [string, ...string[]];
   const dynamic = `${ZOO_CFG}.dynamic.${hex(BigInt(`0x${version.replace('version=', '')}`))}`;
@@ -54,8 +54,8 @@ export function writeInitialConfig(disk: Disk, { myId, quorum, server, peer }: P
 }
 
 /**
- * A server that had to go does not start again by itself: its list does not name it. Here somebody adds it, as one that observes,
- * so that it can follow and wait for what others decide.
+ * A removed server cannot restart, because its configuration does not list it. This acts as the operator and adds it
+ * back as an observer, so that it can follow the leader and wait for a later reconfiguration.
  */
 function rejoinAsObserver(disk: Disk, zooCfg: string, { myId, quorum }: PeerConfiguration): void {
   const [, dynamic = ''] = /^dynamicConfigFile=(.*)$/m.exec(zooCfg) ?? [];

@@ -7,14 +7,14 @@ import { proves } from '#testing/harness/proves.js';
 
 const SEEDS = 60;
 
-test('every promise is kept, whatever goes wrong, and everything that could be difficult was', async () => {
+test('every invariant holds under any faults, and the runs reach every coverage mark', async () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed++) {
     const run = await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either' }));
     if (run.violation) {
       const { plan, violation } = await shrinkEnsemblePlan(run);
       expect.fail(
-        `${violation?.invariant} does not hold: ${violation?.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
+        `Invariant ${violation?.invariant} violated: ${violation?.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
       );
     }
     for (const [situation, times] of countCoverageMarks(run)) if (times > 0) seen.add(situation);

@@ -1,6 +1,6 @@
 /**
- * What runs of simulated ensembles have come to see. One in which nothing difficult happens proves nothing; so tests ask for
- * each of these.
+ * Coverage marks for simulated ensembles. A run that never reaches a hard case proves nothing, so the tests require
+ * each of these to occur.
  */
 import type { ConnectResponse } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -10,27 +10,27 @@ import type { EnsembleFaultRun } from '#simulator/cluster/ensemble/ensemble-faul
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 
 export const COVERAGE_MARKS = [
-  'a server that was away got what it lacked',
-  'a server went back to what all have',
-  'a server took over the whole tree',
-  'a whole tree was sent while clients wrote',
-  'a server began anew with an empty disk',
-  'a server stopped because of its disk',
-  'what a lost leader had proposed was committed by the next',
-  'what a lost leader had proposed was forgotten',
-  'a leader proposed when there was a later one',
-  'a session went on with another server',
-  'a session ended because its client was not heard',
-  'nodes went with their session',
-  'a client heard of a change',
-  'a follower was asked to write',
-  'a follower was asked to sync',
-  'an observer learned from a follower',
+  'a learner caught up on missing transactions (DIFF)',
+  'a learner truncated its log (TRUNC)',
+  'a learner installed a snapshot (SNAP)',
+  'a snapshot was sent during concurrent writes',
+  'a server restarted with an empty disk',
+  'a server stopped after a disk error',
+  'a new leader committed a proposal from an earlier epoch',
+  'an uncommitted proposal was discarded after a failover',
+  'a deposed leader made a proposal',
+  'a session moved to another server',
+  'a session expired',
+  'ephemeral nodes were deleted with their session',
+  'a watch fired',
+  'a client sent a write to a follower or observer',
+  'a client sent a sync to a follower or observer',
+  'an observer synchronized from a follower',
 ] as const;
 
 export type CoverageMark = (typeof COVERAGE_MARKS)[number];
 
-/** How often each of them came up in a run. */
+/** How often the run reached each mark. */
 export function countCoverageMarks(run: EnsembleFaultRun): ReadonlyMap<CoverageMark, number> {
   const counts = new Map<CoverageMark, number>();
   const count = (mark: CoverageMark, times = 1): void => {
@@ -50,30 +50,30 @@ function countServerMarks({ plan, events, checker, zoo, faults }: EnsembleFaultR
     const previous = lastEventByServer.get(event.server);
     lastEventByServer.set(event.server, event);
     if (event.kind === 'leads') epoch = event.epoch;
-    else if (event.kind === 'goes back') count('a server went back to what all have');
+    else if (event.kind === 'goes back') count('a learner truncated its log (TRUNC)');
     else if (event.kind === 'takes a tree') {
-      count('a server took over the whole tree');
+      count('a learner installed a snapshot (SNAP)');
       const writes = events.some(
         ({ kind, atMs }) => kind === 'proposes' && atMs < event.atMs && atMs > event.atMs - 100,
       );
-      if (writes) count('a whole tree was sent while clients wrote');
+      if (writes) count('a snapshot was sent during concurrent writes');
     } else if (event.kind === 'follows' && previous?.kind === 'logs')
-      count('a server that was away got what it lacked');
+      count('a learner caught up on missing transactions (DIFF)');
     else if (event.kind === 'proposes' && epochOf(event.txn.zxid) < epoch) {
-      count('a leader proposed when there was a later one');
+      count('a deposed leader made a proposal');
     }
   }
-  count('what a lost leader had proposed was committed by the next', checker.inheritedCount);
-  count('what a lost leader had proposed was forgotten', checker.discardedCount);
+  count('a new leader committed a proposal from an earlier epoch', checker.inheritedCount);
+  count('an uncommitted proposal was discarded after a failover', checker.discardedCount);
   for (const { machine } of zoo.members) {
     const stops = machine.logEntries.filter(({ message }) => message.startsWith('shutting down after a fatal error'));
-    count('a server stopped because of its disk', stops.length);
+    count('a server stopped after a disk error', stops.length);
   }
-  count('a server began anew with an empty disk', faults.wipedDisks);
+  count('a server restarted with an empty disk', faults.wipedDisks);
   const isObserverLogEntry = ({ message }: { message: string }): boolean => /^server \d+ observes/.test(message);
   if (plan.observerSource === 'followers') {
     const seen = zoo.members.flatMap(({ machine }) => machine.logEntries.filter(isObserverLogEntry));
-    count('an observer learned from a follower', seen.length);
+    count('an observer synchronized from a follower', seen.length);
   }
 }
 
@@ -83,22 +83,22 @@ function countSessionMarks({ transcript, checker, events }: EnsembleFaultRun, co
   for (const entry of transcript.entries) {
     if (entry.kind !== 'packet') continue;
     const { packet, from, to } = entry;
-    if (packet.kind === 'event') count('a client heard of a change');
+    if (packet.kind === 'event') count('a watch fired');
     if (packet.kind === 'connectResponse') {
       const { sessionId } = packet.details.record as ConnectResponse;
-      if ((servers.get(sessionId) ?? from) !== from) count('a session went on with another server');
+      if ((servers.get(sessionId) ?? from) !== from) count('a session moved to another server');
       servers.set(sessionId, from);
     }
     const leader = leaders.find(({ atMs }) => atMs < entry.atMs)?.server;
     if (packet.kind !== 'request' || to === `zoo${leader}`) continue;
-    if (opcodeOf(entry) === OpCode.sync) count('a follower was asked to sync');
-    if (opcodeOf(entry) === OpCode.setData) count('a follower was asked to write');
+    if (opcodeOf(entry) === OpCode.sync) count('a client sent a sync to a follower or observer');
+    if (opcodeOf(entry) === OpCode.setData) count('a client sent a write to a follower or observer');
   }
   for (const { header, body } of checker.history) {
     if (body.type !== OpCode.closeSession) continue;
-    // Nobody has asked for it.
-    if (header.cxid === 0) count('a session ended because its client was not heard');
-    if (body.record?.paths2Delete?.length) count('nodes went with their session');
+    // A cxid of 0 means that no client requested the close.
+    if (header.cxid === 0) count('a session expired');
+    if (body.record?.paths2Delete?.length) count('ephemeral nodes were deleted with their session');
   }
 }
 

@@ -1,4 +1,7 @@
-/** Servers that are wrong on purpose, each by something that somebody could believe: what the simulation has to find. */
+/**
+ * Builds deliberately broken servers, each based on a plausible but false assumption, and searches for a run that
+ * exposes them.
+ */
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import type { Leader } from '#17-leader/leader.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
@@ -10,24 +13,24 @@ import {
 import { createEnsemblePlan, type EnsemblePlanOptions } from '#simulator/cluster/ensemble/ensemble-plan.js';
 
 export interface EnsembleDefect {
-  /** What somebody could believe. */
+  /** The false assumption behind the defect. */
   readonly assumption: string;
-  /** Where Apache ZooKeeper had it. */
+  /** The Apache ZooKeeper issues in which it occurred. */
   readonly apache?: string;
-  /** What brings it to light soon. Default: anything does. */
+  /** Plan options that expose the defect quickly. Default: any plan. */
   readonly plan?: EnsemblePlanOptions;
-  /** Which promises are broken by it, one of these first. */
+  /** The first invariant that the defect violates must be one of these. */
   readonly caughtBy: readonly string[];
   readonly roles: RolesFactory;
 }
 
 interface Mutation {
-  /** What the roles are given in place of what is right. */
+  /** Replaces dependencies of the roles with broken ones. */
   readonly overrides?: (member: EnsembleMember) => Partial<EnsembleMember>;
   readonly createLeader?: (member: EnsembleMember) => Leader;
 }
 
-/** Servers that are right but for that. */
+/** Servers that are correct except for the mutation. */
 export function defectiveRoles({ overrides = () => ({}), createLeader }: Mutation): RolesFactory {
   return (peer) => {
     const mutatedPeer = {
@@ -41,10 +44,13 @@ export function defectiveRoles({ overrides = () => ({}), createLeader }: Mutatio
   };
 }
 
-/** Of wrong servers, one of so many runs has to break a promise. */
+/** A defect must cause a violation within this many runs. */
 const MAX_SEEDS = 40;
 
-/** Runs them until a promise is broken. @returns null when they seem to be right */
+/**
+ * Tries successive seeds until an invariant is violated.
+ * @returns the failing run, or null if the defect went undetected
+ */
 export async function findViolation({ plan, roles }: EnsembleDefect, firstSeed = 1): Promise<EnsembleFaultRun | null> {
   for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed++) {
     const run = await runEnsemblePlan(createEnsemblePlan(seed, plan), roles);

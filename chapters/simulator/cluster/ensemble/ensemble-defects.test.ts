@@ -7,17 +7,17 @@ import { createEnsemblePlan, type EnsembleFault, formatPlan } from '#simulator/c
 import { SESSION_DEFECTS } from '#simulator/cluster/ensemble/session-defects.js';
 
 test.each([...ENSEMBLE_DEFECTS, ...SESSION_DEFECTS])(
-  'servers are found to be wrong when they go by: $belief',
+  'the simulation catches servers that assume: $assumption',
   async (defect) => {
     const run = await findViolation(defect);
     expect(defect.caughtBy).toContain(run?.violation?.invariant);
-    // It was the defect, and not what went wrong besides.
+    // Correct servers pass the same plan, so the defect caused the violation.
     expect(run && (await runEnsemblePlan(run.plan)).violation).toBeNull();
   },
 );
 
-test('a run that breaks a promise is made smaller, and shown', async () => {
-  const defect = ENSEMBLE_DEFECTS.find(({ assumption }) => assumption.startsWith('What all were sent'));
+test('a run that violates an invariant is shrunk and drawn as a diagram', async () => {
+  const defect = ENSEMBLE_DEFECTS.find(({ assumption }) => assumption.startsWith('A proposal that was sent to all'));
   const script: EnsembleFault[] = [
     { kind: 'slow disk', server: 1, atMs: 1000, forMs: 2000 },
     { kind: 'isolate the leader', atMs: 3000, forMs: 6000 },
@@ -25,7 +25,7 @@ test('a run that breaks a promise is made smaller, and shown', async () => {
   ];
   const plan = {
     ...createEnsemblePlan(1, { script }),
-    network: 'ordinary',
+    network: 'normal',
     disks: 'slow',
     durationMs: 10_000,
   } as const;
@@ -33,12 +33,12 @@ test('a run that breaks a promise is made smaller, and shown', async () => {
   expect(failed.violation?.invariant).toBe('nothing-committed-is-lost');
   const smallest = await shrinkEnsemblePlan(failed, defect?.roles);
   expect(smallest.violation?.invariant).toBe('nothing-committed-is-lost');
-  expect(smallest.plan).toMatchObject({ participants: 3, clients: 1, network: 'calm', disks: 'quick' });
+  expect(smallest.plan).toMatchObject({ participants: 3, clients: 1, network: 'ideal', disks: 'fast' });
   expect(smallest.plan.faults).toHaveLength(1);
   expect(formatPlan(smallest.plan)).toMatch(
-    /^seed \d+: 3 servers, 1 client, calm network, quick disks, few files\n +\d+ ms: /,
+    /^seed \d+: 3 servers, 1 client, ideal network, fast disks, rare snapshots\n +\d+ ms: /,
   );
   expect(formatEnsembleDiagram(smallest)).toMatch(
-    /^ +ms +zoo1 +zoo2 +zoo3\n[\s\S]* leads in epoch 1, with 0\.0\n[\s\S]* has 1\.\d+, did 1\.\d+/,
+    /^ +ms +zoo1 +zoo2 +zoo3\n[\s\S]* leads in epoch 1, at 0\.0\n[\s\S]* logged 1\.\d+, applied 1\.\d+/,
   );
 });

@@ -1,6 +1,6 @@
 /**
- * Servers that are wrong, each in one way that somebody could believe to be right; some of these beliefs have lost data of
- * people who ran Apache ZooKeeper. The simulation has to find every one of them, or it would not find others.
+ * Deliberately broken servers, each based on one plausible but false assumption. Some of these defects have caused data
+ * loss in Apache ZooKeeper. The simulation must catch all of them; otherwise it cannot be trusted to catch real bugs.
  */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -14,7 +14,7 @@ import type { Database } from '#32-storage/database.js';
 import { defectiveRoles, type EnsembleDefect } from '#simulator/cluster/ensemble/defect-injection.js';
 import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
 
-/** Says in some phase of a role that all is written, and only then begins to write it. */
+/** In the selected phase of a role, reports the log as durable before its fsync has completed. */
 function ackBeforeFsync(member: EnsembleMember, skipsFsync: (isServing: boolean) => boolean): Partial<EnsembleMember> {
   const { database } = member;
   let isServing = false;
@@ -33,12 +33,12 @@ function ackBeforeFsync(member: EnsembleMember, skipsFsync: (isServing: boolean)
   };
 }
 
-/** What a leader has, which is nobody's business but that of a wrong one. */
+/** Private state of a leader that one defect has to reach. */
 interface LeaderInternals {
   readonly broadcast: { readonly server: Pick<LeaderZooKeeperServer, 'proposals'> };
 }
 
-/** A server that finds another leader than server 5, which learns of it late. */
+/** Makes `server` move to a new leader well before the old leader, server 5, notices. */
 function staleLeaderFaults(server: number): EnsembleFault[] {
   return [2000, 11_000].flatMap((atMs) => [
     { kind: 'slow link', from: server, to: 5, latencyMs: 1100, atMs, forMs: 6000 },
@@ -50,22 +50,22 @@ const NO_COMMIT_LOST = 'nothing-committed-is-lost';
 const ONE_LEADER_PER_EPOCH = 'one-leader-an-epoch';
 const TOTAL_ORDER = 'total-order';
 const AGREEMENT = 'agreement';
-const REPLICAS_CONVERGE = 'all-servers-hold-the-same';
+const REPLICAS_CONVERGE = 'replicas-converge';
 const NO_ACKED_WRITE_LOST = 'no-acknowledged-write-is-lost';
 const READ_COMMITTED = 'a-read-tells-what-was-committed';
 const FRESH_READ_AFTER_SYNC = 'a-read-after-sync-is-up-to-date';
-const ENSEMBLE_RECOVERS = 'the-ensemble-comes-to-itself';
-const NO_UNEXPECTED_STOP = 'only-a-broken-disk-stops-a-server';
+const ENSEMBLE_RECOVERS = 'ensemble-recovers';
+const NO_UNEXPECTED_STOP = 'only-disk-errors-stop-a-server';
 
 export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   {
-    assumption: 'What is on its way to the disk can be acknowledged.',
+    assumption: 'A proposal can be acknowledged before its fsync completes.',
     caughtBy: [NO_COMMIT_LOST, NO_UNEXPECTED_STOP],
-    plan: { faults: ['power cut'] },
+    plan: { faults: ['power loss'] },
     roles: defectiveRoles({ overrides: (member) => ackBeforeFsync(member, (isServing) => isServing) }),
   },
   {
-    assumption: 'What all were sent a quorum will have, so it is as good as committed.',
+    assumption: 'A proposal that was sent to all followers will reach a quorum, so it can be committed at once.',
     caughtBy: [NO_COMMIT_LOST],
     plan: { faults: ['isolate the leader', 'partition'] },
     roles: defectiveRoles({
@@ -84,7 +84,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: "To have heard the leader's history is to have it.",
+    assumption: "A follower can acknowledge NEWLEADER before the leader's history is on its disk.",
     caughtBy: [NO_COMMIT_LOST, REPLICAS_CONVERGE, NO_UNEXPECTED_STOP],
     apache: 'ZOOKEEPER-3911, ZOOKEEPER-4646, ZOOKEEPER-4785',
     plan: {
@@ -92,14 +92,14 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
       observers: 0,
       clients: 1,
       script: [
-        // Server 3 leads, and writes down what nobody else hears of …
+        // The leader, server 3, logs transactions that no follower receives.
         { kind: 'one-way partition', from: 3, to: 1, atMs: 2000, forMs: 1000 },
         { kind: 'one-way partition', from: 3, to: 2, atMs: 2000, forMs: 1000 },
-        { kind: 'power cut', atMs: 2900, forMs: 300 },
-        // … tells the others when it leads again, whose disks take their time …
+        { kind: 'power loss', atMs: 2900, forMs: 300 },
+        // Reelected, it sends them to the followers, whose disks are slow.
         { kind: 'slow disk', server: 1, atMs: 3000, forMs: 9000 },
         { kind: 'slow disk', server: 2, atMs: 3000, forMs: 9000 },
-        // … and when the power fails once more it was the only one to have it.
+        // At the next power loss, it is still the only server that has them on disk.
         { kind: 'crash', server: 1, atMs: 3550, forMs: 500 },
         { kind: 'crash', server: 2, atMs: 3550, forMs: 500 },
         { kind: 'crash', server: 3, atMs: 3550, forMs: 9000 },
@@ -108,19 +108,19 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     roles: defectiveRoles({ overrides: (member) => ackBeforeFsync(member, (isServing) => !isServing) }),
   },
   {
-    assumption: "Who is with a leader is in its epoch, and may write that down before the leader's history.",
+    assumption: "A follower can persist currentEpoch before it persists the leader's history.",
     caughtBy: [NO_COMMIT_LOST],
     apache: 'ZOOKEEPER-4643',
     plan: {
       participants: 3,
       observers: 0,
       script: [
-        // Server 1 misses what the others commit …
+        // Server 1 misses transactions that the others commit.
         { kind: 'crash', server: 1, atMs: 1000, forMs: 8000 },
         { kind: 'crash', server: 2, atMs: 4500, forMs: 6500 },
-        // … comes into the next epoch, and not to the end of its history …
+        // It enters the next epoch, but crashes before it has that epoch's history.
         { kind: 'interrupted start', server: 1, afterSteps: 13, atMs: 7500, forMs: 3500 },
-        // … and has the latest epoch of those who are left.
+        // Among the remaining servers, it now has the highest epoch.
         { kind: 'crash', server: 3, atMs: 9000, forMs: 15_000 },
       ],
     },
@@ -131,7 +131,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'What was never committed when a role ends is not part of the data.',
+    assumption: 'Logged transactions that are uncommitted when a role ends never have to be applied.',
     caughtBy: [TOTAL_ORDER, AGREEMENT, REPLICAS_CONVERGE],
     apache: 'ZOOKEEPER-2845',
     plan: { participants: 3, observers: 0, clients: 1 },
@@ -142,14 +142,14 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'What this server has logged it has, whatever the leader says.',
+    assumption: 'A follower can keep its logged transactions when the leader sends TRUNC.',
     caughtBy: [AGREEMENT],
     roles: defectiveRoles({
       overrides: ({ database }) => ({ database: withOverrides(database, { truncateTo: () => Promise.resolve(true) }) }),
     }),
   },
   {
-    assumption: 'What is on the own disk will be committed, so its clients may see it.',
+    assumption: 'A transaction in the local log will be committed, so clients may already see it.',
     caughtBy: [NO_ACKED_WRITE_LOST, READ_COMMITTED, NO_COMMIT_LOST, REPLICAS_CONVERGE],
     roles: defectiveRoles({
       overrides: ({ database }) => {
@@ -167,7 +167,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'Observers are servers too, and count.',
+    assumption: 'Observers count toward a quorum.',
     caughtBy: [ENSEMBLE_RECOVERS, FRESH_READ_AFTER_SYNC, NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
     plan: { participants: 3, observers: 2, faults: ['partition'] },
     roles: defectiveRoles({
@@ -177,7 +177,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'Two servers are enough to remember something.',
+    assumption: 'Any two servers form a quorum.',
     caughtBy: [NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
     plan: { participants: 5, faults: ['partition', 'isolate the leader'] },
     roles: defectiveRoles({
@@ -185,7 +185,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'Who was elected leads: the others will follow.',
+    assumption: 'An elected leader can serve before a quorum has acknowledged NEWLEADER.',
     caughtBy: [ENSEMBLE_RECOVERS],
     roles: defectiveRoles({
       createLeader: (member) => {
@@ -196,7 +196,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'Who was elected knows most, so nobody need be asked what he knows.',
+    assumption: 'The elected leader has the latest history, so it can ignore the zxids in ACKEPOCH.',
     plan: {
       participants: 3,
       observers: 0,
@@ -221,13 +221,13 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'A disk that has failed once will do better the next time.',
+    assumption: 'A server can ignore a failed fsync and continue.',
     plan: {
       participants: 3,
       observers: 0,
       script: [
-        { kind: 'failing sync', server: 1, atMs: 1000, forMs: 9000 },
-        // Servers 1 and 3 go on without server 2, and it without server 3.
+        { kind: 'fsync error', server: 1, atMs: 1000, forMs: 9000 },
+        // Servers 1 and 3 commit without server 2; then 1 and 2 must recover without server 3.
         { kind: 'crash', server: 2, atMs: 2000, forMs: 7000 },
         { kind: 'crash', server: 1, atMs: 6000, forMs: 1000 },
         { kind: 'crash', server: 3, atMs: 6000, forMs: 14_000 },
@@ -241,7 +241,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'Who leads knows everything: what else could a sync wait for than what is under way here?',
+    assumption: 'A leader can answer sync without confirming that it still has a quorum.',
     apache: 'seen by Jepsen',
     plan: { participants: 5, observers: 0, clients: 2, script: [2, 3, 4].flatMap(staleLeaderFaults) },
     caughtBy: [FRESH_READ_AFTER_SYNC],
@@ -261,14 +261,14 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'What I have learnt while I was catching up I need not be able to hand on.',
+    assumption: 'Transactions received during synchronization do not have to be added to the committed log.',
     apache: 'ZOOKEEPER-4925',
     plan: {
       participants: 5,
       observers: 0,
       script: [
         { kind: 'crash', server: 1, atMs: 1500, forMs: 11_000 },
-        // Server 5 misses something, is told of it, and leads when server 1 comes back, which has missed more.
+        // Server 5 falls behind, catches up, and is the leader when server 1 returns even further behind.
         { kind: 'isolate the leader', atMs: 2500, forMs: 4500 },
         { kind: 'crash the leader', atMs: 9000, forMs: 12_000 },
       ],

@@ -1,10 +1,11 @@
 /**
- * A run as a picture: time goes down, each server has a column, and a transaction is called by its epoch and its number in it.
+ * Draws a run as a text diagram. Time runs downward, each server has a column, and a zxid is written as
+ * `epoch.counter`.
  *
  *        ms  zoo1                        zoo2                        zoo3
- *      2100  leads in epoch 1            follows                     follows
- *      4500  has 1.35, did 1.35          has 1.35, did 1.34          has 1.33, did 1.32
- *      4500  crash
+ *      2100  leads in epoch 1, at 0.0    follows in epoch 1, at 0.0  follows in epoch 1, at 0.0
+ *      4500  logged 1.35, applied 1.35   logged 1.35, applied 1.34   logged 1.33, applied 1.32
+ *      4500  loses power
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { epochOf } from '#29-zab/epochs.js';
@@ -15,21 +16,21 @@ import type { MachineEntry } from '#simulator/cluster/server/transcript.js';
 const COLUMN_WIDTH = 30;
 const TIME_WIDTH = 8;
 
-/** How far a server is: what it has in its log, and what has taken effect for its clients. */
+/** A server's last logged and last applied zxids. */
 interface Position {
   readonly logged: Zxid;
   readonly applied: Zxid;
 }
 
-/** A column is narrow. */
+/** Shorter than the transcript's wording, to fit a column. */
 const EVENT_LABELS: Partial<Record<MachineEntry['kind'], string>> = {
-  crash: 'loses its power',
+  crash: 'loses power',
   kill: 'is killed',
-  restart: 'starts again',
-  'disk-fault': 'its disk fails',
-  partition: "can't reach",
-  heal: 'reaches again',
-  break: 'loses connection',
+  restart: 'restarts',
+  'disk-fault': 'disk error',
+  partition: 'link down',
+  heal: 'link up',
+  break: 'disconnected',
 };
 
 export function formatEnsembleDiagram({ zoo, events, transcript }: EnsembleFaultRun): string {
@@ -50,7 +51,7 @@ class Diagram {
   private readonly columns: readonly string[];
   private readonly lines: string[];
   private readonly positions = new Map<string, Position>();
-  /** Of those who have moved on since it was told last. */
+  /** The columns whose position has changed since it was last printed. */
   private readonly advanced = new Set<string>();
   private row: { readonly atMs: number; readonly cells: Map<string, string> } | null = null;
 
@@ -71,7 +72,7 @@ class Diagram {
       this.updatePosition(column, { logged: event.txn.zxid, applied });
     else if (event.kind === 'delivers') this.updatePosition(column, { logged, applied: event.zxid });
     else if (event.kind === 'leads' || event.kind === 'follows') {
-      this.write(atMs, column, `${event.kind} in epoch ${event.epoch}, with ${formatEpochCounter(event.last)}`);
+      this.write(atMs, column, `${event.kind} in epoch ${event.epoch}, at ${formatEpochCounter(event.last)}`);
       this.positions.set(column, { logged: event.last, applied: event.last });
     } else
       this.write(
@@ -81,7 +82,7 @@ class Diagram {
       );
   }
 
-  /** @param text what is before a colon is written once for several */
+  /** @param text entries of the form `label: target` with the same time and label are merged into one cell */
   write(atMs: number, column: string, text: string): void {
     if (!this.columns.includes(column)) return;
     const [label, target] = text.split(': ');
@@ -109,10 +110,10 @@ class Diagram {
   private flushPositions(atMs: number | null): void {
     if (this.advanced.size === 0) return;
     this.lines.push(
-      this.formatRow(atMs?.toFixed(0) ?? 'at last', (column) => {
+      this.formatRow(atMs?.toFixed(0) ?? 'end', (column) => {
         const position = this.advanced.has(column) && this.positions.get(column);
         return position
-          ? `has ${formatEpochCounter(position.logged)}, did ${formatEpochCounter(position.applied)}`
+          ? `logged ${formatEpochCounter(position.logged)}, applied ${formatEpochCounter(position.applied)}`
           : '';
       }),
     );
@@ -120,7 +121,7 @@ class Diagram {
   }
 
   private formatRow(time: string, cell: (column: string) => string): string {
-    const cells = this.columns.map((column) => cell(column).padEnd(COLUMN_WIDTH));
+    const cells = this.columns.map((column) => `${cell(column)} `.padEnd(COLUMN_WIDTH));
     return `${`${time.padStart(TIME_WIDTH)}  ${cells.join('')}`.trimEnd()}\n`;
   }
 }

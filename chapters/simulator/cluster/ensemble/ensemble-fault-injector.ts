@@ -1,20 +1,20 @@
-/** What goes wrong with a simulated ensemble, and how it is mended. */
+/** Injects the faults of a plan into a simulated ensemble, and heals them. */
 
 import { FaultInjector, type FaultTarget } from '#simulator/cluster/election/fault-injector.js';
 import type { EnsembleFault, EnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import type { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { type DiskFaults, HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
 
-/** How often somebody looks whether all servers are in step. */
+/** How often a pending disk wipe checks whether the servers have converged. */
 const POLL_INTERVAL_MS = 500;
-/** Longer than any sync takes. */
+/** Longer than any fsync takes. */
 const FINAL_RESTART_DELAY_MS = 10_000;
 const MAX_FREE_BYTES = 4000;
 
 const SLOW_DISK: Partial<DiskFaults> = { syncMs: [5, 300], writeMs: [5, 100] };
 
 export class EnsembleFaultInjector {
-  /** How many disks were replaced by empty ones. */
+  /** The number of disks that were replaced with empty ones. */
   wipedDisks = 0;
   private readonly zoo: SimulatedEnsemble;
   private readonly disks: EnsemblePlan['disks'];
@@ -24,9 +24,9 @@ export class EnsembleFaultInjector {
   private isStopped = false;
 
   /**
-   * @param disks as they are when nothing is wrong with them
-   * @param clients the names of their machines
-   * @param isConverged whether all servers serve, and know the same
+   * @param disks their speed in the absence of faults
+   * @param clients the names of the client machines
+   * @param isConverged whether all servers are serving and have applied the same transactions
    */
   constructor(
     zoo: SimulatedEnsemble,
@@ -57,7 +57,7 @@ export class EnsembleFaultInjector {
       zoo.simulation.schedule(fault.forMs, undo);
     };
     switch (fault.kind) {
-      case 'power cut':
+      case 'power loss':
         for (const member of zoo.members) member.crash();
         scheduleUndo(() => zoo.members.forEach(start));
         return;
@@ -76,7 +76,7 @@ export class EnsembleFaultInjector {
       case 'stalled disk':
         zoo.member(fault.server).machine.stallDisk(fault.forMs);
         return;
-      case 'failing sync':
+      case 'fsync error':
       case 'full disk':
       case 'slow disk':
         this.injectDiskFault(zoo.member(fault.server), fault.kind);
@@ -91,15 +91,15 @@ export class EnsembleFaultInjector {
     this.isStopped = true;
     this.baseInjector.healAll([]);
     for (const member of this.zoo.members) this.repair(member);
-    // A sync that is under way may fail yet, and stop its server.
+    // An fsync that is still in flight may yet fail and stop its server.
     this.zoo.simulation.schedule(FINAL_RESTART_DELAY_MS, () => this.zoo.members.forEach(start));
   }
 
   private injectDiskFault(
     { machine: { disk } }: SimulatedMember,
-    kind: 'failing sync' | 'full disk' | 'slow disk',
+    kind: 'fsync error' | 'full disk' | 'slow disk',
   ): void {
-    if (kind === 'failing sync') disk.faults.failSyncs = 1;
+    if (kind === 'fsync error') disk.faults.failSyncs = 1;
     else if (kind === 'slow disk') Object.assign(disk.faults, SLOW_DISK);
     else disk.faults.limitBytes = disk.usedBytes + this.zoo.simulation.random.integer(MAX_FREE_BYTES);
   }
@@ -135,7 +135,7 @@ export class EnsembleFaultInjector {
 }
 
 function start(member: SimulatedMember): void {
-  // Why it could not is in `failure`.
+  // The error is available in `member.failure`.
   if (member.peer === null) member.start().catch(() => {});
 }
 

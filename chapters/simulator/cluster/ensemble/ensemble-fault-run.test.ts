@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 
-/** Some only: coverage-marks.test.ts looks at many. */
-test('ensembles keep their promises, whatever goes wrong', async () => {
+/** Only a few seeds; coverage-marks.test.ts runs many more. */
+test('every invariant holds under random faults', async () => {
   for (let seed = 101; seed <= 106; seed++)
     expect((await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either' }))).violation).toBeNull();
 });

@@ -1,13 +1,13 @@
 /**
- * Runs a plan: clients work without a break while everything goes wrong that is in it; then all is mended, and the ensemble
- * has to come to itself. A plan that fails is made smaller until nothing more can be left out of it.
+ * Runs an ensemble plan: clients work continuously while the faults are injected, then all faults are healed and the
+ * ensemble must recover. A failing plan can be shrunk to a minimal one.
  *
- * What is asked of each run, besides the promises of `ZabChecker` and `checkSessions`:
+ * Invariants, in addition to those of `ZabChecker` and `checkSessions`:
  *
- * - `the-ensemble-comes-to-itself` soon after nothing is wrong any more: all servers serve, know the same, and answer.
- * - `all-servers-hold-the-same` tree when they have come to the same transaction.
+ * - `ensemble-recovers`: soon after the faults are healed, all servers are serving, have caught up, and answer clients.
+ * - `replicas-converge`: servers that have applied the same zxid have the same tree.
  * - `no-ephemeral-outlives-its-session`, on any server.
- * - `only-a-broken-disk-stops-a-server`.
+ * - `only-disk-errors-stop-a-server`.
  */
 
 import { DiskError } from '#00-introduction/world.js';
@@ -28,14 +28,14 @@ import { shrinkPlan } from '#simulator/world/shrink-plan.js';
 
 export type RolesFactory = (peer: Pick<QuorumPeer, 'member'>) => Roles;
 
-/** Servers give each other up after a few of these: shorter than most faults, so that faults have consequences. */
+/** Short, so that most faults outlast the servers' timeouts of a few ticks and have an effect. */
 const TICK_MS = 500;
 const OBSERVER_MASTER_PORT = 2191;
 const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
-/** An ensemble that nothing is wrong with needs no longer than this. */
+/** A healthy ensemble recovers within this time. */
 const RECOVERY_LIMIT_MS = 120_000;
 
-/** @param createRoles servers that are not right, for tests of the tests */
+/** @param createRoles replaces the servers' roles, for testing that the checkers catch defects */
 export async function runEnsemblePlan(
   plan: EnsemblePlan,
   createRoles: RolesFactory = createServerRoles,
@@ -45,11 +45,11 @@ export async function runEnsemblePlan(
   return run;
 }
 
-/** Another seed for all that is left to chance: a plan that is a little smaller gives a run that is quite another one. */
+/** Even a slightly smaller plan gives a very different run, so each candidate is tried with several seeds. */
 const SEED_STRIDE = 1_000_003;
 const SEEDS_PER_SHRINK = 3;
 
-/** Makes the plan of a run that has broken a promise smaller, as long as the same promise is broken. */
+/** Shrinks the plan of a failed run for as long as it violates the same invariant. */
 export function shrinkEnsemblePlan(
   failed: EnsembleFaultRun,
   createRoles: RolesFactory = createServerRoles,
@@ -67,12 +67,12 @@ export class EnsembleFaultRun {
   readonly plan: EnsemblePlan;
   readonly zoo: SimulatedEnsemble;
   readonly checker = new ZabChecker();
-  /** All that clients and servers have said. */
+  /** All traffic between clients and servers. */
   readonly transcript: Transcript;
   readonly faults: EnsembleFaultInjector;
-  /** What the servers did. */
+  /** The servers' Zab events. */
   readonly events: (ZabEvent & { readonly atMs: number })[] = [];
-  /** The first promise that was not kept; null when all were. */
+  /** The first violation; null if every invariant held. */
   violation: Violation | null = null;
   readonly nemesis: ReconfigNemesis | null;
   private readonly clients: readonly ClientWorkload[];
@@ -80,7 +80,7 @@ export class EnsembleFaultRun {
   constructor(plan: EnsemblePlan, createRoles: RolesFactory) {
     this.plan = plan;
     const { seed, participants, observers, clients } = plan;
-    const network = { calm: IDEAL_NETWORK, ordinary: DEFAULT_NETWORK, rough: FAULTY_NETWORK }[plan.network];
+    const network = { ideal: IDEAL_NETWORK, normal: DEFAULT_NETWORK, faulty: FAULTY_NETWORK }[plan.network];
     const server = { tickTimeMs: TICK_MS, skipAcl: plan.reconfig, ...(plan.files === 'many' && MANY_FILES) };
     const roles = instrumentRoles(createRoles, (event) => this.record(event));
     this.zoo = new SimulatedEnsemble({
@@ -114,7 +114,7 @@ export class EnsembleFaultRun {
     work.catch(() => {});
     await simulation.run({ until: hasViolation, untilMs: plan.durationMs });
     const isDone = (): boolean => hasViolation() || (activeClients === 0 && this.isConverged);
-    // What is broken by now is seen best if nothing comes after it.
+    // Stop at a violation, so that the transcript ends with its cause.
     if (!hasViolation()) {
       faults.healAll();
       for (const client of clients) client.stop();
@@ -129,11 +129,11 @@ export class EnsembleFaultRun {
     this.checker.onEvent(event);
   }
 
-  /** All servers serve, and know all that was committed. */
+  /** Whether all servers are serving and have applied every committed transaction. */
   private get isConverged(): boolean {
     const { members } = this.zoo;
     const { lastZxid } = this.checker.history;
-    // An observer that learns from a follower may take another server for the leader, and misses nothing.
+    // An observer that syncs from a follower may name an outdated leader and still be up to date.
     const others = members.filter(({ state }) => state !== 'observing');
     return (
       this.zoo.isAgreed(others) &&
@@ -141,12 +141,12 @@ export class EnsembleFaultRun {
     );
   }
 
-  /** A server that has stopped itself without need. */
+  /** Reports a server that stopped for any reason other than a disk error. */
   private get unexpectedStop(): Violation | null {
     const member = this.zoo.members.find(({ failure }) => failure !== null && !(failure instanceof DiskError));
     if (!member) return null;
     return {
-      invariant: 'only-a-broken-disk-stops-a-server',
+      invariant: 'only-disk-errors-stop-a-server',
       details: `server ${member.id}: ${member.failure?.message}`,
     };
   }
@@ -155,28 +155,28 @@ export class EnsembleFaultRun {
     const servers = this.zoo.members.flatMap(({ id, peer }) => (peer ? [{ id, peer }] : []));
     if (!isDone) {
       const states = servers.map(
-        ({ id, peer }) => `server ${id} ${peer.state} with 0x${hex(peer.database.lastLoggedZxid)}`,
+        ({ id, peer }) => `server ${id} is ${peer.state} at zxid 0x${hex(peer.database.lastLoggedZxid)}`,
       );
-      return { invariant: 'the-ensemble-comes-to-itself', details: states.join(', ') };
+      return { invariant: 'ensemble-recovers', details: states.join(', ') };
     }
     const trees = servers.map(({ id, peer }) => ({ id, tree: peer.database.tree, database: peer.database }));
     const contents = trees.map(
       ({ id, tree }) => `server ${id} has ${tree.nodeCount} nodes, digest ${tree.digest?.value}`,
     );
     if (new Set(contents.map((text) => text.replace(/^server \d+/, ''))).size > 1) {
-      return { invariant: 'all-servers-hold-the-same', details: contents.join(', ') };
+      return { invariant: 'replicas-converge', details: contents.join(', ') };
     }
     for (const { id, tree, database } of trees) {
       const orphan = [...tree.ephemeralOwners()].find((session) => !database.sessionTimeoutsMs.has(session));
       if (orphan === undefined) continue;
-      const details = `server ${id} has ${[...tree.ephemerals(orphan)]} of session 0x${hex(orphan)}, which has ended`;
+      const details = `server ${id} still has ${[...tree.ephemerals(orphan)]}, owned by the closed session 0x${hex(orphan)}`;
       return { invariant: 'no-ephemeral-outlives-its-session', details };
     }
     return null;
   }
 }
 
-/** The same roles, which tell what they do. */
+/** Wraps the roles so that they report their Zab events. */
 export function instrumentRoles(createRoles: RolesFactory, onEvent: (event: ZabEvent) => void): RolesFactory {
   return (peer) => {
     const rolesFor = (isLeader: boolean): Roles =>

@@ -1,46 +1,46 @@
 /**
- * What is to happen to a simulated ensemble: how many servers and clients there are, and what goes wrong when. A plan comes
- * from a seed, and can be made smaller when a run of it has failed.
+ * The plan of a simulated ensemble: the servers, the clients, and the schedule of faults. A plan is generated from a
+ * seed, and can be shrunk after a failed run.
  */
 
-import { FAULT_KINDS, type PlannedFault, randomFault } from '#simulator/cluster/election/election-plan.js';
+import { FAULT_KINDS, formatFault, type PlannedFault, randomFault } from '#simulator/cluster/election/election-plan.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 export interface EnsemblePlan {
   readonly seed: number;
-  /** Servers that vote; those that don't come after them. */
+  /** The number of voters. Observers get the ids after theirs. */
   readonly participants: number;
   readonly observers: number;
-  /** From whom those learn. */
+  /** Where the observers get their transactions from. */
   readonly observerSource: 'leader' | 'followers';
   readonly clients: number;
-  readonly network: 'calm' | 'ordinary' | 'rough';
-  /** A slow one has much under way at any moment. */
-  readonly disks: 'quick' | 'slow';
-  /** Whether servers take snapshots and begin new logs all the time. */
+  readonly network: 'ideal' | 'normal' | 'faulty';
+  /** Slow disks keep many writes in flight. */
+  readonly disks: 'fast' | 'slow';
+  /** With `many`, the servers take snapshots and roll their logs frequently. */
   readonly files: 'few' | 'many';
-  /** Whether somebody changes who is in the ensemble all the time. */
+  /** Whether a client continuously reconfigures the ensemble. */
   readonly reconfig: boolean;
-  /** So long clients work, and faults begin. */
+  /** How long the clients work. All faults start within this time. */
   readonly durationMs: number;
-  /** In the order in which they begin. */
+  /** Ordered by start time. */
   readonly faults: readonly EnsembleFault[];
 }
 
 export type EnsembleFault = PlannedFault | DataFault;
 
-/** What an election knows nothing of. */
-export type DataFault = { readonly atMs: number; readonly forMs: number } /** Of all servers at once. */ & (
-  | { readonly kind: 'power cut' }
-  | { readonly kind: 'failing sync' | 'full disk' | 'slow disk'; readonly server: number }
+/** Faults that involve disks or clients, which election plans do not have. */
+export type DataFault = { readonly atMs: number; readonly forMs: number } & (
+  | { readonly kind: 'power loss' } // Affects all servers at once.
+  | { readonly kind: 'fsync error' | 'full disk' | 'slow disk'; readonly server: number }
   /** The disk completes nothing. A server that waits for it on its event loop freezes. */
   | { readonly kind: 'stalled disk'; readonly server: number }
   /**
-   * A server begins anew with an empty disk. Nobody does that to an ensemble that is not whole: a quorum that has forgotten
-   * something is no quorum. So it waits until all are in step.
+   * Restarts a server with an empty disk. The wipe waits until all servers have converged, because a quorum that
+   * includes a wiped server could otherwise lose committed writes.
    */
   | { readonly kind: 'wiped disk'; readonly server: number }
-  /** It starts again, and goes down once more after so many things that it has done with its disk. */
+  /** Restarts a server and crashes it again after `afterSteps` disk operations. */
   | { readonly kind: 'interrupted start'; readonly server: number; readonly afterSteps: number }
   /** All clients lose their connections. */
   | { readonly kind: 'lost connections' }
@@ -49,24 +49,24 @@ export type DataFault = { readonly atMs: number; readonly forMs: number } /** Of
 export type FaultKind = EnsembleFault['kind'];
 
 export interface EnsemblePlanOptions {
-  /** Default: 3 or 5, by chance. */
+  /** Default: 3 or 5, at random. */
   readonly participants?: number;
-  /** Default: none or one, by chance. */
+  /** Default: 0 or 1, at random. */
   readonly observers?: number;
   /** Default: the leader. */
   readonly observerSource?: EnsemblePlan['observerSource'] | 'either';
-  /** Default: 1 to 3, by chance. */
+  /** Default: 1 to 3, at random. */
   readonly clients?: number;
-  /** Default: nobody changes the ensemble. */
+  /** Default: false. */
   readonly reconfig?: boolean;
-  /** Default: any. */
+  /** The kinds of fault to draw from. Default: all. */
   readonly faults?: readonly FaultKind[];
-  /** Just this happens; all else is left to chance. */
+  /** An exact schedule of faults. The rest of the plan is still random. */
   readonly script?: readonly EnsembleFault[];
 }
 
 const RUN_DURATION_MS = 20_000;
-/** An ensemble has a leader by then. */
+/** The first election has ended by this time. */
 const FIRST_ELECTION_MS = 1000;
 const MAX_FAULT_MS = 7000;
 /** Longer than `syncLimit`, so that some stalls make their server leave the ensemble. */
@@ -75,9 +75,9 @@ const MAX_FAULTS = 10;
 const MAX_STEPS = 40;
 
 const DATA_FAULTS: readonly FaultKind[] = [
-  'power cut',
+  'power loss',
   'interrupted start',
-  'failing sync',
+  'fsync error',
   'full disk',
   'slow disk',
   'wiped disk',
@@ -102,8 +102,8 @@ export function createEnsemblePlan(seed: number, options: EnsemblePlanOptions = 
     participants,
     observers,
     clients: options.clients ?? 1 + random.integer(3),
-    network: pick(['calm', 'ordinary', 'ordinary', 'rough']),
-    disks: pick(['quick', 'slow']),
+    network: pick(['ideal', 'normal', 'normal', 'faulty']),
+    disks: pick(['fast', 'slow']),
     files: pick(['few', 'many']),
     reconfig: options.reconfig ?? false,
     durationMs: RUN_DURATION_MS,
@@ -118,7 +118,7 @@ const isElectionFault = (kind: FaultKind): kind is PlannedFault['kind'] =>
 function randomDataFault(random: SeededRandom, ids: readonly number[], kind: DataFault['kind']): DataFault {
   const timing = { atMs: random.integer(RUN_DURATION_MS), forMs: random.integer(MAX_FAULT_MS) };
   const server = ids[random.integer(ids.length)] as number;
-  if (kind === 'power cut' || kind === 'lost connections') return { ...timing, kind };
+  if (kind === 'power loss' || kind === 'lost connections') return { ...timing, kind };
   if (kind === 'interrupted start') return { ...timing, kind, server, afterSteps: random.integer(MAX_STEPS) };
   return { ...timing, kind, server };
 }
@@ -129,7 +129,7 @@ function randomStalls(random: SeededRandom, ids: readonly number[]): DataFault[]
   return [{ ...randomDataFault(random, ids, 'stalled disk'), forMs: random.integer(MAX_STALL_MS) }];
 }
 
-/** Plans that have a little less in them, those that leave out most first. */
+/** Slightly smaller plans, largest reductions first. */
 export function* shrinkCandidates(plan: EnsemblePlan): Generator<EnsemblePlan> {
   const { faults } = plan;
   for (let size = faults.length; size >= 1; size >>= 1) {
@@ -147,13 +147,13 @@ export function* shrinkCandidates(plan: EnsemblePlan): Generator<EnsemblePlan> {
   if (plan.observers > 0) yield { ...plan, ...faultsUpToServer(plan, plan.participants), observers: 0 };
   if (plan.participants > 3) yield { ...plan, ...faultsUpToServer(plan, 3), participants: 3, observers: 0 };
   if (plan.clients > 1) yield { ...plan, clients: plan.clients - 1 };
-  if (plan.network !== 'calm') yield { ...plan, network: 'calm' };
-  if (plan.disks !== 'quick') yield { ...plan, disks: 'quick' };
+  if (plan.network !== 'ideal') yield { ...plan, network: 'ideal' };
+  if (plan.disks !== 'fast') yield { ...plan, disks: 'fast' };
   if (plan.files !== 'few') yield { ...plan, files: 'few' };
   if (plan.reconfig) yield { ...plan, reconfig: false };
 }
 
-/** The faults that concern the first servers alone. */
+/** The faults that involve only servers 1 to `maxId`. */
 function faultsUpToServer({ faults }: EnsemblePlan, maxId: number): Pick<EnsemblePlan, 'faults'> {
   const idsOf = (fault: EnsembleFault): number[] =>
     Object.entries(fault).flatMap(([name, value]) =>
@@ -162,7 +162,7 @@ function faultsUpToServer({ faults }: EnsemblePlan, maxId: number): Pick<Ensembl
   return { faults: faults.filter((fault) => idsOf(fault).every((id) => id <= maxId)) };
 }
 
-/** A plan as people read it. */
+/** The configuration on one line, then a line for each fault. */
 export function formatPlan({
   seed,
   participants,
@@ -175,11 +175,40 @@ export function formatPlan({
   reconfig,
   faults,
 }: EnsemblePlan): string {
-  const lines = faults.map(({ kind, atMs, forMs, ...details }) => {
-    const parameters = Object.entries(details).map(([name, value]) => ` ${name} ${value}`);
-    return `  ${atMs} ms: ${kind}${parameters.join('')}, for ${forMs} ms\n`;
-  });
-  const observing = ` and ${observers} observer${observers > 1 ? 's' : ''} of ${observerSource === 'leader' ? 'the leader' : 'followers'}`;
-  const servers = `${participants} servers${observers > 0 ? observing : ''}`;
-  return `seed ${seed}: ${servers}, ${clients} client${clients > 1 ? 's' : ''}, ${network} network, ${disks} disks, ${files} files${reconfig ? ', other members all the time' : ''}\n${lines.join('')}`;
+  const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+  const source = observerSource === 'leader' ? 'the leader' : 'followers';
+  const settings = [
+    plural(participants, 'server') + (observers > 0 ? ` and ${plural(observers, 'observer')} fed by ${source}` : ''),
+    plural(clients, 'client'),
+    `${network} network`,
+    `${disks} disks`,
+    files === 'many' ? 'frequent snapshots' : 'rare snapshots',
+    ...(reconfig ? ['continuous reconfiguration'] : []),
+  ];
+  const lines = faults.map((fault) => `${String(fault.atMs).padStart(8)} ms: ${formatEnsembleFault(fault)}\n`);
+  return `seed ${seed}: ${settings.join(', ')}\n${lines.join('')}`;
+}
+
+function formatEnsembleFault(fault: EnsembleFault): string {
+  const duration = `for ${fault.forMs} ms`;
+  switch (fault.kind) {
+    case 'power loss':
+      return `all servers lose power ${duration}`;
+    case 'fsync error':
+      return `the next fsync on server ${fault.server} fails, and its disk is repaired after ${fault.forMs} ms`;
+    case 'full disk':
+      return `the disk of server ${fault.server} is nearly full ${duration}`;
+    case 'slow disk':
+      return `the disk of server ${fault.server} is slow ${duration}`;
+    case 'stalled disk':
+      return `the disk of server ${fault.server} stalls ${duration}`;
+    case 'wiped disk':
+      return `server ${fault.server} restarts with an empty disk, once all servers have converged`;
+    case 'interrupted start':
+      return `server ${fault.server} reboots, crashes after ${fault.afterSteps} disk operations, and restarts at ${fault.atMs + fault.forMs} ms`;
+    case 'lost connections':
+      return 'all client connections break';
+    default:
+      return formatFault(fault);
+  }
 }

@@ -1,8 +1,8 @@
 /**
- * `npm run sim`: simulated ensembles, with clients, and everything that can go wrong. A run that breaks a promise is made as
- * small as it gets, and shown.
+ * `npm run sim`: runs simulated ensembles with clients under random faults. A run that violates an invariant is shrunk
+ * to a minimal one and printed.
  */
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
 import { type EnsembleDefect, findViolation } from '#simulator/cluster/ensemble/defect-injection.js';
@@ -25,38 +25,47 @@ interface Options {
 
 const ISSUES = ENSEMBLE_DEFECTS.flatMap(({ apache = '' }) => apache.match(/ZOOKEEPER-\d+/g) ?? []);
 
+const DIAGRAM_LEGEND =
+  'Zxids are shown as epoch.counter: 1.4 is 0x100000004. Clients see only what a server has applied.';
+
 const program = new Command('npm run sim --')
-  .description('Runs simulated ensembles with clients while everything goes wrong, and checks what ZooKeeper promises.')
-  .option('--seed <number>', 'of the first run; each further one has the next', parseCount, Date.now() % 1_000_000)
-  .option('--runs <number>', 'how many. Default: 1 with --seed, 100 without', parseCount)
-  .option('--show', 'also show runs in which nothing was broken')
-  .option('--changes', 'also change who is in the ensemble, all the time')
-  .option('--defect <issue>', `servers that are wrong as Apache's once were: ${ISSUES.join(', ')}`, parseDefect)
+  .description(
+    "Runs simulated ensembles with clients, injects crashes, partitions and disk faults, and checks ZooKeeper's guarantees. A failing run is shrunk to a minimal one and printed.",
+  )
+  .addOption(
+    new Option('--seed <number>', 'seed of the first run; each further run adds 1')
+      .argParser(parseCount)
+      .default(Date.now() % 1_000_000, 'derived from the current time'),
+  )
+  .option('--runs <number>', 'number of runs (default: 1 with --seed, otherwise 100)', parseCount)
+  .option('--show', 'print the fault plan and diagram of passing runs too')
+  .option('--changes', 'reconfigure the ensemble continuously during each run')
+  .option('--defect <issue>', `reproduce a past Apache ZooKeeper bug: ${ISSUES.join(', ')}`, parseDefect)
   .action(async (options: Options, command: Command) => {
     const runs = options.runs ?? (command.getOptionValueSource('seed') === 'cli' ? 1 : 100);
     process.exitCode = options.defect ? await showDefect(options.defect) : await runAll({ ...options, runs });
   });
 await program.parseAsync();
 
-/** @throws {InvalidArgumentError} no whole number */
+/** @throws {InvalidArgumentError} if the text is not a non-negative integer */
 function parseCount(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It has to be a whole number.');
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
   return Number(text);
 }
 
-/** @throws {InvalidArgumentError} there is none of that name */
+/** @throws {InvalidArgumentError} if no defect reproduces that issue */
 function parseDefect(issue: string): EnsembleDefect {
   const defect = ENSEMBLE_DEFECTS.find(({ apache = '' }) => apache.split(', ').includes(issue.toUpperCase()));
-  if (!defect) throw new InvalidArgumentError(`There are ${ISSUES.join(', ')}.`);
+  if (!defect) throw new InvalidArgumentError(`Expected one of ${ISSUES.join(', ')}.`);
   return defect;
 }
 
 /** @returns the exit code */
 async function showDefect(defect: EnsembleDefect): Promise<number> {
-  console.log(`These servers believe: ${defect.assumption}\n`);
+  console.log(`Running servers that wrongly assume: ${defect.assumption}\n`);
   const run = await findViolation(defect);
   if (run) await reportViolation(run, defect.roles);
-  else console.log('No promise was broken.');
+  else console.log('No run violated an invariant, so the defect was not reproduced.');
   return run ? 0 : 1;
 }
 
@@ -74,19 +83,21 @@ async function runAll({ seed, runs, show, changes }: Options): Promise<number> {
       await reportViolation(run);
       return 1;
     }
-    if (show) console.log(`${formatPlan(run.plan)}\n${formatEnsembleDiagram(run)}`);
+    if (show) console.log(`${formatPlan(run.plan)}\n${DIAGRAM_LEGEND}\n\n${formatEnsembleDiagram(run)}`);
     for (const [mark, times] of countCoverageMarks(run)) tally.set(mark, (tally.get(mark) ?? 0) + times);
   }
   const coverageLines = [...tally].map(([mark, times]) => `${String(times).padStart(8)}  ${mark}\n`);
   const seeds = runs === 1 ? `Seed ${seed}` : `Seeds ${seed} to ${seed + runs - 1}`;
-  console.log(`${seeds}: every promise was kept. What came up:\n${coverageLines.join('')}`);
+  console.log(`${seeds}: all invariants held. Cases exercised:\n${coverageLines.join('')}`);
   return 0;
 }
 
 async function reportViolation(run: EnsembleFaultRun, roles?: EnsembleDefect['roles']): Promise<void> {
   const formatViolation = ({ violation }: EnsembleFaultRun): string =>
-    `${violation?.invariant} does not hold: ${violation?.details}.`;
-  console.log(`${formatViolation(run)}\n\n${formatPlan(run.plan)}\nMaking it smaller …\n`);
+    `Invariant ${violation?.invariant} violated: ${violation?.details}.`;
+  console.log(`${formatViolation(run)}\n\n${formatPlan(run.plan)}\nShrinking to a minimal failing run…\n`);
   const smallest = await shrinkEnsemblePlan(run, roles);
-  console.log(`${formatPlan(smallest.plan)}\n${formatEnsembleDiagram(smallest)}\n${formatViolation(smallest)}`);
+  console.log(
+    `${formatPlan(smallest.plan)}\n${DIAGRAM_LEGEND}\n\n${formatEnsembleDiagram(smallest)}\n${formatViolation(smallest)}`,
+  );
 }

@@ -1,10 +1,10 @@
 /**
- * What leaders and learners say to each other in a simulated run, as people read it:
+ * A readable transcript of the packets between leaders and learners in a simulated run:
  *
  *     zoo1 -> zoo3  REQUEST setData
  *     zoo3 -> zoo1  PROPOSAL 0x100000003 setData /payout
  *
- * It is made from the bytes that passed, as the transcript of clients is.
+ * Like the client transcript, it is decoded from the bytes on the wire.
  */
 import { Buffer } from 'node:buffer';
 import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
@@ -18,13 +18,13 @@ import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.j
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
-/** A packet, at the moment when its last byte was sent. */
+/** A packet, timestamped when its last byte was sent. */
 export interface QuorumEntry {
   readonly kind: 'quorum';
   readonly atMs: number;
-  /** When its last byte arrived; null as long as it has not, and for ever if it is lost. */
+  /** When its last byte arrived; null while it is in flight, or if it was lost. */
   readonly arrivedMs: number | null;
-  /** Names of machines. */
+  /** Machine names. */
   readonly from: string;
   readonly to: string;
   readonly type: number;
@@ -39,7 +39,7 @@ export class QuorumTranscript {
   private readonly undecoded: TrafficEvent[] = [];
   private readonly decoders = new Map<string, PacketStreamDecoder>();
 
-  /** Writes down what is said from now on, on connections that are made from now on. */
+  /** Records the traffic of connections that are opened after this call. */
   constructor(simulation: Pick<Simulation, 'onEvent'>, quorumPort: number) {
     const connections = new Set<number>();
     simulation.onEvent((event) => {
@@ -66,7 +66,7 @@ export class QuorumTranscript {
 /** One direction of a connection. */
 class PacketStreamDecoder {
   private buffered: Buffer = Buffer.alloc(0);
-  /** A tree is under way, which is no packet. */
+  /** Whether the next bytes are a snapshot, which is not framed as a packet. */
   private isInSnapshot = false;
   private readonly inFlight = new InFlightMessages<QuorumEntry>();
 

@@ -1,6 +1,6 @@
 /**
- * Somebody who changes who is in an ensemble, again and again: servers get a vote, lose it, or have to go, the leader like any
- * other. When all is over, they all are what they were in the beginning.
+ * A client that keeps reconfiguring an ensemble: it promotes, demotes and removes servers, including the leader. Once
+ * stopped, it restores the original membership.
  */
 import type { Random } from '#00-introduction/world.js';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
@@ -17,7 +17,7 @@ const MAX_PAUSE_MS = 1500;
 
 export class ReconfigNemesis {
   static readonly machine = 'operator';
-  /** How many changes were made. */
+  /** The number of successful reconfigurations. */
   reconfigCount = 0;
   private readonly zoo: SimulatedEnsemble;
   private readonly random: Random;
@@ -32,9 +32,9 @@ export class ReconfigNemesis {
     this.isStopped = true;
   }
 
-  /** @returns when it was stopped, and all servers are what they were */
+  /** Resolves after `stop`, once the original membership is restored. */
   async run(): Promise<void> {
-    // One at a time: the new configuration has to have a quorum of those that log already.
+    // Restore one server at a time: the new configuration needs a quorum of servers that are already synchronized.
     const toRestore = [...this.zoo.verifier.allMembers.values()];
     while (toRestore.length > 0) {
       const client = await this.connect();

@@ -1,4 +1,4 @@
-/** Servers that agree on every transaction, and are wrong to their clients. */
+/** Deliberately broken servers that replicate correctly but violate the session guarantees. */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { SetWatches } from '#05-jute/records/proto.js';
@@ -9,7 +9,7 @@ import type { CnxnServer } from '#07-standalone-startup/server-cnxn.js';
 import { withOverrides } from '#29-zab/simulation/with-overrides.js';
 import { defectiveRoles, type EnsembleDefect } from '#simulator/cluster/ensemble/defect-injection.js';
 
-/** Takes what a client says of its watches for an empty list. */
+/** Treats every setWatches request as empty. */
 function dropSetWatches(server: CnxnServer): CnxnServer['submit'] {
   const submit = server.submit.bind(server);
   return (cnxn, session, xid, opcode, archive, frameBytes) => {
@@ -25,7 +25,7 @@ const NO_OP_TXN = { type: OpCode.check, record: { path: '', version: -1 } } as c
 
 export const SESSION_DEFECTS: readonly EnsembleDefect[] = [
   {
-    assumption: 'The watches of a client belong to its session, and that goes on.',
+    assumption: 'Watches belong to the session, so they survive a reconnect without setWatches.',
     caughtBy: ['no-watch-is-lost'],
     roles: defectiveRoles({
       overrides: ({ cnxns }) => ({
@@ -37,7 +37,7 @@ export const SESSION_DEFECTS: readonly EnsembleDefect[] = [
     }),
   },
   {
-    assumption: 'When a session ends its nodes go with it: nobody has to do anything.',
+    assumption: 'Removing a session is enough; its ephemeral nodes disappear on their own.',
     caughtBy: ['no-ephemeral-outlives-its-session'],
     roles: defectiveRoles({
       overrides: ({ database }) => {

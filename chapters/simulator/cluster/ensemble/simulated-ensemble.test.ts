@@ -19,7 +19,7 @@ async function started(options: SimulatedEnsembleOptions): Promise<SimulatedEnse
 
 describe('an ensemble', () => {
   test.each([1, 2, 3])(
-    'of three with an observer agrees on the greatest, and has the observer observe (seed %i)',
+    'of three voters and an observer elects the best candidate, and the observer observes (seed %i)',
     async (seed) => {
       const zoo = await started({ seed, observers: 1 });
       await zoo.untilAgreed();
@@ -29,7 +29,7 @@ describe('an ensemble', () => {
   );
 
   test.each([3, 5, 7])(
-    'of %i elects another leader when one dies, and takes the dead one back',
+    'of %i elects a new leader after a leader crash, and the old leader rejoins as a follower',
     async (participants) => {
       const zoo = await started({ seed: participants, participants });
       await zoo.untilAgreed();
@@ -45,7 +45,7 @@ describe('an ensemble', () => {
     },
   );
 
-  test('takes from the clients of all members what a server alone takes', async () => {
+  test('accepts requests as large as a standalone server does, on every member', async () => {
     const zoo = await started({ seed: 1, observers: 1 });
     await zoo.untilAgreed();
     const data = 'x'.repeat(1_000_000);
@@ -59,8 +59,8 @@ describe('an ensemble', () => {
 
   test.each([
     ['write', { failWrites: 1 }],
-    ['sync', { failSyncs: 1 }],
-  ])('goes on without a leader whose disk fails to %s, and who says so', async (_, faults) => {
+    ['fsync', { failSyncs: 1 }],
+  ])("fails over when the leader's disk cannot %s, and the leader logs the error", async (_, faults) => {
     const zoo = await started({ seed: 1 });
     await zoo.untilAgreed();
     const broken = zoo.leader as SimulatedMember;
@@ -80,7 +80,7 @@ describe('an ensemble', () => {
     expect((await zoo.settle(client.getChildren('/'))).children).toEqual(expect.arrayContaining(['before', 'after']));
   });
 
-  test('without a quorum has no leader, until enough are there', async () => {
+  test('has no leader until a quorum is running', async () => {
     const zoo = new SimulatedEnsemble({ seed: 1, participants: 5 });
     for (const id of [1, 2]) await zoo.settle(zoo.member(id).start());
     await zoo.simulation.runFor(120_000);
@@ -90,7 +90,7 @@ describe('an ensemble', () => {
     expect(zoo.leader?.id).toBe(3n);
   });
 
-  test('that is cut in two has one leader in the end, on the larger side, and is whole again when healed', async () => {
+  test('that is partitioned ends up with one leader on the majority side, and reunites after healing', async () => {
     const zoo = await started({ seed: 4, participants: 5 });
     await zoo.untilAgreed();
     for (const one of ['zoo1', 'zoo2', 'zoo3']) {
@@ -109,7 +109,7 @@ describe('an ensemble', () => {
     expect(zoo.leader?.id).toBe(3n);
   });
 
-  test('in groups elects with a quorum of groups only', async () => {
+  test('with hierarchical quorums elects a leader only with a quorum of groups', async () => {
     const lines = ['group.1=1:2:3', 'group.2=4:5', 'group.3=6:7', 'weight.7=0'];
     const zoo = new SimulatedEnsemble({ seed: 2, participants: 7, lines });
     for (const id of [1, 2, 3, 4]) await zoo.settle(zoo.member(id).start());
@@ -117,12 +117,12 @@ describe('an ensemble', () => {
     expect(zoo.leaders).toEqual([]);
     await zoo.settle(zoo.startAll());
     await zoo.untilAgreed();
-    // Server 7 weighs nothing, and so does not lead.
+    // Server 7 has weight 0, so it cannot lead.
     expect(zoo.leader?.id).toBe(6n);
     proves('EL-01', 'EL-19');
   });
 
-  test('serves clients, whichever of its servers they speak to', async () => {
+  test('serves clients on any of its servers', async () => {
     const zoo = await started({ seed: 1 });
     await zoo.untilAgreed();
     const alice = await zoo.settle(zoo.connect('alice', { to: 1 }));
@@ -132,7 +132,7 @@ describe('an ensemble', () => {
     expect((await zoo.settle(bob.getData('/greeting'))).data?.toString()).toBe('hello');
   });
 
-  test('turns clients away as long as there is no leader', async () => {
+  test('rejects clients while there is no leader', async () => {
     const zoo = new SimulatedEnsemble({ seed: 1 });
     await zoo.settle(zoo.member(1).start());
     const connecting = zoo.connect('alice', { sessionTimeoutMs: 5000 }).then(
@@ -142,7 +142,7 @@ describe('an ensemble', () => {
     expect(await zoo.settle(connecting)).not.toBe('connected');
   });
 
-  test('stops in good order, and starts again over what it has', async () => {
+  test('shuts down gracefully and restarts from its data', async () => {
     const zoo = await started({ seed: 6 });
     await zoo.untilAgreed();
     await zoo.settle(Promise.all(zoo.members.map((member) => member.stop())));
@@ -152,7 +152,7 @@ describe('an ensemble', () => {
     expect(zoo.members.map(({ failure }) => failure)).toEqual([null, null, null]);
   });
 
-  test('says which member could not start, and why', async () => {
+  test('reports which member failed to start, and why', async () => {
     const zoo = new SimulatedEnsemble({ seed: 1 });
     const one = zoo.member(1);
     one.machine.disk.faults.failReads = Number.POSITIVE_INFINITY;
@@ -162,7 +162,7 @@ describe('an ensemble', () => {
     expect(() => zoo.member(9)).toThrow('the ensemble has no server 9');
   });
 
-  test('is the same run for the same seed', async () => {
+  test('produces the same run from the same seed', async () => {
     const eventsOf = async (seed: number): Promise<string> => {
       const zoo = new SimulatedEnsemble({ seed, observers: 1 });
       const events: string[] = [];
@@ -177,7 +177,7 @@ describe('an ensemble', () => {
   });
 });
 
-test('a server that the ensemble does not know follows, without a vote: it may be there to be added', async () => {
+test('a server outside the configuration follows without a vote, so that it can be added later', async () => {
   const zoo = await started({ seed: 3, lines: ['version=100000005'], peer: { reconfigEnabled: true } });
   await zoo.untilAgreed();
   const { configuration, simulation, verifier } = zoo;
@@ -191,7 +191,7 @@ test('a server that the ensemble does not know follows, without a vote: it may b
   proves('RC-12');
 });
 
-test('of two servers one leads alone when the oracle says so, and the other follows it when it is back', async () => {
+test('with two servers, one leads alone if the oracle allows it, and the other follows when it returns', async () => {
   const { configuration, simulation, verifier } = new SimulatedEnsemble({ seed: 3, participants: 2 });
   const [one, two] = [1n, 2n].map((id) => {
     const quorumOptions = { askOracle: () => id === 1n };
@@ -209,7 +209,7 @@ test('of two servers one leads alone when the oracle says so, and the other foll
   proves('EL-20');
 });
 
-test('what one of two servers has not acknowledged before it was lost is committed by the word of the oracle', async () => {
+test('with two servers, the oracle lets the leader commit a proposal that the lost follower never acknowledged', async () => {
   const { configuration, simulation, verifier } = new SimulatedEnsemble({ seed: 3, participants: 2 });
   const [one, two] = [1n, 2n].map((id) => {
     const quorumOptions = { askOracle: () => id === 2n };
@@ -228,7 +228,7 @@ test('what one of two servers has not acknowledged before it was lost is committ
   proves('EL-20');
 });
 
-test('over many runs with crashes and cuts, two never lead with a quorum each', async () => {
+test('across many runs with crashes and partitions, two leaders never both have a quorum', async () => {
   let elections = 0;
   for (let seed = 1; seed <= 15; seed++) {
     const zoo = await started({ seed, participants: seed % 2 ? 3 : 5 });
@@ -239,7 +239,7 @@ test('over many runs with crashes and cuts, two never lead with a quorum each', 
         if (state !== 'leading') leadingSince.delete(id);
         else if (!leadingSince.has(id)) leadingSince.set(id, atMs);
       }
-      // One that has lost its quorum notices after `syncLimit`, and one that never had any after `initLimit`.
+      // A leader steps down after `syncLimit` if it loses its quorum, and after `initLimit` if it never had one.
       const settled = [...leadingSince].filter(([, sinceMs]) => atMs - sinceMs > 12 * TICK_MS);
       expect(settled.length, `seed ${seed}, ${atMs} ms`).toBeLessThanOrEqual(1);
     });

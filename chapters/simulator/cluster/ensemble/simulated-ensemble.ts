@@ -1,6 +1,6 @@
 /**
- * A whole ensemble in one simulation: each server on a machine of its own, with its disk, and clients on others. Tests, the
- * grader of the labs and the site use the same one.
+ * A complete simulated ensemble. Each server has its own machine and disk, and clients run on other machines. The
+ * tests, the lab grader and the site all use it.
  *
  *     const zoo = new SimulatedEnsemble({ seed: 7, participants: 3, observers: 1 });
  *     await zoo.settle(zoo.startAll());
@@ -9,8 +9,8 @@
  *     await zoo.untilAgreed();
  *     console.log(zoo.states(), zoo.transcript.text());
  *
- * Server N runs on the machine `zooN`. Faults are asked for where they belong: `zoo.member(1).machine.freeze(ms)`,
- * `zoo.simulation.network.partition('zoo1', 'zoo2')`.
+ * Server N runs on the machine `zooN`. Inject a fault through the component that it affects:
+ * `zoo.member(1).machine.freeze(ms)`, `zoo.simulation.network.partition('zoo1', 'zoo2')`.
  */
 
 import type { World } from '#00-introduction/world.js';
@@ -36,20 +36,20 @@ export { ConnectError } from '#10-client-cnxn/client-errors.js';
 export type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
 export interface SimulatedEnsembleOptions {
-  /** A whole number. The same one gives the same run. */
+  /** An integer. The same seed gives the same run. */
   readonly seed: number;
-  /** Servers that vote, from server 1 on. Default: 3. */
+  /** The number of voters, with ids from 1. Default: 3. */
   readonly participants?: number;
-  /** Servers that don't, after those. Default: none. */
+  /** The number of observers, with the ids after the voters'. Default: 0. */
   readonly observers?: number;
-  /** More lines of the configuration, such as groups and weights. */
+  /** Additional configuration lines, such as groups and weights. */
   readonly lines?: readonly string[];
-  /** What is not as Apache ZooKeeper has it by default. */
+  /** Overrides of Apache ZooKeeper's defaults. */
   readonly server?: Partial<ServerConfig>;
   readonly peer?: Partial<PeerConfig>;
-  /** How the network is to behave; may be changed later. Default: as an ordinary one. */
+  /** The initial network conditions, which can be changed later. Default: `DEFAULT_NETWORK`. */
   readonly network?: Partial<NetworkConditions>;
-  /** What the servers do in their states. Default: they lead, follow and observe. */
+  /** Creates the role for each server state. Default: the real leader, follower and observer. */
   readonly roles?: QuorumPeerOptions['roles'];
 }
 
@@ -57,17 +57,17 @@ export const CLIENT_PORT = 2181;
 export const QUORUM_PORT = 2888;
 export const ELECTION_PORT = 3888;
 
-/** As in the zoo.cfg that comes with Apache's server. */
+/** Based on Apache's sample zoo.cfg. */
 const SIMULATED_SERVER = { dataDir: '/data', clientPort: CLIENT_PORT, tickTimeMs: 2000, preAllocSizeBytes: 0x1_0000 };
 const SIMULATED_PEER = { initLimitTicks: 10, syncLimitTicks: 5 };
 
 export class SimulatedEnsemble {
   readonly simulation: Simulation;
   readonly verifier: QuorumVerifier;
-  /** What all members have in common. */
+  /** The configuration that all members share. */
   readonly configuration: Omit<PeerConfiguration, 'myId'>;
   readonly members: readonly SimulatedMember[];
-  /** Every vote, what befell the machines, and what they logged. */
+  /** All votes, machine events and log lines. */
   readonly transcript: ElectionTranscript;
 
   constructor(options: SimulatedEnsembleOptions) {
@@ -96,28 +96,28 @@ export class SimulatedEnsemble {
     });
   }
 
-  /** @throws {Error} there is none */
+  /** @throws {Error} if there is no such server */
   member(id: number | bigint): SimulatedMember {
     const member = this.members.find((other) => other.id === BigInt(id));
     if (!member) throw new Error(`the ensemble has no server ${id}`);
     return member;
   }
 
-  /** Which member could not start, or stopped itself, and why; null when all is well. */
+  /** The error of the first member that failed to start or stopped itself; null if none did. */
   get failure(): Error | null {
     for (const { id, failure } of this.members) if (failure) return new Error(`server ${id}: ${failure.message}`);
     return null;
   }
 
-  /** Starts all that don't run. */
+  /** Starts every member that is not running. */
   async startAll(): Promise<void> {
     await Promise.all(this.members.filter(({ peer }) => peer === null).map((member) => member.start()));
   }
 
   /**
-   * Connects a client that runs on a machine of its own.
-   * @param options those of a client; `to` names the one server that it knows. Default: it knows all
-   * @throws (as a rejection) what `connect` of the client throws
+   * Connects a client that runs on its own machine.
+   * @param options the client's options; `to` restricts it to one server. Default: all servers
+   * @throws (as a rejection) the errors of the client's `connect`
    */
   connect(name: string, { to, ...options }: ConnectOptions & { to?: number } = {}): Promise<ZooKeeper> {
     const members = to === undefined ? this.members : [this.member(to)];
@@ -125,24 +125,24 @@ export class SimulatedEnsemble {
     return connect(this.simulation.machine(name).world, hosts.join(','), options);
   }
 
-  // ------------------------------------------------------------------------------------------- who leads
+  // ------------------------------------------------------------------------------------------ leadership
 
-  /** Those that believe to lead. More than one only as long as one of them has not noticed yet. */
+  /** The members in the LEADING state. There are several only until a deposed leader notices. */
   get leaders(): readonly SimulatedMember[] {
     return this.members.filter(({ state }) => state === 'leading');
   }
 
-  /** The one leader; null when there is none, or more than one. */
+  /** Null unless there is exactly one leader. */
   get leader(): SimulatedMember | null {
     return this.leaders.length === 1 ? (this.leaders[0] ?? null) : null;
   }
 
-  /** What each server does, by the name of its machine. */
+  /** Each server's state, by machine name. */
   states(): Record<string, PeerState | 'down'> {
     return Object.fromEntries(this.members.map(({ machine, state }) => [machine.name, state]));
   }
 
-  /** Whether these servers, by default all that run, have one leader among them and know it. */
+  /** Whether the given members, by default all running ones, agree on a leader that is one of them. */
   isAgreed(members: readonly SimulatedMember[] = this.members.filter(({ peer }) => peer !== null)): boolean {
     const leaders = new Set(members.map(({ leader }) => leader));
     const [leader] = leaders;
@@ -150,26 +150,26 @@ export class SimulatedEnsemble {
   }
 
   /**
-   * Runs until these servers agree.
-   * @throws {SimulationError} they don't, in time
+   * Runs the simulation until `isAgreed` holds for the given members.
+   * @throws {SimulationError} if they do not agree in time
    */
   untilAgreed(members?: readonly SimulatedMember[], limits?: RunLimits): Promise<void> {
     return this.simulation.runUntil(() => this.isAgreed(members), limits);
   }
 
-  // ----------------------------------------------------------------------------------------- letting it run
+  // ------------------------------------------------------------------------------- running the simulation
 
   /**
-   * Runs the simulation until a promise is settled.
-   * @returns what the promise gives
-   * @throws what it is rejected with; {SimulationError} when it is not settled in time
+   * Runs the simulation until the promise settles.
+   * @returns the promise's value
+   * @throws the promise's rejection, or a {SimulationError} if it does not settle in time
    */
   settle<T>(promise: Promise<T>, limits?: RunLimits): Promise<T> {
     return this.simulation.settle(promise, limits);
   }
 }
 
-/** One of the servers: its machine, and the process on it. */
+/** One server of the ensemble: its machine and its process. */
 export class SimulatedMember {
   readonly id: ServerId;
   readonly machine: SimulatedMachine;
@@ -189,7 +189,7 @@ export class SimulatedMember {
     });
   }
 
-  /** The process that was started last; null when it has ended. */
+  /** The current process; null if none is running. */
   get peer(): QuorumPeer | null {
     return this.process;
   }
@@ -198,22 +198,22 @@ export class SimulatedMember {
     return this.process?.state ?? 'down';
   }
 
-  /** Whom it follows, or itself; null while it looks, and when it is down. */
+  /** The id of its leader, which may be its own; null while it is LOOKING or down. */
   get leader(): ServerId | null {
     return this.process?.currentVote?.leader ?? null;
   }
 
-  /** Why the last process could not start, or stopped itself; null when it did not. */
+  /** Why the last process failed to start or stopped itself; otherwise null. */
   get failure(): Error | null {
     return this.stopReason;
   }
 
   /**
-   * Starts a process over whatever is on the disk; it looks for a leader then.
-   * @throws (as a rejection) what `QuorumPeer.start` throws
+   * Starts a process from the current contents of the disk. It begins with an election.
+   * @throws (as a rejection) the errors of `QuorumPeer.start`
    */
   async start(): Promise<void> {
-    if (this.process) throw new Error(`server ${this.id} runs already: crash(), kill() or stop() it first`);
+    if (this.process) throw new Error(`server ${this.id} is already running: call crash(), kill() or stop() first`);
     if (!this.machine.isRunning) this.machine.restart();
     const { world } = this.machine;
     const peer = new QuorumPeer(world, this.loadConfiguration(world), {
@@ -234,30 +234,30 @@ export class SimulatedMember {
     });
   }
 
-  /** Where clients may change the ensemble, it is read from the disk. */
+  /** With reconfiguration enabled, the configuration comes from the disk. */
   private loadConfiguration({ disk }: World): PeerConfiguration {
     const { configuration } = this;
     if (!configuration.peer.reconfigEnabled) return configuration;
     try {
       return loadConfigurationFromDisk(disk, configuration);
     } catch (error) {
-      // The power may fail in the middle of this, too.
+      // A power loss during the load is not a failure of the server.
       if (this.machine.isRunning) this.stopReason = error as Error;
       throw error;
     }
   }
 
-  /** Cuts its power: what was not synced is lost, in part or whole. */
+  /** Simulates a power loss: data that was not fsynced is partly or wholly lost. */
   crash(): void {
     this.machine.crash();
   }
 
-  /** Kills its process: the operating system keeps what was written. */
+  /** Kills the process. Data that it has written survives in the page cache. */
   kill(): void {
     this.machine.kill();
   }
 
-  /** Stops it in good order. */
+  /** Shuts the server down gracefully. */
   async stop(): Promise<void> {
     const peer = this.process;
     this.process = null;

@@ -7,12 +7,12 @@ import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensembl
 import { retryOnConnectionLoss } from '#simulator/cluster/server/durability-workload.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** What a leader counts with, which is nobody's business but this test's: four billion writes would take too long. */
+/** The leader's private zxid counter. The test sets it directly, because four billion writes would take too long. */
 interface Counting {
   readonly broadcast: { readonly server: { readonly chain: { readonly prep: { lastZxid: Zxid } } } };
 }
 
-test('a leader that runs out of numbers gives up its role, and the ensemble goes on in the next epoch', async () => {
+test('a leader that exhausts its zxid counter steps down, and the ensemble continues in the next epoch', async () => {
   const leaders: Leader[] = [];
   const zoo = new SimulatedEnsemble({
     seed: 1,
@@ -34,7 +34,7 @@ test('a leader that runs out of numbers gives up its role, and the ensemble goes
   const numbers: bigint[] = [];
   while (numbers.length < 30) {
     const path = `/node-${numbers.length}`;
-    // Nobody has heard of what got no number: it can be asked for again.
+    // A write that got no zxid was never proposed, so it is safe to retry.
     const written = await zoo.settle(retryOnConnectionLoss(() => client.createWithStat(path, '')));
     numbers.push(written.stat.czxid);
   }

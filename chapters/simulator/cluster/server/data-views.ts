@@ -1,4 +1,4 @@
-/** What a server has in memory and on its disk, to be shown: to a learner beside a transcript, or in a test's message. */
+/** Views of a server's tree and data files, for display next to a transcript or in a test's message. */
 
 import type { Buffer } from 'node:buffer';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -20,11 +20,11 @@ export interface NodeView {
 export interface FileView {
   readonly path: string;
   readonly sizeBytes: number;
-  /** One for each transaction, session or node. Of a file that is damaged: what comes before, and what is wrong. */
+  /** One line per transaction, session or node. For a corrupt file: the lines before the corruption, then the error. */
   readonly lines: readonly string[];
 }
 
-/** Every node, parents before children, by name. */
+/** Every node in preorder, with siblings sorted by name. */
 export function toNodeViews(tree: DataTree): NodeView[] {
   const nodes: NodeView[] = [];
   const visit = (path: string): void => {
@@ -37,10 +37,10 @@ export function toNodeViews(tree: DataTree): NodeView[] {
   return nodes;
 }
 
-/** A scenario shows every file in every frame, and few of them change in between. A power cut replaces the key. */
+/** A scenario shows every file in every frame, and few of them change in between. A power loss replaces the key. */
 const fileViewCache = new WeakMap<SparseBytes, { readonly changeCount: number; readonly view: FileView }>();
 
-/** The logs and snapshots in a folder as programs see them, by name; other files are left out. */
+/** The logs and snapshots in a directory, sorted by name, including unsynced data. Other files are omitted. */
 export function toFileViews(disk: SimulatedDisk, directory: string): FileView[] {
   return disk.namespace.list(directory).flatMap((name) => {
     const path = `${directory}/${name}`;

@@ -1,29 +1,28 @@
 /**
- * A client that knows what it may expect: it notes what it asked for and what was acknowledged, and whenever its
- * connection was lost, it looks at what the server has made of that.
+ * A client workload that verifies durability. It records which writes it sent and which were acknowledged, and after
+ * every connection loss it compares that record with the server's tree.
  *
- * It is the only one who writes below its root. So of the writes that it sent before the connection broke, the server
- * must have done all that were acknowledged, and of those without an answer the first few, in order: none, some or all.
- * Every other state is a lost write, one that nobody asked for, one done twice, or two in the wrong order.
+ * It is the only writer below its root. The server must therefore have applied all acknowledged writes, followed by a
+ * prefix of the unacknowledged ones, which may be empty or complete. Any other state means that a write was lost,
+ * invented, duplicated or reordered.
  */
 import type { Clock, Random } from '#00-introduction/world.js';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
-/** What it found cannot have come about by what it asked for. */
+/** The observed state cannot be explained by the writes that were sent. */
 export class GuaranteeViolation extends Error {
   override readonly name = 'GuaranteeViolation';
 }
 
-/** One write. Several steps are a multi. */
+/** One write request; a multi if it has several steps. */
 type Write = readonly Step[];
 
 type Step =
   | { readonly op: 'create' | 'setData'; readonly path: string; readonly data: string }
   | { readonly op: 'delete'; readonly path: string };
 
-/** A node as it must be. */
 interface ExpectedNode {
   readonly data: string;
   readonly version: number;
@@ -31,16 +30,16 @@ interface ExpectedNode {
   readonly mzxid: ZxidRange;
 }
 
-/** Least and most; the same when an answer has told it. */
+/** Inclusive bounds, which are equal once a reply has revealed the zxid. */
 type ZxidRange = readonly [bigint, bigint];
 
 interface ExpectedTree {
   readonly nodes: ReadonlyMap<string, ExpectedNode>;
-  /** How often a child of the root was created or deleted. */
+  /** The number of creates and deletes of the root's children. */
   readonly childChanges: number;
 }
 
-/** What an answer told of nodes, by path. */
+/** The stats in a reply, with their paths. */
 type Stats = readonly (readonly [string, Stat])[];
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
@@ -49,9 +48,9 @@ const MAX_PAUSE_MS = 20;
 const DEFAULT_MAX_DATA_BYTES = 1500;
 
 export class DurabilityWorkload {
-  /** How many writes were acknowledged. */
+  /** The number of acknowledged writes. */
   acknowledged = 0;
-  /** How many were sent and not answered, and how many of those were done all the same. */
+  /** The number of writes that got no reply, and how many of those were applied anyway. */
   unacknowledged = 0;
   appliedUnacknowledged = 0;
   private readonly zooKeeper: ZooKeeper;
@@ -59,18 +58,18 @@ export class DurabilityWorkload {
   private readonly random: Random;
   private readonly clock: Clock;
   private readonly maxDataBytes: number;
-  /** What all acknowledged writes have made. */
+  /** The result of all acknowledged writes. */
   private confirmed: ExpectedTree = { nodes: new Map(), childChanges: 0 };
-  /** Sent, and not answered yet. */
+  /** Writes that got no reply, so their outcome is unknown. */
   private indeterminate: Write[] = [];
   private lastZxid = 0n;
   private count = 0;
 
   /**
-   * @param root a path that nobody else writes to; it is created
-   * @param random decides what is written
-   * @param clock of the client's machine
-   * @param maxDataBytes the size of the largest data; a sector of a disk has 512 bytes
+   * @param root a path that no other client writes to; the workload creates it
+   * @param random chooses the writes
+   * @param clock the clock of the client's machine
+   * @param maxDataBytes the maximum data size; for comparison, a disk sector has 512 bytes
    */
   constructor(zooKeeper: ZooKeeper, root: string, random: Random, clock: Clock, maxDataBytes = DEFAULT_MAX_DATA_BYTES) {
     this.zooKeeper = zooKeeper;
@@ -81,9 +80,9 @@ export class DurabilityWorkload {
   }
 
   /**
-   * Writes in bursts, without waiting for one answer before the next request, until so many were sent.
+   * Sends `writes` writes in pipelined bursts.
    * @throws {GuaranteeViolation} (as a rejection)
-   * @throws {KeeperException} any error but ConnectionLoss
+   * @throws {KeeperException} on any error other than ConnectionLoss
    */
   async run(writes: number): Promise<void> {
     await retryOnConnectionLoss(() => this.createRoot());
@@ -94,10 +93,13 @@ export class DurabilityWorkload {
     await this.verify();
   }
 
-  /** Looks whether everything is as it must be. @throws {GuaranteeViolation} (as a rejection) */
+  /**
+   * Compares the server's tree with the expected one.
+   * @throws {GuaranteeViolation} (as a rejection)
+   */
   async verify(): Promise<void> {
     await retryOnConnectionLoss(async () => {
-      // When this write is acknowledged, no earlier one can be under way any more.
+      // A barrier: once this write is acknowledged, no earlier one is still in flight.
       await this.zooKeeper.setData(this.root, '');
       const actual = await this.readTree();
       const { length } = this.indeterminate;
@@ -124,7 +126,7 @@ export class DurabilityWorkload {
     }
   }
 
-  /** Sends several writes at once, and reads what some of them must have made. */
+  /** Pipelines several writes, and reads back the results of some. */
   private async burst(size: number): Promise<void> {
     const writes: Write[] = [];
     const replies: Promise<Stats>[] = [];
@@ -138,7 +140,7 @@ export class DurabilityWorkload {
       replies.push(this.send(write));
       if (this.random.integer(4) === 0) reads.push(this.readBack(planned));
     }
-    // Both at once: a read may fail while a write is still under way.
+    // Await both together: a read may fail while a write is still in flight.
     const [writeResults, readResults] = await Promise.all([Promise.allSettled(replies), Promise.allSettled(reads)]);
     for (const [i, result] of writeResults.entries()) {
       const write = writes[i] as Write;
@@ -170,7 +172,7 @@ export class DurabilityWorkload {
 
   private recordAck(write: Write, stats: Stats): void {
     if (this.indeterminate.length > 0)
-      throw new GuaranteeViolation(`${this.root}: a write was answered, the one before it was not`);
+      throw new GuaranteeViolation(`${this.root}: a write was acknowledged although the previous one got no reply`);
     this.acknowledged++;
     this.confirmed = applyWrite(this.confirmed, write, this.lastZxid);
     for (const [path, stat] of stats) this.recordStat(path, stat);
@@ -189,7 +191,7 @@ export class DurabilityWorkload {
       node.version === stat.version &&
       isInRange(stat.czxid, node.czxid) &&
       isInRange(stat.mzxid, node.mzxid);
-    if (!matchesExpected) throw new GuaranteeViolation(`${path}: the answer to a write tells a stat that can't be`);
+    if (!matchesExpected) throw new GuaranteeViolation(`${path}: the reply to a write has an impossible stat`);
     const nodes = new Map(this.confirmed.nodes).set(path, {
       ...node,
       czxid: exactZxid(stat.czxid),
@@ -198,7 +200,7 @@ export class DurabilityWorkload {
     this.confirmed = { ...this.confirmed, nodes };
   }
 
-  /** Whoever reads after he has written sees what he wrote. */
+  /** Checks read-your-writes. */
   private async readBack(planned: ExpectedTree): Promise<void> {
     for (const [path, { data, version }] of planned.nodes) {
       const actual = await this.zooKeeper.getData(path);
@@ -246,7 +248,7 @@ export class DurabilityWorkload {
     return steps;
   }
 
-  /** Like no other, and now and then long. */
+  /** Unique, and occasionally long. */
   private randomData(step: number): string {
     const text = `${this.count}.${step}`;
     return this.random.integer(4) === 0 ? text.padEnd(this.random.integer(this.maxDataBytes), '-') : text;
@@ -255,13 +257,13 @@ export class DurabilityWorkload {
   private describe(actual: ExpectedTree): string {
     const writes = this.indeterminate.map((steps) => steps.map((step) => `${step.op} ${step.path}`).join(' + '));
     return (
-      `${this.root}: the server has ${formatTree(actual)}. What was acknowledged makes ${formatTree(this.confirmed)}, ` +
-      `and sent without an answer was, in this order: ${writes.join(', ') || 'nothing'}.`
+      `${this.root}: the server has ${formatTree(actual)}. The acknowledged writes produce ${formatTree(this.confirmed)}, ` +
+      `and the unacknowledged writes were, in order: ${writes.join(', ') || 'none'}.`
     );
   }
 }
 
-/** Asks again as long as the connection is lost. */
+/** Retries the operation for as long as it fails with ConnectionLoss. */
 export async function retryOnConnectionLoss<T>(operation: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
@@ -280,7 +282,7 @@ const exactZxid = (zxid: bigint): ZxidRange => [zxid, zxid];
 const isInRange = (zxid: bigint, [min, max]: ZxidRange): boolean => zxid >= min && zxid <= max;
 const MAX_ZXID = 2n ** 63n - 1n;
 
-/** The tree after a write that came after a zxid. */
+/** The expected tree after a write whose zxid is greater than `afterZxid`. */
 function applyWrite(tree: ExpectedTree, steps: Write, afterZxid: bigint): ExpectedTree {
   const nodes = new Map(tree.nodes);
   const later: ZxidRange = [afterZxid + 1n, MAX_ZXID];

@@ -1,8 +1,8 @@
 /**
- * Requests and their replies, paired, from a transcript: what clients asked, what they were told, and when.
+ * Pairs the requests in a transcript with their replies, and checks their order.
  *
- * The zxid in a reply says up to which transaction the server had come when it answered; that of a write is the write's
- * own. So from outside, without looking into the server, one can tell the order in which it did everything.
+ * The zxid in a reply is the last one that the server had applied; for a write, it is the write's own. The order of
+ * execution can therefore be reconstructed from the replies alone, without inspecting the server.
  */
 import type { ConnectResponse, ReplyHeader, RequestHeader } from '#05-jute/records/proto.js';
 import { hex, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
@@ -13,31 +13,31 @@ import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/tra
 export interface Exchange {
   readonly session: SessionId;
   readonly opcode: OpCode;
-  /** It got a transaction of its own, also when it failed. */
+  /** A write gets its own transaction, even if it fails. */
   readonly isWrite: boolean;
-  /** The record of the request, as its type has it; null when it has none. */
+  /** The decoded request record; null if the operation has none. */
   readonly request: object | null;
-  /** The same of the reply; null also when it tells an error. */
+  /** The decoded reply record; null if the operation has none, or failed. */
   readonly reply: object | null;
   readonly error: number;
   readonly zxid: Zxid;
   readonly sentMs: number;
-  /** Null: the reply was sent, and has not arrived. */
+  /** Null if the reply was sent but not delivered. */
   readonly repliedMs: number | null;
-  /** The reply, where it stands in the transcript. */
+  /** The reply's transcript entry. */
   readonly entry: PacketEntry;
-  /** Both in a line, for messages. */
+  /** The request and the reply on one line, for messages. */
   readonly text: string;
 }
 
-/** A server said what it can't have meant. */
+/** A reply that no correct server could have sent. */
 export class ReplyViolation extends Error {
   override readonly name = 'ReplyViolation';
 }
 
 /**
- * All requests that a reply was sent to, in the order of the replies. Pings are left out.
- * @throws {ReplyViolation} when a reply answers no request, or not the oldest that has none
+ * All requests that were answered, in reply order. Pings are omitted.
+ * @throws {ReplyViolation} if a reply does not match the oldest outstanding request
  */
 export function extractExchanges(entries: readonly TranscriptEntry[]): Exchange[] {
   const exchanges: Exchange[] = [];
@@ -60,8 +60,8 @@ export function extractExchanges(entries: readonly TranscriptEntry[]): Exchange[
 }
 
 /**
- * Checks the order of what was answered: no two writes share a zxid, and who asks after someone else was answered is
- * not told of an earlier state. On a server that is alone this holds for reads too.
+ * Checks that no two writes share a zxid, and that a request sent after another one was answered does not see an older
+ * state. On a standalone server, this also holds for reads.
  * @throws {ReplyViolation}
  */
 export function checkOrder(exchanges: readonly Exchange[]): void {
@@ -69,7 +69,7 @@ export function checkOrder(exchanges: readonly Exchange[]): void {
   for (const exchange of exchanges) {
     if (!exchange.isWrite) continue;
     const other = writes.get(exchange.zxid);
-    if (other) throw new ReplyViolation(`one zxid for two writes: ${other.text}; ${exchange.text}`);
+    if (other) throw new ReplyViolation(`two writes have the same zxid: ${other.text}; ${exchange.text}`);
     writes.set(exchange.zxid, exchange);
   }
   const bySendTime = [...exchanges].sort((one, other) => one.sentMs - other.sentMs);
@@ -86,7 +86,9 @@ export function checkOrder(exchanges: readonly Exchange[]): void {
     }
     if (newest === null || exchange.zxid > newest.zxid || (exchange.zxid === newest.zxid && !exchange.isWrite))
       continue;
-    throw new ReplyViolation(`asked later, but of an earlier state: ${exchange.text}; answered before: ${newest.text}`);
+    throw new ReplyViolation(
+      `a later request saw an older state: ${exchange.text}; answered before it was sent: ${newest.text}`,
+    );
   }
 }
 
@@ -94,7 +96,7 @@ function hasReply(exchange: Exchange): exchange is Exchange & { readonly replied
   return exchange.repliedMs !== null;
 }
 
-/** Events, pings and the like have negative numbers. */
+/** Watch events, pings and similar packets have negative xids. */
 function hasClientXid(header: RequestHeader | ReplyHeader | null): boolean {
   return header !== null && header.xid > 0;
 }
@@ -104,7 +106,7 @@ function exchange(request: PacketEntry | undefined, reply: PacketEntry, session:
   const requestHeader = request?.packet.details.header as RequestHeader | undefined;
   if (!request || requestHeader?.xid !== xid)
     throw new ReplyViolation(
-      `${reply.from} -> ${reply.to}: ${reply.text}, but due was the reply to ${request?.text ?? 'nothing'}`,
+      `${reply.from} -> ${reply.to}: ${reply.text}, but expected the reply to ${request?.text ?? 'nothing'}`,
     );
   const opcode = requestHeader.type as OpCode;
   return {

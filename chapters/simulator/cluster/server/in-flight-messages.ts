@@ -1,19 +1,19 @@
 /**
- * The messages of one direction of a connection. A network cuts what it carries into pieces of its own, so a message has
- * arrived when as many bytes have come as were sent up to its end.
+ * Tracks the messages in flight in one direction of a connection. The network splits and merges chunks freely, so a
+ * message has arrived once the received byte count reaches its end offset.
  */
 export class InFlightMessages<M extends { readonly arrivedMs: number | null }> {
   private inFlight: { readonly message: M; readonly endBytes: number }[] = [];
   private sentBytes = 0;
   private receivedBytes = 0;
 
-  /** @param message null for bytes that are no message of their own */
+  /** @param message null for bytes that are not a message, such as a snapshot */
   onSent(message: M | null, sizeBytes: number): void {
     this.sentBytes += sizeBytes;
     if (message !== null) this.inFlight.push({ message, endBytes: this.sentBytes });
   }
 
-  /** Some bytes have come. @returns the messages that are whole with them, now with their time */
+  /** @returns the messages that these bytes complete, with their arrival time set */
   onReceived(sizeBytes: number, atMs: number): M[] {
     this.receivedBytes += sizeBytes;
     const complete = this.inFlight.filter(({ endBytes }) => endBytes <= this.receivedBytes);

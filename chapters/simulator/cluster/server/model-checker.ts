@@ -1,9 +1,9 @@
 /**
- * Was every answer right? The smallest server that there can be, a map from paths to nodes, is asked the same in the
- * order of the zxids, and must say the same: results, errors, data, every number of every Stat but the times.
+ * Checks a server's replies against a minimal model, a map from paths to nodes. The model executes the same requests in
+ * zxid order and must produce the same results, errors, data and Stat fields, except for the timestamps.
  *
- * It can say what is right only when it knows of every write: a run in which connections break, or sessions expire, has
- * writes that nobody was told of.
+ * The model needs to see every write. It cannot check a run in which connections break or sessions expire, because such
+ * a run has writes without a reply.
  */
 import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
@@ -14,9 +14,9 @@ import { type CreateMode, isEphemeral, isSequential } from '#06-network-protocol
 import { type Exchange, ReplyViolation } from '#simulator/cluster/server/exchanges.js';
 
 /**
- * @param exchanges all that a server has answered since it was new
- * @returns how many of them could be checked: those that the model knows
- * @throws {ReplyViolation} at the first one that is not right
+ * @param exchanges every exchange since the server started with an empty tree
+ * @returns the number of exchanges checked, which excludes operations that the model does not support
+ * @throws {ReplyViolation} at the first incorrect reply
  */
 export function checkReplies(exchanges: readonly Exchange[]): number {
   const model = new ModelServer();
@@ -32,7 +32,7 @@ export function checkReplies(exchanges: readonly Exchange[]): number {
   return checked;
 }
 
-/** Reads see the write of the same zxid. */
+/** A read sorts after the write with the same zxid, because it sees that write. */
 function compareHistoryOrder(a: Exchange, b: Exchange): number {
   if (a.zxid !== b.zxid) return a.zxid < b.zxid ? -1 : 1;
   return Number(b.isWrite) - Number(a.isWrite);
@@ -49,12 +49,11 @@ interface ModelNode {
   readonly czxid: bigint;
   readonly mzxid: bigint;
   readonly version: number;
-  /** Of the last child that came or went; how many have come. */
+  /** The zxid of the last child create or delete. */
   readonly pzxid: bigint;
   readonly childrenCreated: number;
 }
 
-/** Who asks, and which zxid the write has. */
 type RequestContext = Pick<Exchange, 'session' | 'zxid'>;
 
 class ModelError extends Error {
@@ -68,7 +67,7 @@ class ModelError extends Error {
 class ModelServer {
   private nodes = new Map<string, ModelNode>([['/', newNode(null, 0n, 0n)]]);
 
-  /** @returns null for a request that it does not know */
+  /** @returns null for an unsupported operation */
   execute(exchange: Exchange): ModelReply | null {
     const before = new Map(this.nodes);
     try {
@@ -84,7 +83,7 @@ class ModelServer {
     }
   }
 
-  /** @returns the record of the reply */
+  /** @returns the reply record, or undefined for an unsupported operation */
   private executeOp(opcode: number, context: RequestContext, request: unknown): object | null | undefined {
     const record = request as { path: string; data: Buffer | null; version: number; flags: CreateMode };
     switch (opcode) {
@@ -133,7 +132,7 @@ class ModelServer {
     return { results };
   }
 
-  // ----------------------------------------------------------------------------------------- changes
+  // ------------------------------------------------------------------------------------------ writes
 
   private create(
     { path: requestedPath, data, flags }: { path: string; data: Buffer | null; flags: CreateMode },
@@ -216,7 +215,7 @@ const failedStep = (error: number): MultiResult => ({ type: OpCode.error, error 
 
 const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
 
-/** Equal answers have equal texts: fields by name, lists of children by content, times left out. */
+/** A canonical form for comparison: fields and children are sorted, and timestamps are omitted. */
 function formatReply({ error, reply }: ModelReply): string {
   return `${errorCodeName(error)} ${formatValue(reply)}`;
 }

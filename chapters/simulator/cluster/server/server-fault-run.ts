@@ -1,10 +1,10 @@
 /**
- * Clients that write without a break, a server that is given no peace, and the question whether it kept its word: one
- * run of it, from a seed. Each round brings one trouble and then everything that an operator would do about it.
+ * A seeded fault-injection run against a standalone server. Clients write continuously and verify that no acknowledged
+ * write is lost. Each round injects one fault and then recovers as an operator would.
  *
- *     const run = await runServerFaults({ seed: 7, troubles: ['power cut', 'full disk'] });
- *     run.acknowledged;              // so many writes were promised, and all of them are there
- *     run.zoo.formatTranscript();      // what happened
+ *     const run = await runServerFaults({ seed: 7, faultTypes: ['power loss', 'full disk'] });
+ *     run.acknowledged;              // the number of acknowledged writes, all verified
+ *     run.zoo.formatTranscript();    // what happened
  */
 
 import { DiskError } from '#00-introduction/world.js';
@@ -18,34 +18,33 @@ import type { NetworkConditions } from '#simulator/world/network/network-conditi
 import type { DiskEvent, SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export type ServerFault =
-  /** At any moment, also in the middle of what the server does with its disk. */
-  | 'power cut'
+  /** At any moment, including in the middle of a disk operation. */
+  | 'power loss'
   | 'killed process'
-  | 'failing sync'
-  | 'failing write'
-  | 'failing folder sync'
+  | 'fsync error'
+  | 'write error'
+  | 'directory fsync error'
   | 'full disk'
   | 'slow disk'
   | 'frozen server'
-  | 'jumping clock'
+  | 'clock jump'
   | 'broken connections'
   | 'partition';
 
 export interface ServerFaultRunOptions {
   readonly seed: number;
-  /** One of them comes in each round, by chance. */
+  /** Each round injects one of these, at random. */
   readonly faultTypes: readonly ServerFault[];
   /** Default: 4. */
   readonly rounds?: number;
   /** Names of the clients. */
   readonly clients?: readonly string[];
-  /** How many writes each of them sends. */
   readonly writesPerClient?: number;
-  /** The largest data of a node. */
+  /** The maximum data size of a node. */
   readonly maxDataBytes?: number;
   readonly config?: Partial<ServerConfig>;
   readonly network?: Partial<NetworkConditions>;
-  /** How long the disk takes when nothing is wrong with it. */
+  /** The disk's latency in the absence of faults. */
   readonly disk?: Partial<Pick<DiskFaults, 'syncMs' | 'writeMs'>>;
 }
 
@@ -53,23 +52,23 @@ const DEFAULT_CLIENTS = ['alice', 'bob', 'carol'];
 const DEFAULT_ROUNDS = 4;
 const DEFAULT_WRITES_PER_CLIENT = 60;
 
-/** How long a trouble lasts, at most. It has to be shorter than a session, or sessions expire. */
+/** Must be shorter than the session timeout, or sessions would expire. */
 const MAX_FAULT_MS = 3000;
 const MAX_WAIT_MS = 200;
-/** A crash comes after at most so many things that the server does with its disk. */
+/** A crash happens within this many disk operations. */
 const MAX_DISK_EVENTS = 40;
 const MAX_STARTUP_DISK_EVENTS = 12;
-/** A log that was cut as it was asked for is no reason to refuse a second time. */
+/** Bounds the retries: once its log is truncated as the error instructs, a server should start. */
 const MAX_RESTART_ATTEMPTS = 20;
 const MAX_CLOCK_JUMP_MS = 3_600_000;
-/** What is left of a disk that becomes full. */
+/** The maximum free space on a nearly full disk. */
 const MAX_FREE_BYTES = 4000;
 
 /**
- * @throws {GuaranteeViolation} (as a rejection) when an acknowledged write is not there, or something else is not as asked for
- * @throws {WrongAnswer} when the answers of the whole run contradict each other
- * @throws {SimulationError} when a client never gets an answer
- * @throws {Error} what made the server stop itself, when that was not its disk
+ * @throws {GuaranteeViolation} (as a rejection) if an acknowledged write is missing, or the tree is otherwise wrong
+ * @throws {ReplyViolation} if the replies of the run contradict each other
+ * @throws {SimulationError} if a client never gets a reply
+ * @throws {Error} the error that stopped the server, unless it came from the disk
  */
 export async function runServerFaults(options: ServerFaultRunOptions): Promise<ServerFaultRun> {
   const run = new ServerFaultRun(options);
@@ -85,18 +84,18 @@ export async function runServerFaults(options: ServerFaultRunOptions): Promise<S
 export class ServerFaultRun {
   readonly zoo: SimulatedServer;
   readonly writers: DurabilityWorkload[] = [];
-  /** How often the machine or the server's process went down; how often in a start, and while a snapshot was written. */
+  /** Power losses and kills: in total, during startup, and while a snapshot was being written. */
   crashes = 0;
   crashesDuringStartup = 0;
   crashesDuringSnapshot = 0;
-  /** How many snapshots were begun by a server that serves. */
+  /** Snapshots started while the server was serving. */
   snapshots = 0;
-  /** How often the server stopped because its disk failed. */
+  /** How often a disk error stopped the server. */
   failures = 0;
-  /** How often the server would not start before a torn log was cut by hand, as its message says. */
+  /** How often the server refused to start until a torn log was truncated manually. */
   truncations = 0;
   private readonly options: ServerFaultRunOptions;
-  /** The machine goes down after so many disk events; negative: it does not. */
+  /** The number of disk events until the crash; negative if none is scheduled. */
   private diskEventsLeft = -1;
   private triggerCrash: () => void = () => {};
   private isSnapshotting = false;
@@ -112,17 +111,17 @@ export class ServerFaultRun {
     });
   }
 
-  /** Writes that were answered. */
+  /** Writes that got a reply. */
   get acknowledged(): number {
     return this.sum((writer) => writer.acknowledged);
   }
 
-  /** Writes that were sent and not answered … */
+  /** Writes that were sent but got no reply. */
   get unacknowledged(): number {
     return this.sum((writer) => writer.unacknowledged);
   }
 
-  /** … and those of them that were done all the same. */
+  /** Writes that got no reply but were applied. */
   get appliedUnacknowledged(): number {
     return this.sum((writer) => writer.appliedUnacknowledged);
   }
@@ -138,7 +137,7 @@ export class ServerFaultRun {
       await this.recover();
     }
     while (!this.isFinished) {
-      // What struck in the last round may show only now.
+      // A fault from the last round may stop the server only later.
       await zoo.simulation.runUntil(() => this.isFinished || zoo.server === null);
       await this.recover();
     }
@@ -146,7 +145,7 @@ export class ServerFaultRun {
     checkOrder(extractExchanges(zoo.transcript.entries));
   }
 
-  /** A server stops itself because its disk failed. If there is any other reason, it has found a mistake in itself. */
+  /** Rethrows the server's failure unless the disk caused it. Any other failure is a bug. */
   checkFailure(): void {
     const { failure } = this.zoo;
     if (failure && !(failure instanceof DiskError || failure instanceof TxnLogError)) throw failure;
@@ -174,7 +173,7 @@ export class ServerFaultRun {
     return work;
   }
 
-  // ---------------------------------------------------------------------------------------- the troubles
+  // ---------------------------------------------------------------------------------------------- faults
 
   private async injectFault(fault: ServerFault): Promise<void> {
     const { simulation, machine } = this.zoo;
@@ -182,17 +181,17 @@ export class ServerFaultRun {
     const { faults } = machine.disk;
     await simulation.runFor(this.randomUpTo(MAX_WAIT_MS));
     switch (fault) {
-      case 'power cut':
+      case 'power loss':
         return this.crashSoon(() => machine.crash());
       case 'killed process':
         return this.crashSoon(() => machine.kill());
-      case 'failing sync':
+      case 'fsync error':
         faults.failSyncs = 1;
         return this.runUntilDown();
-      case 'failing write':
+      case 'write error':
         faults.failWrites = 1;
         return this.runUntilDown();
-      case 'failing folder sync':
+      case 'directory fsync error':
         faults.failDirectorySyncs = 1;
         return this.runUntilDown();
       case 'full disk':
@@ -204,7 +203,7 @@ export class ServerFaultRun {
       case 'frozen server':
         machine.freeze(this.randomUpTo(MAX_FAULT_MS));
         return simulation.runFor(this.randomUpTo(MAX_FAULT_MS));
-      case 'jumping clock':
+      case 'clock jump':
         machine.jumpWallClock(this.randomUpTo(2 * MAX_CLOCK_JUMP_MS) - MAX_CLOCK_JUMP_MS);
         return;
       case 'broken connections':
@@ -225,7 +224,7 @@ export class ServerFaultRun {
     if (this.diskEventsLeft-- === 0) this.triggerCrash();
   }
 
-  /** Lets the machine go down at one of the next things that its server does with the disk, or a little later. */
+  /** Crashes the machine at one of the server's next disk operations, or after a short delay. */
   private async crashSoon(triggerCrash: () => void): Promise<void> {
     const { simulation, machine } = this.zoo;
     this.triggerCrash = () => {
@@ -248,7 +247,7 @@ export class ServerFaultRun {
     if (zoo.failure) this.failures++;
   }
 
-  // ----------------------------------------------------------------------------------- what is done then
+  // -------------------------------------------------------------------------------------------- recovery
 
   private async recover(): Promise<void> {
     const { zoo } = this;
@@ -273,7 +272,7 @@ export class ServerFaultRun {
     Object.assign(this.zoo.machine.disk.faults, HEALTHY_DISK, this.options.disk);
   }
 
-  /** What the message of the error tells the operator to do, who has no other server and no backup. */
+  /** Does what the error message advises an operator who has no replica and no backup. */
   private truncateLog({ path, offsetBytes }: TxnLogError): void {
     this.truncations++;
     const file = this.zoo.machine.world.disk.open(path, 'write');
@@ -288,7 +287,7 @@ export class ServerFaultRun {
     return this.options.clients ?? DEFAULT_CLIENTS;
   }
 
-  /** A number from 0 to `max`. */
+  /** A random integer from 0 to `max`, inclusive. */
   private randomUpTo(max: number): number {
     return this.zoo.simulation.random.integer(max + 1);
   }
@@ -298,7 +297,7 @@ export class ServerFaultRun {
   }
 }
 
-/** In the path of a snapshot that is not whole. */
+/** Appears in the path of a snapshot that is still being written. */
 const UNFINISHED_SNAPSHOT_MARKER = '/unfinished.snapshot.';
 
 const DISK_EVENTS = ['write', 'truncate', 'sync', 'create', 'remove', 'make-directory', 'rename'] as const;

@@ -1,4 +1,4 @@
-/** What clients can rely on when their connections break again and again. */
+/** Tests the guarantees that clients keep while their connections break repeatedly. */
 import { describe, expect, test } from 'vitest';
 import type { ConnectResponse } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -7,7 +7,7 @@ import { runServerFaults } from '#simulator/cluster/server/server-fault-run.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { FAULTY_NETWORK, IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 
-/** About every fortieth piece of bytes is lost, and its connection with it. */
+/** About one chunk in 40 is lost, which resets its connection. */
 const BREAKING: Partial<NetworkConditions> = { ...FAULTY_NETWORK, resetProbability: 1 / 40, refuseProbability: 1 / 5 };
 
 async function breakingServer(seed: number): Promise<SimulatedServer> {
@@ -16,7 +16,7 @@ async function breakingServer(seed: number): Promise<SimulatedServer> {
   return zoo;
 }
 
-/** The sessions that a client was given, as far as it heard of it. */
+/** The session ids in the connect responses that reached a client. */
 function sessionsOf(zoo: SimulatedServer, client: string): Set<bigint> {
   const ids = zoo.transcript.entries.flatMap((entry) => {
     const isGrant = entry.kind === 'packet' && entry.packet.kind === 'connectResponse' && entry.to === client;
@@ -54,13 +54,13 @@ describe('when connections break', () => {
     expect(zoo.server?.connections).toHaveLength(1);
   });
 
-  test('a write without an answer may have been done: who asks again is told', async () => {
+  test('a write that got no reply may have been applied', async () => {
     const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
     await zoo.settle(alice.create('/counter', '1'));
     zoo.simulation.onEvent((event) => {
-      // The server has sent its answer; it is lost on the way.
+      // The server has sent its reply; drop it in flight.
       const isAnswer =
         event.kind === 'send' && event.from === 'server' && zoo.nodes().some(({ stat }) => stat.version > 0);
       if (isAnswer) zoo.simulation.network.breakConnections('alice', 'server');
@@ -73,9 +73,9 @@ describe('when connections break', () => {
 });
 
 describe('a watch', () => {
-  /** Watches a node, reads it when it hears of a change, and watches again. */
+  /** Watches a node, and on each event reads it and sets the watch again. */
   class Follower {
-    /** The version that it saw last; -1 when the node is not there. */
+    /** The last version seen; -1 if the node does not exist. */
     version = -1;
     fired = 0;
     private readonly client: ZooKeeper;
@@ -99,10 +99,10 @@ describe('a watch', () => {
     }
   }
 
-  /** Not only the watch, also the function itself may be handed over again by `retryOnConnectionLoss`. */
+  /** A distinct function for each attempt, because `retryOnConnectionLoss` may register the watch again. */
   const once = (watch: () => void) => () => watch();
 
-  test('fires once for each time that it was set, and none is missed', async () => {
+  test('fires once per registration, and no change is missed', async () => {
     let fired = 0;
     let breaks = 0;
     for (let seed = 1; seed <= 30; seed++) {
@@ -130,7 +130,7 @@ describe('a watch', () => {
     expect(breaks).toBeGreaterThan(100);
   });
 
-  test('is told by the server once, however often the node changes', async () => {
+  test('is sent by the server once, however often the node changes', async () => {
     const zoo = new SimulatedServer({ seed: 1 });
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
@@ -144,7 +144,7 @@ describe('a watch', () => {
     expect(events.map(({ text }) => text)).toEqual(['event NodeDataChanged /n', 'event NodeChildrenChanged /']);
   });
 
-  test('outlives a crash of the server, and tells of what happened meanwhile', async () => {
+  test('survives a server crash and reports the changes made in the meantime', async () => {
     const zoo = new SimulatedServer({ seed: 1 });
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
@@ -158,7 +158,7 @@ describe('a watch', () => {
     for (const path of ['/changed', '/left']) await zoo.settle(bob.getData(path, { watch }));
     await zoo.settle(bob.exists('/new', { watch }));
     await zoo.settle(bob.getChildren('/', { watch }));
-    // Bob can't hear of it.
+    // Bob must not receive the events yet.
     zoo.simulation.network.partition('bob', 'server');
     await zoo.settle(Promise.all([alice.setData('/changed', 'x'), alice.create('/new')]));
     zoo.crash();
@@ -178,7 +178,7 @@ describe('a watch', () => {
   });
 });
 
-/** Asked for again, after the first answer was lost, it may be there already. */
+/** Safe to retry: after a lost reply, the node may already exist. */
 async function createIfNew(client: ZooKeeper, path: string): Promise<void> {
   if (!(await client.exists(path))) await client.create(path, '', { mode: 1 });
 }

@@ -1,6 +1,6 @@
 /**
- * One seed, one transcript: a run of server and clients with crashes and faults is the same, byte by byte, in this
- * process, in others, and in a browser.
+ * Tests determinism: a run with crashes and faults gives a byte-identical transcript in this process, in other
+ * processes, and in a browser.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -15,9 +15,9 @@ import { chromiumBinary, peers } from '#testing/peers/peers.node.js';
 const OPTIONS: ServerFaultRunOptions = {
   seed: 7,
   faultTypes: [
-    'power cut',
+    'power loss',
     'killed process',
-    'failing sync',
+    'fsync error',
     'full disk',
     'frozen server',
     'broken connections',
@@ -30,8 +30,8 @@ const OPTIONS: ServerFaultRunOptions = {
   network: FAULTY_NETWORK,
 };
 
-const ENTRY = `import { troubledRun } from '#simulator/cluster/server/server-fault-run.js';
-globalThis.transcript = troubledRun(${JSON.stringify(OPTIONS)}).then(({ zoo }) => zoo.transcriptText());`;
+const ENTRY = `import { runServerFaults } from '#simulator/cluster/server/server-fault-run.js';
+globalThis.transcript = runServerFaults(${JSON.stringify(OPTIONS)}).then(({ zoo }) => zoo.formatTranscript());`;
 
 async function transcriptOfProcess(environment: Record<string, string>): Promise<string> {
   const program = `${await bundleScript(ENTRY, 'node')}\ntranscript.then((text) => process.stdout.write(text));`;
@@ -41,7 +41,7 @@ async function transcriptOfProcess(environment: Record<string, string>): Promise
   return (await running).stdout;
 }
 
-/** As a page of the site has it: nothing of Node, and `Buffer` from a package. */
+/** Runs as it does on the site: without Node.js, and with `Buffer` from an npm package. */
 async function transcriptOfBrowser(): Promise<string> {
   const program = await bundleScript(ENTRY, 'browser');
   const browser = await chromium.launch({ executablePath: chromiumBinary, args: ['--no-sandbox'] });
@@ -60,30 +60,30 @@ beforeAll(async () => {
   expected = (await runServerFaults(OPTIONS)).zoo.formatTranscript();
 });
 
-/** The lines tell better where two long texts part. */
+/** Compares lines first, which gives a more useful diff. */
 function expectSame(transcript: string): void {
   expect(transcript.split('\n')).toEqual(expected.split('\n'));
   expect(transcript).toBe(expected);
 }
 
 describe('the same seed gives the same transcript', () => {
-  test('which has clients, crashes, restarts and faults in it', () => {
+  test('which includes clients, crashes, restarts and faults', () => {
     for (const what of ['crash:', 'restart', 'killed', 'disk fault', 'the connection breaks', 'refused', 'freezes'])
       expect(expected).toContain(what);
     for (const name of OPTIONS.clients ?? []) expect(expected).toContain(`server -> ${name}`);
     expect(expected.split('\n').length).toBeGreaterThan(500);
   });
 
-  test('again', async () => {
+  test('in a second run', async () => {
     expectSame((await runServerFaults(OPTIONS)).zoo.formatTranscript());
   });
 
-  test('in two other processes, at other places', async () => {
+  test('in two other processes with different time zones and locales', async () => {
     expectSame(await transcriptOfProcess({ TZ: 'UTC', LC_ALL: 'C' }));
     expectSame(await transcriptOfProcess({ TZ: 'Asia/Tokyo', LC_ALL: 'de_DE.UTF-8' }));
   });
 
-  test('and another seed another one', async () => {
+  test('and a different seed gives a different one', async () => {
     expect((await runServerFaults({ ...OPTIONS, seed: 3 })).zoo.formatTranscript()).not.toBe(expected);
   });
 });

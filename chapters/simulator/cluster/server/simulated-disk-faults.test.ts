@@ -1,4 +1,4 @@
-/** What a server does when its disk fails: it stops before it promises anything more, and has lost nothing afterwards. */
+/** Tests disk failures: the server stops before it acknowledges anything more, and loses no acknowledged write. */
 import { describe, expect, test, vi } from 'vitest';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { TxnLog } from '#32-storage/txn-log.js';
@@ -7,7 +7,7 @@ import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simul
 
 const FOLDER = `/data/${VERSION_DIR}`;
 
-/** A server with one client, and some nodes. */
+/** A server with one client and a few nodes. */
 async function serverWithData(seed: number, config = {}): Promise<{ zoo: SimulatedServer; alice: ZooKeeper }> {
   const zoo = new SimulatedServer({ seed, config: { preAllocSizeBytes: 4096, ...config } });
   await zoo.settle(zoo.start());
@@ -16,7 +16,10 @@ async function serverWithData(seed: number, config = {}): Promise<{ zoo: Simulat
   return { zoo, alice };
 }
 
-/** Creates nodes, without waiting, until the server fails. @returns those that were acknowledged */
+/**
+ * Pipelines creates until the server fails.
+ * @returns the paths of the acknowledged creates
+ */
 async function writeUntilItFails(zoo: SimulatedServer, alice: ZooKeeper): Promise<string[]> {
   const acknowledged: string[] = [];
   for (let i = 0; zoo.failure === null; i++) {
@@ -31,7 +34,7 @@ async function writeUntilItFails(zoo: SimulatedServer, alice: ZooKeeper): Promis
   return acknowledged;
 }
 
-/** Answers to writes that the server sent after a time. */
+/** The successful write replies that the server sent after `timeMs`. */
 function answersAfter(zoo: SimulatedServer, timeMs: number): string[] {
   const isAnswer = /^reply #\d+ (create|setData|delete|multi) ok/;
   return zoo.transcript.entries
@@ -43,7 +46,7 @@ const lastFaultMs = (zoo: SimulatedServer): number =>
   zoo.transcript.entries.findLast(({ kind }) => kind === 'disk-fault')?.atMs ?? Number.NaN;
 
 describe('a full disk', () => {
-  test('stops the server, which acknowledges nothing more, and has everything when there is room again', async () => {
+  test('stops the server before any further acknowledgment, and nothing is lost once space is freed', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { zoo, alice } = await serverWithData(seed);
       zoo.machine.disk.faults.limitBytes = zoo.machine.disk.usedBytes + 3000;
@@ -60,7 +63,7 @@ describe('a full disk', () => {
     }
   });
 
-  test('keeps a server from starting, and says so', async () => {
+  test('prevents startup with an ENOSPC error', async () => {
     const { zoo } = await serverWithData(1);
     zoo.crash();
     zoo.machine.disk.faults.limitBytes = zoo.machine.disk.usedBytes + 100;
@@ -70,14 +73,14 @@ describe('a full disk', () => {
     expect(zoo.nodes()).toHaveLength(4 + 10);
   });
 
-  test('is not filled with snapshots that could not be finished', async () => {
+  test('does not accumulate unfinished snapshots', async () => {
     const { zoo } = await serverWithData(1);
     zoo.kill();
     const { disk } = zoo.machine;
     disk.faults.limitBytes = disk.usedBytes + 100;
     for (let i = 0; i < 3; i++) await expect(zoo.settle(zoo.restart())).rejects.toThrow(/ENOSPC/);
     expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
-    // Nor with those that a crash has left.
+    // Unfinished snapshots left by a crash are removed too.
     disk.faults.limitBytes = Number.POSITIVE_INFINITY;
     const starting = zoo.restart();
     const stop = zoo.simulation.onEvent((event) => {
@@ -86,7 +89,7 @@ describe('a full disk', () => {
     await expect(zoo.settle(starting)).rejects.toThrow('went down');
     expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toHaveLength(1);
     stop();
-    // This one has the number of another transaction: the next snapshot would not overwrite it.
+    // This one has a different zxid, so the next snapshot would not overwrite it.
     zoo.machine.restart().disk.open(`${FOLDER}/unfinished.snapshot.777`, 'create').close();
     await zoo.settle(zoo.start());
     expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
@@ -94,10 +97,10 @@ describe('a full disk', () => {
 });
 
 describe('a disk that fails', () => {
-  test('when a file is closed as well: the first failure is told', async () => {
+  test('again while closing a file: the first error is reported', async () => {
     const { zoo, alice } = await serverWithData(1);
     vi.spyOn(TxnLog.prototype, 'close').mockImplementation(() => {
-      throw new Error('not even that');
+      throw new Error('close failed too');
     });
     zoo.machine.disk.faults.limitBytes = zoo.machine.disk.usedBytes + 3000;
     await writeUntilItFails(zoo, alice);
@@ -106,14 +109,14 @@ describe('a disk that fails', () => {
   });
 
   test.each<[ServerFault, ServerFault[]]>([
-    ['failing sync', []],
-    ['failing write', []],
-    ['failing folder sync', []],
+    ['fsync error', []],
+    ['write error', []],
+    ['directory fsync error', []],
     ['full disk', []],
-    // What a failed sync has left is not certain, whatever programs read.
-    ['failing sync', ['power cut']],
-    ['failing folder sync', ['power cut']],
-  ])('%s: nothing acknowledged is lost (also: %s)', async (trouble, others) => {
+    // After a failed fsync, data that is readable may still not be durable.
+    ['fsync error', ['power loss']],
+    ['directory fsync error', ['power loss']],
+  ])('%s: no acknowledged write is lost (combined with: %s)', async (trouble, others) => {
     let failures = 0;
     let acknowledged = 0;
     for (let seed = 1; seed <= 20; seed++) {
@@ -128,8 +131,8 @@ describe('a disk that fails', () => {
 
   test.each([
     ['write', 'failWrites'],
-    ['sync', 'failSyncs'],
-  ] as const)('at a %s of the log stops the server, which acknowledges nothing more', async (_what, fault) => {
+    ['fsync', 'failSyncs'],
+  ] as const)('on a log %s stops the server before any further acknowledgment', async (_what, fault) => {
     for (let seed = 1; seed <= 10; seed++) {
       const { zoo, alice } = await serverWithData(seed);
       zoo.machine.disk.faults[fault] = 1;
@@ -140,7 +143,7 @@ describe('a disk that fails', () => {
     }
   });
 
-  test('at the sync of a folder in the very first start does not endanger what comes later', async () => {
+  test('on a directory fsync during the first start does not endanger later writes', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       for (let failAt = 1; failAt <= 4; failAt++) {
         const zoo = new SimulatedServer({ seed, config: { dataDir: '/srv/zookeeper/data' } });
@@ -150,7 +153,7 @@ describe('a disk that fails', () => {
           if (event.kind === 'make-directory' && folderSyncs === failAt) zoo.machine.disk.faults.failDirectorySyncs = 1;
         });
         await expect(zoo.settle(zoo.start())).rejects.toThrow(/cannot sync directory/);
-        // A new process on the same machine: what the first one has made is there, but not for certain.
+        // A new process on the same machine sees the first one's directories, but they may not be durable.
         await zoo.settle(zoo.restart());
         const alice = await zoo.settle(zoo.connect('alice'));
         await zoo.settle(alice.create('/a'));
@@ -161,10 +164,10 @@ describe('a disk that fails', () => {
     }
   });
 
-  test('at a snapshot goes on serving: the log has everything', async () => {
+  test('during a snapshot does not stop the server, because the log has every transaction', async () => {
     const { zoo, alice } = await serverWithData(1, { snapCount: 6 });
     const { faults } = zoo.machine.disk;
-    // So that a snapshot is written at once: no write of the log comes in between and fails instead.
+    // Write the snapshot instantly, so that no log write slips in and takes the injected failure.
     Object.assign(faults, { writeMs: [0, 0] });
     let snapshots = 0;
     const stop = zoo.simulation.onEvent((event) => {
@@ -176,7 +179,7 @@ describe('a disk that fails', () => {
     stop();
     expect(snapshots).toBeGreaterThan(3);
     const failed = zoo.transcript.entries.filter(({ text }) =>
-      text.startsWith('log error: the snapshot failed; the log keeps'),
+      text.startsWith('log error: snapshot failed; no data is lost'),
     );
     expect([failed.length, zoo.failure]).toEqual([snapshots, null]);
     zoo.crash();
@@ -185,10 +188,10 @@ describe('a disk that fails', () => {
   });
 });
 
-test('a slow disk delays writes and not the reads of others', async () => {
+test("a slow disk delays writes, but not other clients' reads", async () => {
   const { zoo, alice } = await serverWithData(1);
   const bob = await zoo.settle(zoo.connect('bob'));
-  // The first syncs of a server that has nothing else to do stop it; from then on it knows that others read.
+  // A server with nothing else to do blocks on its fsyncs. This read makes it fsync in the background.
   await zoo.settle(bob.getData('/1'));
   Object.assign(zoo.machine.disk.faults, { syncMs: [500, 500] });
   const startMs = zoo.simulation.nowMs;

@@ -1,4 +1,4 @@
-/** What a client may ask of a server, and what keeps one client from taking the server from the others. */
+/** Tests the server's limits, which keep one client from starving the others. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test, vi } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -19,7 +19,7 @@ async function startedServer(config: Partial<ServerConfig> = {}): Promise<Simula
   return zoo;
 }
 
-/** One after the other. */
+/** Opens the sessions sequentially. */
 async function openSessions(zoo: SimulatedServer, ...names: string[]): Promise<SimulatedRawClient[]> {
   const clients: SimulatedRawClient[] = [];
   for (const name of names) clients.push(await new SimulatedRawClient(zoo, name).openSession());
@@ -29,7 +29,7 @@ async function openSessions(zoo: SimulatedServer, ...names: string[]): Promise<S
 const KIB = 1024;
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1);
 
-/** A server that has `/large` with so many KiB of data, and the client that made it. */
+/** A server with a node `/large` of the given size, and the client that created it. */
 async function withLargeNode(
   kibibytes: number,
   config: Partial<ServerConfig> = {},
@@ -40,8 +40,8 @@ async function withLargeNode(
   return { zoo, alice };
 }
 
-describe('a client that asks for far more than it reads', () => {
-  test('is not read from any more when a MiB waits for it; others are; later it gets everything', async () => {
+describe('a client that requests far more than it reads', () => {
+  test('is paused at 1 MiB of pending replies without blocking others, and later gets every reply', async () => {
     const { zoo, alice } = await withLargeNode(500);
     const greedy = await new SimulatedRawClient(zoo, 'greedy').openSession();
     greedy.pause();
@@ -50,7 +50,7 @@ describe('a client that asks for far more than it reads', () => {
     const before = zoo.server?.stats.reads ?? 0;
     await zoo.simulation.runFor(200);
     const answered = (zoo.server?.stats.reads ?? 0) - before;
-    // One MiB, and what fits into the window of the network.
+    // 1 MiB, plus what fits in the network's window.
     expect(answered).toBeGreaterThan(2);
     expect(answered).toBeLessThan(8);
     expect(await zoo.settle(alice.create('/other'))).toBe('/other');
@@ -73,7 +73,7 @@ describe('a client that asks for far more than it reads', () => {
     expect(slow.isClosed).toBe(false);
   });
 
-  test('in one request is refused', async () => {
+  test('in a single request is rejected', async () => {
     const { zoo } = await withLargeNode(1000);
     const greedy = await new SimulatedRawClient(zoo, 'greedy').openSession();
     const step = { type: OpCode.getData, record: { path: '/large', watch: false } } as const;
@@ -84,7 +84,7 @@ describe('a client that asks for far more than it reads', () => {
 });
 
 describe('request_throttle_max_requests', () => {
-  test('keeps the others waiting, and the order of each client', async () => {
+  test("queues the excess requests and preserves each client's order", async () => {
     const zoo = await startedServer({ requestThrottleMaxRequests: 3, globalOutstandingLimit: 1000 });
     const clients = await openSessions(zoo, ...numbers(5).map((i) => `client-${i}`));
     for (const [i, client] of clients.entries()) {
@@ -104,12 +104,12 @@ describe('request_throttle_max_requests', () => {
     proves('PR-01', 'CF-41');
   });
 
-  test('and what has waited for too long is not done', async () => {
+  test('rejects requests that were queued for too long', async () => {
     const zoo = await startedServer({ requestThrottleMaxRequests: 1, throttledOpWaitTimeMs: 40 });
     zoo.machine.disk.faults.syncMs = [30, 30];
     const client = await new SimulatedRawClient(zoo, 'alice').openSession();
     const reader = await new SimulatedRawClient(zoo, 'bob').openSession();
-    // Where others read, syncs take their time.
+    // With a reader present, the server fsyncs in the background, so requests queue up.
     reader.send('exists', { path: '/', watch: false });
     client.send('create', ...numbers(6).map((n) => createRequest(`/n-${n}`)));
     await zoo.simulation.runUntil(() => client.replies.length === 6);
@@ -122,11 +122,11 @@ describe('request_throttle_max_requests', () => {
     proves('PR-01', 'CF-41');
   });
 
-  test('and what a client has sent that is gone is dropped', async () => {
+  test('drops the queued requests of a disconnected client', async () => {
     const zoo = await startedServer({ requestThrottleMaxRequests: 1 });
     zoo.machine.disk.faults.syncMs = [30, 30];
     const [alice, bob] = await openSessions(zoo, 'alice', 'bob');
-    // Where others read, syncs take their time.
+    // With a reader present, the server fsyncs in the background, so requests queue up.
     bob?.send('exists', { path: '/', watch: false });
     alice?.send('create', ...numbers(5).map((n) => createRequest(`/a-${n}`)));
     bob?.send('create', ...numbers(5).map((n) => createRequest(`/b-${n}`)));
@@ -142,7 +142,7 @@ describe('request_throttle_max_requests', () => {
 });
 
 describe('globalOutstandingLimit', () => {
-  test('stops reading from those who wait for an answer, and loses nothing', async () => {
+  test('pauses reading from clients with outstanding requests, and loses none', async () => {
     const zoo = await startedServer({ globalOutstandingLimit: 1 });
     const clients = await openSessions(zoo, ...numbers(5).map((i) => `client-${i}`));
     let paused = 0;
@@ -164,7 +164,7 @@ describe('largeRequestMaxBytes', () => {
   const config = { largeRequestThresholdBytes: 1000, largeRequestMaxBytes: 5000 };
   const large = (path: string): RequestOf<'create'> => createRequest(path, { data: Buffer.alloc(2000) });
 
-  test('closes the connection of whoever sends one large request too many, and no other', async () => {
+  test('closes only the connection whose large request exceeds the limit', async () => {
     const zoo = await startedServer(config);
     const [alice, bob] = await openSessions(zoo, 'alice', 'bob');
     bob?.send('create', large('/b-1'), createRequest('/b-2'));
@@ -181,7 +181,7 @@ describe('largeRequestMaxBytes', () => {
   });
 });
 
-test('connection_throttle_tokens: who comes too soon is cut off, and may try again', async () => {
+test('connection_throttle_tokens: connections beyond the rate are closed, and can retry', async () => {
   const zoo = await startedServer({
     connectionThrottleTokens: 3,
     connectionThrottleFillTimeMs: 1000,
@@ -192,12 +192,12 @@ test('connection_throttle_tokens: who comes too soon is cut off, and may try aga
   expect(zoo.server?.stats.connectionsThrottled).toBe(3);
   await zoo.simulation.runFor(1500);
   expect((await new SimulatedRawClient(zoo, 'later').openSession()).isClosed).toBe(false);
-  // A real client goes on trying.
+  // A real client keeps retrying.
   expect((await zoo.settle(zoo.connect('alice'))).state).toBe('SyncConnected');
   proves('CT-01', 'CF-56', 'HS-4');
 });
 
-test('closeSessionTxn.enabled=false: the end of a session does not name its nodes, and takes them along all the same', async () => {
+test('closeSessionTxn.enabled=false: closeSession does not list the ephemeral nodes, but still deletes them', async () => {
   const zoo = await startedServer({ closeSessionTxnEnabled: false });
   const client = await new SimulatedRawClient(zoo, 'alice').openSession();
   client.send('create', createRequest('/mine', { flags: 1 }));
@@ -213,8 +213,8 @@ test('closeSessionTxn.enabled=false: the end of a session does not name its node
   proves('PR-06', 'CF-49');
 });
 
-// Apache's server would take a digest for the list.
-test('the end of a session names its nodes only while the list is one that every server reads', async () => {
+// Without the list, Apache's server would parse a trailing digest as the list.
+test('closeSession lists the ephemeral nodes only if the list is small enough for every server to read', async () => {
   const zoo = await startedServer();
   const client = await new SimulatedRawClient(zoo, 'alice').openSession();
   client.send('create', ...numbers(33).map((n) => createRequest(`/${'x'.repeat(30_000)}-${n}`, { flags: 1 })));
@@ -227,10 +227,10 @@ test('the end of a session names its nodes only while the list is one that every
   expect(zoo.server?.tree.require('/').childCount).toBe(1);
 });
 
-describe('an access list', () => {
+describe('an ACL', () => {
   const AUTH = { perms: Perms.all, id: { scheme: 'auth', id: '' } };
 
-  test('that stands for far more than was sent is refused, in all steps of a multi together', async () => {
+  test('that expands to far more than was sent is rejected, counting all steps of a multi together', async () => {
     const zoo = await startedServer();
     const client = await new SimulatedRawClient(zoo, 'alice').openSession();
     client.send('auth', { type: 0, scheme: 'digest', auth: Buffer.from(`${'u'.repeat(50_000)}:p`) });
@@ -244,7 +244,7 @@ describe('an access list', () => {
     expect(zoo.server?.tree.get('/n-1')).toBeUndefined();
   });
 
-  test('names no more than 64 identities of a client', async () => {
+  test('expands to at most 64 identities of a client', async () => {
     const zoo = await startedServer();
     const client = await new SimulatedRawClient(zoo, 'alice').openSession();
     const proofs = numbers(64).map((n) => ({ type: 0, scheme: 'digest', auth: Buffer.from(`u${n}:p`) }));
@@ -258,7 +258,7 @@ describe('an access list', () => {
   });
 });
 
-test('thousands of sessions that expire at once are closed in portions', async () => {
+test('thousands of sessions that expire at once are closed in batches', async () => {
   const zoo = await startedServer({ maxClientCnxns: 0, maxBatchSize: 10_000 });
   const clients = await openSessions(zoo, ...numbers(1500).map((n) => `client-${n}`));
   for (const [i, client] of clients.entries()) client.send('create', createRequest(`/mine-${i}`, { flags: 1 }));
@@ -273,11 +273,11 @@ test('thousands of sessions that expire at once are closed in portions', async (
   expect(zoo.server?.connections).toEqual([]);
 });
 
-test('a session expires in its time, however busy the server is', async () => {
+test('a session expires on time, however busy the server is', async () => {
   const zoo = await startedServer({ globalOutstandingLimit: 100_000 });
   const [lazy, busy] = (await openSessions(zoo, 'lazy', 'busy')) as [SimulatedRawClient, SimulatedRawClient];
   lazy.send('create', createRequest('/lock', { flags: 1 }));
-  // It is due at 42 s.
+  // The session is due to expire at 42 s.
   await zoo.simulation.runFor(41_950 - zoo.simulation.nowMs);
   zoo.machine.disk.faults.syncMs = [5, 5];
   let sent = 0;
@@ -290,7 +290,7 @@ test('a session expires in its time, however busy the server is', async () => {
   } while (zoo.server?.tree.get('/lock'));
 });
 
-test('who comes back while its expired session waits to be closed does not find its old nodes', async () => {
+test('a client that reconnects while its expired session awaits closing does not see its old ephemeral nodes', async () => {
   const zoo = await startedServer();
   const clients = await openSessions(zoo, ...numbers(12).map((n) => `client-${n}`));
   for (const [i, client] of clients.entries()) {
@@ -301,7 +301,7 @@ test('who comes back while its expired session waits to be closed does not find 
   await zoo.settle(broker.create('/broker', '', { mode: CreateMode.ephemeral }));
   zoo.simulation.machine('broker').crash();
   await zoo.settle(zoo.restart());
-  // Where others read, syncs take their time.
+  // With a reader present, the server fsyncs in the background, so requests queue up.
   const reader = await new SimulatedRawClient(zoo, 'reader').openSession();
   reader.send('exists', { path: '/', watch: false });
   zoo.machine.disk.faults.syncMs = [500, 500];
@@ -316,7 +316,7 @@ test('who comes back while its expired session waits to be closed does not find 
 });
 
 describe('a connection', () => {
-  test('without a session is closed after nio.sessionlessCnxnTimeout, whatever else it has sent', async () => {
+  test('without a session is closed after nio.sessionlessCnxnTimeout, even if it keeps sending bytes', async () => {
     const zoo = await startedServer({ sessionlessConnectionTimeoutMs: 3000 });
     const mute = new SimulatedRawClient(zoo, 'mute');
     const slow = new SimulatedRawClient(zoo, 'slow');
@@ -331,7 +331,7 @@ describe('a connection', () => {
     proves('SE-22', 'CF-44');
   });
 
-  test('whose client ended its session and reads no more is closed, too', async () => {
+  test('whose client closed its session and stopped reading is closed too', async () => {
     const { zoo } = await withLargeNode(1000, { sessionlessConnectionTimeoutMs: 3000 });
     const mute = await new SimulatedRawClient(zoo, 'mute').openSession();
     mute.pause();
@@ -344,7 +344,7 @@ describe('a connection', () => {
     proves('SE-22');
   });
 
-  test('that is silent is closed with its session', async () => {
+  test('that is idle is closed when its session expires', async () => {
     const zoo = await startedServer({ tickTimeMs: 1000 });
     const silent = await new SimulatedRawClient(zoo, 'silent').openSession();
     await zoo.simulation.runFor(19_000);
@@ -355,7 +355,7 @@ describe('a connection', () => {
   });
 });
 
-test('the network is told how many connections may wait, unless that is left to it', async () => {
+test('clientPortListenBacklog is passed to listen only if it is set', async () => {
   for (const [config, backlog] of [[{ clientPortListenBacklog: 7 }, 7] as const, [{}, undefined] as const]) {
     const zoo = new SimulatedServer({ seed: 1, config });
     const listening = vi.spyOn(zoo.machine.world.network, 'listen');

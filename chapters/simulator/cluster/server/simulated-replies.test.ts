@@ -1,4 +1,4 @@
-/** Several clients do all kinds of things to the same few nodes, and each answer has to be the one right answer. */
+/** Several clients send random requests for the same few nodes, and every reply must match the model. */
 
 import { describe, expect, test } from 'vitest';
 import type { Random } from '#00-introduction/world.js';
@@ -15,7 +15,7 @@ const CLIENTS = ['alice', 'bob', 'carol', 'dave'];
 const REQUESTS_EACH = 120;
 const MODES = Object.values(CreateMode).filter((mode) => mode <= CreateMode.ephemeralSequential);
 
-/** Sends requests of all kinds, right and wrong ones, most of them without waiting for the one before. */
+/** Sends random valid and invalid requests, most of them pipelined. */
 async function doAnything(client: ZooKeeper, random: Random, name: string): Promise<void> {
   const answers: Promise<unknown>[] = [];
   for (let i = 0; i < REQUESTS_EACH; i++) {
@@ -64,7 +64,7 @@ function request(client: ZooKeeper, random: Random, data: string): Promise<unkno
   }
 }
 
-/** `/a` to `/c`, or a node below one of them. */
+/** `/a`, `/b`, `/c`, or a child of one of them. */
 function drawPath(random: Random): string {
   const name = () => 'abc'[random.integer(3)] as string;
   return random.integer(2) === 0 ? `/${name()}` : `/${name()}/${name()}`;
@@ -83,7 +83,7 @@ async function anythingRun(seed: number, network: Partial<NetworkConditions>, is
   return extractExchanges(zoo.transcript.entries);
 }
 
-/** All answers of some runs are right, and together they had some of each kind. */
+/** Expects every reply of several runs to be correct, and the runs to cover each common result code. */
 async function expectRightAnswers(
   seeds: number,
   network: Partial<NetworkConditions>,
@@ -101,10 +101,10 @@ async function expectRightAnswers(
     expect(errors).toContain(code);
 }
 
-describe('each answer is the one right answer', () => {
-  test('on an ordinary network', () => expectRightAnswers(10, {}));
+describe('every reply matches the model', () => {
+  test('on a normal network', () => expectRightAnswers(10, {}));
 
-  test('when everything comes late and in pieces', () =>
+  test('when data is delayed and fragmented', () =>
     expectRightAnswers(10, {
       ...FAULTY_NETWORK,
       resetProbability: 0,
@@ -113,14 +113,14 @@ describe('each answer is the one right answer', () => {
       singleByteProbability: 0.1,
     }));
 
-  test('when writes are held, and little fits on the way', () =>
+  test('when socket writes are deferred and the window is small', () =>
     expectRightAnswers(10, { deferWriteProbability: 0.5, windowBytes: 100 }));
 
   test('when the disk is slow', () => expectRightAnswers(6, {}, true));
 });
 
-describe('a wrong answer is found', () => {
-  /** A run, and one of its exchanges told wrong. */
+describe('the checks detect an incorrect reply', () => {
+  /** The exchanges of a run, with one of them altered. */
   async function withOneChanged(
     isIt: (exchange: Exchange) => boolean,
     change: (exchange: Exchange) => Partial<Exchange>,
@@ -136,36 +136,32 @@ describe('a wrong answer is found', () => {
   const isOk = (opcode: OpCode) => (exchange: Exchange) => exchange.opcode === opcode && exchange.error === 0;
 
   test.each([
-    ['other data', isOk(OpCode.getData), ({ reply }: Exchange) => ({ reply: { ...reply, data: null } })],
+    ['wrong data', isOk(OpCode.getData), ({ reply }: Exchange) => ({ reply: { ...reply, data: null } })],
+    ['wrong children', isOk(OpCode.getChildren2), ({ reply }: Exchange) => ({ reply: { ...reply, children: ['x'] } })],
+    ['a spurious error', isOk(OpCode.delete), () => ({ error: ErrorCode.NoNode })],
     [
-      'a child too many',
-      isOk(OpCode.getChildren2),
-      ({ reply }: Exchange) => ({ reply: { ...reply, children: ['x'] } }),
-    ],
-    ['an error that is none', isOk(OpCode.delete), () => ({ error: ErrorCode.NoNode })],
-    [
-      'another version',
+      'wrong version',
       isOk(OpCode.setData),
       ({ reply }: Exchange) => ({ reply: { stat: { ...(reply as { stat: object }).stat, version: 77 } } }),
     ],
-    ['an earlier state', isOk(OpCode.exists), () => ({ zxid: zxid(0n) })],
-    ['a node that was made twice', (e: Exchange) => e.error === ErrorCode.NodeExists, () => ({ error: 0 })],
+    ['a stale zxid', isOk(OpCode.exists), () => ({ zxid: zxid(0n) })],
+    ['a node that was created twice', (e: Exchange) => e.error === ErrorCode.NodeExists, () => ({ error: 0 })],
   ])('%s', async (_what, isIt, change) => {
     const exchanges = await withOneChanged(isIt, change);
     expect(() => checkReplies(exchanges)).toThrow(ReplyViolation);
   });
 
-  test('reading an earlier state than someone else was told of before', async () => {
+  test('a read of an older state than another client has already seen', async () => {
     const isRead = ({ isWrite, zxid }: Exchange) => !isWrite && zxid > 100n;
     const exchanges = await withOneChanged(isRead, (exchange) => ({ zxid: zxid(exchange.zxid - 90n) }));
-    expect(() => checkOrder(exchanges)).toThrow('asked later, but of an earlier state');
+    expect(() => checkOrder(exchanges)).toThrow('a later request saw an older state');
   });
 
-  test('one number for two writes', async () => {
+  test('two writes with the same zxid', async () => {
     const exchanges = await withOneChanged(isOk(OpCode.setData), () => ({}));
     const [first, second] = exchanges.filter(({ isWrite }) => isWrite).slice(-2);
     expect(() => checkOrder([first as Exchange, { ...(second as Exchange), zxid: (first as Exchange).zxid }])).toThrow(
-      'one zxid for two writes',
+      'two writes have the same zxid',
     );
   });
 });

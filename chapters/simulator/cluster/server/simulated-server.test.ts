@@ -6,7 +6,7 @@ import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simul
 import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 
-/** A server that serves, on a network that keeps no surprises. */
+/** A running server on an ideal network. */
 async function calmServer(seed = 7): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
@@ -28,7 +28,7 @@ function story(zoo: SimulatedServer, from = 0): string[] {
 }
 
 describe('a transcript', () => {
-  test('tells what clients and server said to each other, in order', async () => {
+  test('lists the packets between clients and server in order', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     const bob = await connected(zoo, 'bob');
@@ -55,7 +55,7 @@ describe('a transcript', () => {
     ]);
   });
 
-  test('has entries with times, names and the packet itself', async () => {
+  test('has entries with timestamps, machine names and the decoded packet', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     await zoo.settle(alice.create('/job', 'paint'));
@@ -76,7 +76,7 @@ describe('a transcript', () => {
     expect(text).toBe(`${atMs.toFixed(3)} ms  alice -> server  create /job "paint"\n`);
   });
 
-  test('knows a packet that came in pieces, and one that shared a piece with others', async () => {
+  test('decodes packets that were split or coalesced', async () => {
     const zoo = new SimulatedServer({
       seed: 3,
       network: { splitProbability: 1, coalesceProbability: 0.2, singleByteProbability: 0.5 },
@@ -111,24 +111,24 @@ describe('a transcript', () => {
     }
   });
 
-  test('shows which packets never arrived', async () => {
+  test('marks packets that were never delivered', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     const from = zoo.transcript.entries.length;
     const lost = expect(zoo.settle(alice.create('/a'))).rejects.toThrow(/ConnectionLoss/);
-    // As soon as the server has said that it is done.
+    // Break the connection as soon as the server sends its reply.
     zoo.simulation.onEvent((event) => {
       if (event.kind === 'send' && event.from === 'server') zoo.simulation.network.breakConnections('server', 'alice');
     });
     await lost;
     expect(story(zoo, from).slice(0, 3)).toEqual([
       'alice -> server  create /a ""',
-      'server -> alice  reply #1 create ok /a zxid 0x2  (has not arrived)',
+      'server -> alice  reply #1 create ok /a zxid 0x2  (not delivered)',
       'alice -> server  the connection breaks',
     ]);
   });
 
-  test('tells what befell machines, disks and the network', async () => {
+  test('records machine, disk and network events', async () => {
     const zoo = await calmServer();
     const { simulation, machine } = zoo;
     const alice = await connected(zoo, 'alice');
@@ -147,17 +147,17 @@ describe('a transcript', () => {
     await zoo.settle(zoo.restart());
     expect([...new Set(story(zoo, from))]).toEqual([
       'server  freezes for 10 ms',
-      'server  the clock on the wall jumps by -5000 ms',
-      'alice -> server  nothing gets through',
-      'server -> alice  nothing gets through',
-      'alice -> server  everything gets through again',
-      'server -> alice  everything gets through again',
+      'server  wall clock jumps by -5000 ms',
+      'alice -> server  network partition',
+      'server -> alice  network partition',
+      'alice -> server  partition healed',
+      'server -> alice  partition healed',
       'alice -> server  create /a ""',
-      'server  disk fault: sync /data/version-2/log.1 fails with EIO',
-      'server  killed: what was written stays',
+      'server  disk fault: fsync /data/version-2/log.1 fails with EIO',
+      'server  killed: written data survives',
       'server  restart',
       expect.stringMatching(/^server {2}disk fault: \w+ \/data\/version-2\/\S+ fails with EIO$/),
-      'server  crash: what was not synced is lost',
+      'server  crash: unsynced data is lost',
       'alice -> server  connection refused',
     ]);
     expect(zoo.formatTranscript()).toContain(
@@ -165,7 +165,7 @@ describe('a transcript', () => {
     );
   });
 
-  test('has four-letter words too, and leaves out what goes to other ports', async () => {
+  test('includes four-letter words and omits traffic to other ports', async () => {
     const zoo = await calmServer();
     const { network } = zoo.simulation.machine('admin').world;
     await zoo.machine.world.network.listen({ host: '', port: 8080 }, (connection) =>
@@ -181,7 +181,7 @@ describe('a transcript', () => {
     ]);
   });
 
-  test('can be read step by step, and comes to the same', async () => {
+  test('is the same when the run is stepped', async () => {
     const run = async (isStepping: boolean): Promise<string> => {
       const zoo = new SimulatedServer({ seed: 5 });
       const play = async (): Promise<void> => {
@@ -204,7 +204,7 @@ describe('a transcript', () => {
     expect(await run(true)).toBe(await run(false));
   });
 
-  test('has no next step when nothing more is said', async () => {
+  test('has no next step once the server is idle', async () => {
     const zoo = await calmServer();
     expect(await zoo.step()).toEqual([]);
     expect(zoo.simulation.nowMs).toBeGreaterThan(60_000);
@@ -212,7 +212,7 @@ describe('a transcript', () => {
 });
 
 describe('a simulated server', () => {
-  test('keeps what it has acknowledged over a crash, a kill and a stop', async () => {
+  test('keeps acknowledged writes across a crash, a kill and a shutdown', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     const endings = [() => zoo.crash(), () => zoo.kill(), () => zoo.settle(zoo.stop()), () => {}];
@@ -223,7 +223,7 @@ describe('a simulated server', () => {
       await zoo.settle(zoo.restart());
       expect(zoo.server).not.toBeNull();
     }
-    // The client has lost each of its connections, and has its session still.
+    // The client has lost every connection but still has its session.
     await zoo.settle(alice.sync().catch(() => {}));
     const { children } = await zoo.settle(alice.getChildren('/'));
     expect(children.sort()).toEqual(['0', '1', '2', '3', 'zookeeper']);
@@ -253,21 +253,23 @@ describe('a simulated server', () => {
     expect(snapshot?.lines.at(-1)).toBe('4 nodes with 0 bytes of data; digest 2:0x0 at 0x0; last zxid 0x0');
   });
 
-  test('shows of a damaged file what is wrong with it', async () => {
+  test('shows the error in a corrupt file', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     await zoo.settle(alice.create('/a'));
     const file = zoo.machine.world.disk.open('/data/version-2/log.1', 'write');
     file.writeNow(Buffer.from('nonsense'), 30);
-    expect(zoo.dataFiles()[0]?.lines).toEqual([expect.stringMatching(/the log entry at offset 16 has the checksum/)]);
+    expect(zoo.dataFiles()[0]?.lines).toEqual([
+      expect.stringMatching(/the log entry at offset 16 has a checksum mismatch/),
+    ]);
   });
 
-  test('is not started twice', async () => {
+  test('cannot be started twice', async () => {
     const zoo = await calmServer();
-    expect(() => zoo.start()).toThrow('the server runs already');
+    expect(() => zoo.start()).toThrow('the server is already running');
   });
 
-  test('says why it could not start', async () => {
+  test('reports why it failed to start', async () => {
     const zoo = new SimulatedServer({ seed: 1 });
     zoo.machine.disk.faults.failDirectorySyncs = 1;
     await expect(zoo.settle(zoo.start())).rejects.toThrow('cannot sync directory /');
@@ -277,19 +279,19 @@ describe('a simulated server', () => {
     expect([zoo.server?.mode, zoo.failure]).toEqual(['standalone', null]);
   });
 
-  test('may go down while it starts', async () => {
+  test('can crash during startup', async () => {
     for (const goDown of ['crash', 'kill'] as const) {
       const zoo = new SimulatedServer({ seed: 1 });
       const starting = zoo.start();
       zoo.simulation.onEvent((event) => {
         if (event.kind === 'rename') zoo[goDown]();
       });
-      await expect(zoo.settle(starting)).rejects.toThrow('the machine went down before the server served');
+      await expect(zoo.settle(starting)).rejects.toThrow('the machine went down during server startup');
       expect([zoo.server, zoo.failure]).toEqual([null, null]);
     }
   });
 
-  test('that stops itself is not there any more, and says why', async () => {
+  test('that stops itself is no longer exposed, and reports the cause', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     zoo.machine.disk.faults.failWrites = Number.POSITIVE_INFINITY;
@@ -304,7 +306,7 @@ describe('a simulated server', () => {
     expect(zoo.failure).toBeNull();
   });
 
-  test('has clients on machines of their own, which may crash as well', async () => {
+  test('has clients on separate machines, which can crash too', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     const other = await connected(zoo, 'alice');
@@ -316,7 +318,7 @@ describe('a simulated server', () => {
     expect(zoo.server?.connections).toHaveLength(1);
   });
 
-  test('counts how long requests took: the write that waits for the disk, and the reads that wait for nothing', async () => {
+  test('measures request latency: a write waits for the disk, and reads do not', async () => {
     const zoo = await calmServer();
     const alice = await connected(zoo, 'alice');
     Object.assign(zoo.machine.disk.faults, { syncMs: [40, 40] });
@@ -325,11 +327,11 @@ describe('a simulated server', () => {
     await zoo.settle(alice.exists('/a'));
     const { min, average, max } = (zoo.server as ZooKeeperServer).stats.latencies;
     expect([min, Math.floor(max)]).toEqual([0, 40]);
-    // Her session, too, was a request.
+    // Creating the session counts as the fourth request.
     expect(Math.floor(4 * average)).toBe(40);
   });
 
-  test('takes any configuration', async () => {
+  test('accepts a custom configuration', async () => {
     const config = { clientPort: 2182, dataDir: '/snapshots', dataLogDir: '/logs', maxSessionTimeoutMs: 5000 };
     const zoo = new SimulatedServer({ seed: 1, config });
     await zoo.settle(zoo.start());

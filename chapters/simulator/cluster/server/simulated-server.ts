@@ -1,6 +1,5 @@
 /**
- * A whole server with its clients, in one simulation: what can be told, tried and proved about it, can be told, tried and
- * proved with this. Tests, the grader of the labs and the site use the same one.
+ * A simulated standalone server with its clients. The tests, the lab grader and the site all use it.
  *
  *     const zoo = new SimulatedServer({ seed: 7 });
  *     await zoo.settle(zoo.start());
@@ -10,8 +9,8 @@
  *     await zoo.settle(zoo.restart());
  *     console.log(zoo.formatTranscript());
  *
- * Nothing happens unless the simulation runs: `settle` runs it until a promise is settled, `step` until there is
- * something new to see, and `zoo.simulation` in all other ways. Faults are asked for where they belong:
+ * Nothing happens unless the simulation runs. `settle` runs it until a promise settles, `step` until the transcript has
+ * a new entry, and `zoo.simulation` offers finer control. Inject a fault through the component that it affects:
  * `zoo.machine.disk.faults`, `zoo.simulation.network`, `zoo.machine.freeze(ms)`, `zoo.simulation.machine('alice')`.
  */
 
@@ -32,28 +31,27 @@ import { type RunLimits, Simulation } from '#simulator/world/simulation.js';
 export type { ZooKeeper };
 
 export interface SimulatedServerOptions {
-  /** A whole number. The same one gives the same run. */
+  /** An integer. The same seed gives the same run. */
   readonly seed: number;
-  /** What of the configuration is not as Apache ZooKeeper has it by default. */
+  /** Overrides of Apache ZooKeeper's defaults. */
   readonly config?: Partial<ServerConfig>;
-  /** How the network is to behave; may be changed later. Default: as an ordinary one. */
+  /** The initial network conditions, which can be changed later. Default: `DEFAULT_NETWORK`. */
   readonly network?: Partial<NetworkConditions>;
 }
 
 const SERVER_NAME = 'server';
 
-/** A log that begins with 64 KiB of zeroes is enough for a simulated disk. */
+/** Preallocating 64 KiB per log is enough on a simulated disk. */
 const SIMULATED_CONFIG = { dataDir: '/data', clientPort: 2181, preAllocSizeBytes: 0x1_0000 };
 
-/** So much time may pass in which there is nothing to see. */
+/** How long `step` waits for a new entry. */
 const MAX_STEP_MS = 60_000;
 
 export class SimulatedServer {
   readonly simulation: Simulation;
-  /** The one that the server runs on. */
+  /** The server's machine. */
   readonly machine: SimulatedMachine;
   readonly config: ServerConfig;
-  /** What clients are told. */
   readonly connectString: string;
   readonly transcript: Transcript;
   private process: ServerProcess | null = null;
@@ -73,22 +71,22 @@ export class SimulatedServer {
 
   // --------------------------------------------------------------------------------------- the server
 
-  /** The server that was started last; null before it serves, and when it has crashed or stopped. */
+  /** The running server; null before it serves, and after it has crashed or stopped. */
   get server(): ZooKeeperServer | null {
     return this.process?.isServing ? this.process.server.server : null;
   }
 
-  /** Why the last server could not start, or stopped itself; null when it did not. */
+  /** Why the last server failed to start or stopped itself; otherwise null. */
   get failure(): Error | null {
     return this.stopReason;
   }
 
   /**
-   * Starts a server over whatever is on the disk, and waits until it serves.
-   * @throws (as a rejection) what `StandaloneServer.start` throws; also when the machine crashes meanwhile
+   * Starts a server from the current contents of the disk, and resolves once it is serving.
+   * @throws (as a rejection) the errors of `StandaloneServer.start`, or an error if the machine crashes during startup
    */
   start(): Promise<void> {
-    if (this.process) throw new Error('the server runs already: crash(), kill() or stop() it first');
+    if (this.process) throw new Error('the server is already running: call crash(), kill() or stop() first');
     return new Promise((resolve, reject) => {
       const server = new StandaloneServer(this.machine.world, this.config, { words: createFourLetterWords() });
       const process: ServerProcess = { server, isServing: false, rejectStart: reject };
@@ -105,24 +103,24 @@ export class SimulatedServer {
     });
   }
 
-  /** Cuts the power of the server's machine: what was not synced is lost, in part or whole. */
+  /** Simulates a power loss: data that was not fsynced is partly or wholly lost. */
   crash(): void {
     this.machine.crash();
   }
 
-  /** Kills the server's process: the operating system keeps what was written. */
+  /** Kills the server's process. Data that it has written survives in the page cache. */
   kill(): void {
     this.machine.kill();
   }
 
-  /** Stops the server in good order. */
+  /** Shuts the server down gracefully. */
   async stop(): Promise<void> {
     const server = this.process?.server;
     this.process = null;
     await server?.stop();
   }
 
-  /** Starts a new server over the same disk; one that still runs is killed before. */
+  /** Starts a new server on the same disk, after killing any that is still running. */
   restart(): Promise<void> {
     this.machine.kill();
     this.machine.restart();
@@ -132,26 +130,29 @@ export class SimulatedServer {
   // ---------------------------------------------------------------------------------------- the clients
 
   /**
-   * Connects a client that runs on a machine of its own.
-   * @param name the machine; the same name again means another client on the same machine
-   * @throws (as a rejection) what `connect` of the client throws
+   * Connects a client that runs on its own machine.
+   * @param name the machine's name; reusing a name adds another client to that machine
+   * @throws (as a rejection) the errors of the client's `connect`
    */
   connect(name: string, options: ConnectOptions = {}): Promise<ZooKeeper> {
     return connect(this.simulation.machine(name).world, this.connectString, options);
   }
 
-  // ------------------------------------------------------------------------------------- letting it run
+  // ----------------------------------------------------------------------------- running the simulation
 
   /**
-   * Runs the simulation until a promise is settled.
-   * @returns what the promise gives
-   * @throws what it is rejected with; {SimulationError} when it is not settled in time
+   * Runs the simulation until the promise settles.
+   * @returns the promise's value
+   * @throws the promise's rejection, or a {SimulationError} if it does not settle in time
    */
   settle<T>(promise: Promise<T>, limits?: RunLimits): Promise<T> {
     return this.simulation.settle(promise, limits);
   }
 
-  /** Runs until there is something new in the transcript. @returns it; nothing when nothing comes for a minute */
+  /**
+   * Runs until the transcript grows.
+   * @returns the new entries; none if nothing happens for a minute
+   */
   async step(): Promise<TranscriptEntry[]> {
     const { entries } = this.transcript;
     const previousLength = entries.length;
@@ -160,38 +161,38 @@ export class SimulatedServer {
     return entries.slice(previousLength);
   }
 
-  // --------------------------------------------------------------------------------------- what is seen
+  // ----------------------------------------------------------------------------------------- inspection
 
-  /** What happened so far, a line for each entry. */
+  /** The transcript so far, one line per entry. */
   formatTranscript(): string {
     return this.transcript.text();
   }
 
-  /** The tree of the running server; nothing when none runs. */
+  /** The running server's tree; empty if no server is running. */
   nodes(): NodeView[] {
     return this.server ? toNodeViews(this.server.tree) : [];
   }
 
-  /** Logs and snapshots as they are on the disk, whether a server runs or not. */
+  /** The logs and snapshots on disk, whether or not a server is running. */
   dataFiles(): FileView[] {
     const { dataDir, dataLogDir } = this.config;
     const directories = new Set([dataDir, dataLogDir].map((directory) => `${directory}/${VERSION_DIR}`));
     return [...directories].flatMap((directory) => toFileViews(this.machine.disk, directory));
   }
 
-  /** @param error null when the machine went down with it */
+  /** @param error null after a crash or a kill */
   private onProcessExit(error: Error | null): void {
     if (this.process === null) return;
-    this.process.rejectStart(error ?? new Error('the machine went down before the server served'));
+    this.process.rejectStart(error ?? new Error('the machine went down during server startup'));
     this.process = null;
     this.stopReason = error;
   }
 }
 
-/** From a start to a crash or a stop. */
+/** One server process, from its start until it crashes or stops. */
 interface ServerProcess {
   readonly server: StandaloneServer;
   isServing: boolean;
-  /** Rejects the promise of a start that is under way; harmless later. */
+  /** Rejects the pending `start`; has no effect once that has settled. */
   readonly rejectStart: (reason: Error) => void;
 }

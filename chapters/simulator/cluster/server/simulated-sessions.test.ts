@@ -1,4 +1,4 @@
-/** How long a session lives, whatever happens to clocks, processors and power. */
+/** Tests session lifetimes under clock jumps, pauses and power losses. */
 import { describe, expect, test } from 'vitest';
 import { type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -23,7 +23,7 @@ async function connected(zoo: SimulatedServer, name: string): Promise<ZooKeeper>
   return zoo.settle(zoo.connect(name, { sessionTimeoutMs: TIMEOUT_MS, retryDelayMs: 200 }));
 }
 
-/** A client with an ephemeral node of its name. */
+/** A client that owns an ephemeral node named after it. */
 async function present(zoo: SimulatedServer, name: string): Promise<ZooKeeper> {
   const client = await connected(zoo, name);
   await zoo.settle(client.create(`/${name}`, '', EPHEMERAL));
@@ -32,7 +32,7 @@ async function present(zoo: SimulatedServer, name: string): Promise<ZooKeeper> {
 
 const exists = (zoo: SimulatedServer, path: string): boolean => zoo.nodes().some((node) => node.path === path);
 
-/** @returns how long it took until the node was gone */
+/** @returns the time until the node was deleted */
 async function untilGone(zoo: SimulatedServer, path: string): Promise<number> {
   const startMs = zoo.simulation.nowMs;
   await zoo.simulation.runUntil(() => !exists(zoo, path));
@@ -40,19 +40,19 @@ async function untilGone(zoo: SimulatedServer, path: string): Promise<number> {
 }
 
 function expectedLifeMs(silentForMs: number): void {
-  // Never early; late by a tick at most, and by what it takes to write it down.
+  // Never early, and late by at most one tick plus the time to log the closeSession.
   expect(silentForMs).toBeGreaterThanOrEqual(TIMEOUT_MS);
   expect(silentForMs).toBeLessThan(TIMEOUT_MS + TICK_MS + 10);
 }
 
-/** When the server heard the last of a machine. */
+/** When the last packet from a machine reached the server. */
 function lastHeardMs(zoo: SimulatedServer, from: string): number {
   const packet = zoo.transcript.entries.findLast((entry) => entry.kind === 'packet' && entry.from === from);
   return (packet?.kind === 'packet' && packet.arrivedMs) || Number.NaN;
 }
 
-describe('a session that is silent', () => {
-  test('expires in its time, takes its ephemeral nodes along, and whoever watches is told', async () => {
+describe('an idle session', () => {
+  test('expires on time, which deletes its ephemeral nodes and triggers their watches', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = await startedServer(seed);
       await present(zoo, 'alice');
@@ -64,7 +64,7 @@ describe('a session that is silent', () => {
       await zoo.settle(bob.exists('/alice', { watch }));
       await zoo.settle(bob.getChildren('/', { watch }));
       await zoo.simulation.runFor(seed * 500);
-      // Without a word, and without the end of its connection being noticed.
+      // The client disappears without closing its session or its connection.
       zoo.simulation.network.isolate('alice');
       await zoo.simulation.runFor(5);
       const heardMs = lastHeardMs(zoo, 'alice');
@@ -75,7 +75,7 @@ describe('a session that is silent', () => {
     }
   });
 
-  test('is over for a client that comes back too late', async () => {
+  test('has expired for a client that reconnects too late', async () => {
     const zoo = await startedServer();
     const alice = await present(zoo, 'alice');
     zoo.simulation.machine('alice').freeze(10_000);
@@ -86,14 +86,14 @@ describe('a session that is silent', () => {
     await expect(zoo.settle(alice.exists('/'))).rejects.toThrow(/SessionExpired/);
   });
 
-  test('lives as long as its client says so', async () => {
+  test('stays alive as long as its client pings', async () => {
     const zoo = await startedServer();
     const alice = await present(zoo, 'alice');
     await zoo.simulation.runFor(HOUR_MS, { maxEvents: 1_000_000 });
     expect([exists(zoo, '/alice'), alice.state]).toEqual([true, 'SyncConnected']);
   });
 
-  test('that was closed in good order is over at once, and stays so after a crash', async () => {
+  test('that is closed gracefully ends at once, and stays closed after a crash', async () => {
     const zoo = await startedServer();
     const alice = await present(zoo, 'alice');
     await zoo.settle(alice.close());
@@ -106,8 +106,8 @@ describe('a session that is silent', () => {
   });
 });
 
-describe('a clock on the wall that jumps', () => {
-  test.each([HOUR_MS, -HOUR_MS])('by %i ms ends no session early and lets none live for ever', async (byMs) => {
+describe('a wall clock that jumps', () => {
+  test.each([HOUR_MS, -HOUR_MS])('by %i ms neither expires a session early nor keeps one alive', async (byMs) => {
     const zoo = await startedServer();
     const alice = await present(zoo, 'alice');
     await present(zoo, 'bob');
@@ -126,7 +126,7 @@ describe('a clock on the wall that jumps', () => {
     expect([exists(zoo, '/alice'), alice.state]).toEqual([true, 'SyncConnected']);
   });
 
-  test('shows in the times of nodes, which may run backwards', async () => {
+  test('affects the timestamps of nodes, which can go backward', async () => {
     const zoo = await startedServer();
     const alice = await connected(zoo, 'alice');
     const { stat: before } = await zoo.settle(alice.createWithStat('/a'));
@@ -136,7 +136,7 @@ describe('a clock on the wall that jumps', () => {
     expect(after.mzxid).toBeGreaterThan(before.mzxid);
   });
 
-  test('back to the time of the last start gives no session the number of an open one', async () => {
+  test("back to the previous start time does not cause an open session's id to be reused", async () => {
     const zoo = new SimulatedServer({ seed: 1 });
     const { clock } = zoo.machine.world;
     const firstStartMs = clock.wallMs();
@@ -151,20 +151,20 @@ describe('a clock on the wall that jumps', () => {
       for (const name of ['d', 'e']) ids.push((await connected(zoo, name + restart)).sessionId);
     }
     expect(new Set(ids).size).toBe(9);
-    // All of them are well, and each has what is its own.
+    // Every session is still alive and has its own connection.
     await zoo.simulation.runFor(TIMEOUT_MS);
     expect(zoo.server?.connections).toHaveLength(9);
   });
 });
 
-describe('a frozen machine', () => {
-  test('that serves does everything late, and loses nothing', async () => {
+describe('a frozen server', () => {
+  test('responds late but loses nothing', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const zoo = await startedServer(seed);
       const alice = await present(zoo, 'alice');
       const { sessionId } = alice;
       const writes = [1, 2, 3].map((i) => alice.create(`/${i}`));
-      // Not long enough for the client to look for another server.
+      // Too short for the client to try another server.
       zoo.machine.freeze(TIMEOUT_MS / 2);
       await zoo.settle(Promise.all(writes));
       await zoo.simulation.runFor(TIMEOUT_MS);
@@ -172,7 +172,7 @@ describe('a frozen machine', () => {
     }
   });
 
-  test('that serves may be gone for longer than a client waits for it: the session is there when it is back', async () => {
+  test("can outlast the client's read timeout and still have the session when it resumes", async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const zoo = await startedServer(seed);
       const alice = await present(zoo, 'alice');
@@ -184,7 +184,7 @@ describe('a frozen machine', () => {
     }
   });
 
-  test('that serves can be gone too long: then the client knows, and never the client alone believes', async () => {
+  test('can pause for too long; the client then considers its session expired before the server does', async () => {
     const zoo = await startedServer();
     const alice = await present(zoo, 'alice');
     zoo.machine.freeze(5 * TIMEOUT_MS);
@@ -196,14 +196,14 @@ describe('a frozen machine', () => {
 });
 
 describe('a server that was down', () => {
-  test('gives each session its whole time again, and then ends those that nobody has claimed', async () => {
+  test('gives each session a full timeout, then expires those whose clients do not reconnect', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = await startedServer(seed);
       await present(zoo, 'alice');
       const bob = await present(zoo, 'bob');
       zoo.simulation.machine('alice').crash();
       zoo.crash();
-      // Alice's session would have expired meanwhile; bob's client has not given up yet.
+      // Alice's session would have expired by now, but Bob's client is still retrying.
       await zoo.simulation.runFor(TIMEOUT_MS + 1000);
       await zoo.settle(zoo.restart());
       expect(exists(zoo, '/alice')).toBe(true);
@@ -212,7 +212,7 @@ describe('a server that was down', () => {
     }
   });
 
-  test('forgets no end of a session that it has told anybody of, whenever the power is cut', async () => {
+  test('never revives a session whose expiry a client has seen, whenever the power fails', async () => {
     let goneBefore = 0;
     for (let seed = 1; seed <= 40; seed++) {
       const zoo = await startedServer(seed);
@@ -228,7 +228,7 @@ describe('a server that was down', () => {
       );
       zoo.simulation.network.isolate('alice');
       await zoo.simulation.runFor(TIMEOUT_MS - 100);
-      // At one of the first things that the server does with its disk when the session expires, or shortly after.
+      // Crash at one of the first disk operations of the expiry, or shortly after it.
       let left = seed % 5;
       zoo.simulation.onEvent(({ kind }) => {
         if ((kind === 'write' || kind === 'sync') && left-- === 0) zoo.crash();
@@ -249,10 +249,13 @@ describe('a server that was down', () => {
   });
 });
 
-describe('numbers of sessions', () => {
+describe('session ids', () => {
   const RESTARTS = 6;
 
-  /** The clock is set back by an hour before each restart. @returns the numbers of sessions that were opened and closed */
+  /**
+   * Sets the clock back by an hour before each restart.
+   * @returns the ids of the sessions that were opened and closed
+   */
   async function sessionsOverRestarts(snapCount: number): Promise<SessionId[]> {
     const zoo = new SimulatedServer({ seed: 5, config: { tickTimeMs: TICK_MS, snapCount } });
     await zoo.settle(zoo.start());
@@ -269,7 +272,7 @@ describe('numbers of sessions', () => {
     return ids;
   }
 
-  test('are never given twice, though the sessions are closed and the clock goes back', async () => {
+  test('are never reused, even if the sessions are closed and the clock goes back', async () => {
     for (const snapCount of [2, 1000]) {
       const ids = await sessionsOverRestarts(snapCount);
       expect(new Set(ids).size).toBe(RESTARTS);
@@ -278,7 +281,7 @@ describe('numbers of sessions', () => {
     proves('SE-01');
   });
 
-  test('do not go on from those of other servers, which the data of an ensemble have', async () => {
+  test("do not continue from other servers' ids in data that came from an ensemble", async () => {
     const zoo = await startedServer();
     const foreign = sessionId((7n << 56n) | 5n);
     await zoo.settle(zoo.stop());
@@ -295,7 +298,7 @@ describe('numbers of sessions', () => {
   });
 });
 
-test('ephemeral nodes of a session that there is not go when the server starts', async () => {
+test('ephemeral nodes of an unknown session are deleted at startup', async () => {
   const zoo = await startedServer();
   await zoo.settle(zoo.stop());
   const log = new TxnLog(zoo.machine.world.disk, '/data/version-2', { forceSync: true, preAllocSizeBytes: 1024 });
@@ -308,13 +311,13 @@ test('ephemeral nodes of a session that there is not go when the server starts',
   await zoo.settle(zoo.restart());
   await untilGone(zoo, '/lost');
   zoo.crash();
-  // Nobody asked for it, so it has no xid.
+  // No client requested the close, so its cxid is 0.
   const closing = zoo.dataFiles().flatMap(({ lines }) => lines.filter((line) => line.includes('closeSession')));
   expect(closing).toEqual([expect.stringMatching(/session 0x100000000000005 {2}cxid 0 {2}closeSession .*"\/lost"/)]);
   proves('SE-19', 'XID-6');
 });
 
-test('nodes with a time to live are not taken for those of a session when extendedTypesEnabled is missing', async () => {
+test('TTL nodes are not mistaken for ephemeral nodes when extendedTypesEnabled is not set', async () => {
   const zoo = await startedServer();
   await zoo.settle(zoo.stop());
   const log = new TxnLog(zoo.machine.world.disk, '/data/version-2', { forceSync: true, preAllocSizeBytes: 1024 });
@@ -326,11 +329,11 @@ test('nodes with a time to live are not taken for those of a session when extend
   await expect(zoo.settle(zoo.restart())).rejects.toThrow('/ttl is a TTL node: set extendedTypesEnabled=true');
 });
 
-test('a connection that breaks while watches are set again loses no event', async () => {
+test('no event is lost if the connection breaks while watches are being restored', async () => {
   const zoo = await startedServer();
   const { simulation, transcript } = zoo;
   const [alice, bob] = [await connected(zoo, 'alice'), await connected(zoo, 'bob')];
-  // More than fit into one SetWatches.
+  // More than fit in one setWatches request.
   const paths = Array.from({ length: 1500 }, (_, i) => `/${'x'.repeat(100)}-${i}`);
   const told: string[] = [];
   await zoo.settle(Promise.all(paths.map((path) => bob.create(path))));
@@ -352,7 +355,7 @@ test('a connection that breaks while watches are set again loses no event', asyn
   expect(told).toEqual([last]);
 });
 
-test('who comes back and asks what became of a request is told when it is done', async () => {
+test("after reconnecting, a read waits for the client's earlier write that is still in flight", async () => {
   const zoo = await startedServer();
   const alice = await connected(zoo, 'alice');
   await zoo.settle(alice.create('/lock'));

@@ -1,13 +1,13 @@
 /**
- * What happened in a simulated run, as people read it: every packet between clients and servers, decoded, and between
- * them what befell the machines and what they logged.
+ * A readable transcript of a simulated run: the decoded packets between clients and servers, interleaved with machine
+ * events and log lines.
  *
  *      2.000 ms  alice -> server   connect timeout 30000 session 0x0
  *      6.113 ms  server -> alice   connected timeout 30000 session 0x100009ba44ffe84
- *      9.400 ms  server            crash: what was not synced is lost
+ *      9.400 ms  server            crash: unsynced data is lost
  *
- * It is made from the simulation's events, so what is observed is what really passed, and nothing has to be put into a
- * server or a client. The same seed gives the same text, byte by byte.
+ * It is built from the simulation's events, so it shows the actual traffic and needs no instrumentation in the server
+ * or the client. The same seed gives a byte-identical text.
  */
 
 import { type Packet, PacketDecoder } from '#06-network-protocol/packet-decoder.js';
@@ -17,29 +17,29 @@ import type { NetworkEvent, SimulationEvent } from '#simulator/world/simulation-
 
 export type TranscriptEntry = PacketEntry | MachineEntry;
 
-/** A packet, at the moment when its last byte was sent. */
+/** A packet, timestamped when its last byte was sent. */
 export interface PacketEntry {
   readonly kind: 'packet';
   /** Simulated milliseconds since the start. */
   readonly atMs: number;
-  /** When its last byte arrived; null as long as it has not, and for ever if it is lost. */
+  /** When its last byte arrived; null while it is in flight, or if it was lost. */
   readonly arrivedMs: number | null;
-  /** Names of machines. */
+  /** Machine names. */
   readonly from: string;
   readonly to: string;
-  /** Counts from 1; a client that connects again has another one. */
+  /** Numbered from 1. A client gets a new number when it reconnects. */
   readonly connection: number;
   readonly packet: Packet;
   /** One line. */
   readonly text: string;
 }
 
-/** Something that happened at a machine, or between two. */
+/** An event on a machine, or on the link between two. */
 export interface MachineEntry {
   readonly kind: MachineEntryKind;
   readonly atMs: number;
   readonly machine: string;
-  /** The other one, of what happens between two. */
+  /** The other machine, for an event on a link. */
   readonly to: string | null;
   /** One line. */
   readonly text: string;
@@ -64,8 +64,8 @@ export class Transcript {
   private readonly traces = new Map<number, ConnectionTrace>();
 
   /**
-   * Writes down what happens from now on.
-   * @param clientPort packets are decoded when they belong to connections to this port
+   * Starts recording.
+   * @param clientPort only connections to this port are decoded
    */
   constructor(simulation: Pick<Simulation, 'onEvent'>, clientPort: number) {
     simulation.onEvent((event) => {
@@ -82,7 +82,7 @@ export class Transcript {
     });
   }
 
-  /** The lines of the entries, or of some of them. */
+  /** Formats the given entries, by default all, one per line. */
   text(entries: readonly TranscriptEntry[] = this.entries): string {
     const rows = entries.map(
       (entry) => [`${entry.atMs.toFixed(3)} ms`, formatSource(entry), formatEntry(entry)] as const,
@@ -119,12 +119,12 @@ export class Transcript {
   }
 }
 
-/** A sign of life that is sent again and again: what most readers want to leave out. */
+/** Whether the entry is a heartbeat, which most views omit. */
 export function isPing(entry: TranscriptEntry): boolean {
   return entry.kind === 'packet' && (entry.text === 'ping' || entry.text === 'pong');
 }
 
-/** One connection: what both sides have said, and how much of it has arrived. */
+/** Decodes one connection, and tracks which of its packets have arrived. */
 class ConnectionTrace {
   private readonly client: string;
   private readonly decoder = new PacketDecoder();
@@ -154,7 +154,7 @@ class ConnectionTrace {
 
 type SendEvent = Extract<NetworkEvent, { kind: 'send' }>;
 
-/** What people want to read of an event; null when it is nothing of that kind. */
+/** Returns null for events that transcripts do not show. */
 export function toMachineEntry(event: SimulationEvent): MachineEntry | null {
   const { atMs } = event;
   const createEntry = (kind: MachineEntryKind, machine: string, text: string): MachineEntry => {
@@ -162,15 +162,15 @@ export function toMachineEntry(event: SimulationEvent): MachineEntry | null {
   };
   switch (event.kind) {
     case 'crash':
-      return createEntry('crash', event.machine, 'crash: what was not synced is lost');
+      return createEntry('crash', event.machine, 'crash: unsynced data is lost');
     case 'kill':
-      return createEntry('kill', event.machine, 'killed: what was written stays');
+      return createEntry('kill', event.machine, 'killed: written data survives');
     case 'restart':
       return createEntry('restart', event.machine, 'restart');
     case 'freeze':
       return createEntry('freeze', event.machine, `freezes for ${event.forMs} ms`);
     case 'wall-clock':
-      return createEntry('wall-clock', event.machine, `the clock on the wall jumps by ${event.byMs} ms`);
+      return createEntry('wall-clock', event.machine, `wall clock jumps by ${event.byMs} ms`);
     case 'log': {
       const cause = event.cause === null ? '' : ` (${event.cause})`;
       return createEntry('log', event.machine, `log ${event.level}: ${event.message}${cause}`);
@@ -183,15 +183,15 @@ export function toMachineEntry(event: SimulationEvent): MachineEntry | null {
       );
     case 'sync':
       if (event.error === null) return null;
-      return createEntry('disk-fault', event.machine, `disk fault: sync ${event.path} fails with ${event.error}`);
+      return createEntry('disk-fault', event.machine, `disk fault: fsync ${event.path} fails with ${event.error}`);
     case 'refused':
       return { kind: 'refused', atMs, machine: event.from, to: event.to, text: 'connection refused' };
     case 'break':
       return { kind: 'break', atMs, machine: event.from, to: event.to, text: 'the connection breaks' };
     case 'partition':
-      return { kind: 'partition', atMs, machine: event.from, to: event.to, text: 'nothing gets through' };
+      return { kind: 'partition', atMs, machine: event.from, to: event.to, text: 'network partition' };
     case 'heal':
-      return { kind: 'heal', atMs, machine: event.from, to: event.to, text: 'everything gets through again' };
+      return { kind: 'heal', atMs, machine: event.from, to: event.to, text: 'partition healed' };
     default:
       return null;
   }
@@ -203,5 +203,5 @@ function formatSource(entry: TranscriptEntry): string {
 }
 
 function formatEntry(entry: TranscriptEntry): string {
-  return entry.kind === 'packet' && entry.arrivedMs === null ? `${entry.text}  (has not arrived)` : entry.text;
+  return entry.kind === 'packet' && entry.arrivedMs === null ? `${entry.text}  (not delivered)` : entry.text;
 }

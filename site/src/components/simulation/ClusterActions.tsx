@@ -39,7 +39,7 @@ export default function ClusterActions<S extends Server>(props: ClusterActionsPr
               : button('Kill', { kind: 'kill', server: id })}
             {isPartitioned
               ? button('Heal', { kind: 'heal', server: id })
-              : button('Cut off', { kind: 'cut off', server: id })}
+              : button('Isolate', { kind: 'isolate', server: id })}
             {renderExtraActions(server)}
           </fieldset>
         );

@@ -50,7 +50,7 @@ export default function ElectionPanel({ scenario, seed }: PanelProps): ReactNode
           onAct={(action) => void act(action)}
           onReset={() => stepped.restart({})}
           renderExtraActions={({ id, state }) =>
-            button('Vote anew', { kind: 'vote anew', server: id }, state === 'down' || state === 'looking')
+            button('New election', { kind: 'new election', server: id }, state === 'down' || state === 'looking')
           }
         />
       }
@@ -72,5 +72,5 @@ function laneOf(server: RunView<'election'>['frames'][number]['servers'][number]
   const { id, state, status, isEstablished, isPartitioned } = server;
   const roleState = state === 'down' || !isEstablished ? undefined : state === 'leading' ? 'leading' : 'following';
   const lane = { name: `zk${id}`, label: String(id), state: state === 'down' ? 'down' : roleState } as const;
-  return { ...lane, status: isPartitioned ? 'cut off' : status };
+  return { ...lane, status: isPartitioned ? 'isolated' : status };
 }

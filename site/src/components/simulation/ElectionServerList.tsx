@@ -25,7 +25,7 @@ export default function ElectionServerList({ servers, previous }: Props): ReactN
               <span className={clsx(styles.doing, state === 'down' && styles.isDown, isEstablished && styles.isIn)}>
                 {status}
                 {isEstablished && ', in step'}
-                {isPartitioned && <em className={styles.isDown}> cut off</em>}
+                {isPartitioned && <em className={styles.isDown}> isolated</em>}
               </span>
               <span className={styles.small}>
                 {round !== null && `round ${round}, `}

@@ -94,5 +94,5 @@ function laneOf(server: RunView<'ensemble'>['frames'][number]['servers'][number]
   const { id, state, status, isServing, isPartitioned } = server;
   const role = state === 'leading' ? 'leading' : 'following';
   const laneState = state === 'down' ? 'down' : isServing ? role : undefined;
-  return { name: `zoo${id}`, label: `zoo${id}`, state: laneState, status: isPartitioned ? 'cut off' : status };
+  return { name: `zoo${id}`, label: `zoo${id}`, state: laneState, status: isPartitioned ? 'isolated' : status };
 }

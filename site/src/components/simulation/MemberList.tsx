@@ -31,7 +31,7 @@ export default function MemberList({ Title, members, previous }: Props): ReactNo
               <b>{id}</b>
               <span className={clsx(styles.doing, state === 'down' && styles.isDown, isServing && styles.isIn)}>
                 {status}
-                {isPartitioned && <em className={styles.isDown}> cut off</em>}
+                {isPartitioned && <em className={styles.isDown}> isolated</em>}
               </span>
               <span className={styles.small}>on disk: {onDisk}</span>
               <span className={styles.small} data-tree={id}>

@@ -48,7 +48,7 @@ export default function ProtocolPanel({ scenario, seed }: PanelProps): ReactNode
             <fieldset key={name} className={clsx(styles.group, styles.server)}>
               <legend>{name}</legend>
               {isRunning ? button('Kill', { kind: 'kill', name }) : button('Start', { kind: 'start', name })}
-              {button('Cut off', { kind: 'cut off', name }, isPartitioned)}
+              {button('Isolate', { kind: 'isolate', name }, isPartitioned)}
             </fieldset>
           ))}
           <WaitOrUndo hasActions={inputs.actions.length > 0} onAct={onAct} onReset={() => stepped.restart({})}>
@@ -70,7 +70,7 @@ export default function ProtocolPanel({ scenario, seed }: PanelProps): ReactNode
                   <b>{name}</b>
                   <span className={clsx(styles.doing, !isRunning && styles.isDown)}>
                     {status}
-                    {isPartitioned && <em className={styles.isDown}> cut off</em>}
+                    {isPartitioned && <em className={styles.isDown}> isolated</em>}
                   </span>
                 </li>
               ))}

@@ -40,7 +40,7 @@ export default function StandaloneActions({ run, isServing, hasActions, freePlay
           </select>
         </legend>
         {button('Break connection', { kind: 'break', client, redraws: 0 })}
-        {button('Cut off', { kind: 'partition', client })}
+        {button('Isolate', { kind: 'partition', client })}
         {button('Heal', { kind: 'heal', client })}
         {button('Crash', { kind: 'crash-client', client })}
         {freePlay && button('Start again', { kind: 'start-client', client })}
