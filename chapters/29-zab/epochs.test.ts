@@ -66,9 +66,9 @@ describe('the epochs of a server', () => {
       'acceptedEpoch is 3, but must not be less than currentEpoch, which is 4',
     ],
     [{ currentEpoch: '4' }, 0x3_0000_0001n, 'acceptedEpoch is 3, but must not be less'],
-    [{ currentEpoch: '' }, 0n, `${DIRECTORY}/currentEpoch: "" is no epoch`],
-    [{ currentEpoch: '-1' }, 0n, '"-1" is no epoch'],
-    [{ currentEpoch: '4', acceptedEpoch: 'abc' }, 0n, `${DIRECTORY}/acceptedEpoch: "abc" is no epoch`],
+    [{ currentEpoch: '' }, 0n, `${DIRECTORY}/currentEpoch: "" is not a valid epoch`],
+    [{ currentEpoch: '-1' }, 0n, '"-1" is not a valid epoch'],
+    [{ currentEpoch: '4', acceptedEpoch: 'abc' }, 0n, `${DIRECTORY}/acceptedEpoch: "abc" is not a valid epoch`],
     [{ currentEpoch: '4', acceptedEpoch: '4', 'currentEpoch.tmp': '4' }, 0x5_0000_0001n, 'currentEpoch is 4, but'],
   ])('%j with the last zxid %s is no data of one server', (files, lastZxid, message) => {
     expect(() => load(machineWith(files), lastZxid)).toThrow(EpochFileError);

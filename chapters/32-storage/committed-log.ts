@@ -1,8 +1,8 @@
 /**
- * The last transactions that were committed, in the form in which they lie in the log: what a server that was away for a
- * moment lacks is in here, and it need not be sent everything.
+ * An in-memory cache of the most recently committed transactions, in serialized form. A leader uses it to send a DIFF
+ * instead of a full snapshot to a follower that is only slightly behind.
  *
- * Invariant: the log retains the zxids and the bytes that it counts, and nothing else. What `add` is given may refer to a
+ * Invariant: the cache retains only the zxids and the bytes that it counts. The argument of `add` may refer to a
  * decoded request, or be a view of a larger buffer.
  *
  * @apache server.ZKDatabase#committedLog
@@ -14,14 +14,14 @@ import { Fifo } from '#runtime/fifo.js';
 
 export interface LoggedTxn {
   readonly zxid: Zxid;
-  /** As `writeTransaction` writes it. */
+  /** Serialized by `writeTransaction`. */
   readonly bytes: Buffer;
 }
 
-/** So many are kept at least, unless they are very long. */
+/** The minimum number of transactions to keep, unless they exceed `MAX_BYTES`. */
 export const MIN_COMMIT_LOG_COUNT = 500;
 const MAX_BYTES = 0x400_0000;
-/** Short transactions are copied into shared chunks. They are dropped in the same order, so the chunks stay full. */
+/** Small transactions are copied into shared chunks. They are evicted in the same order, so the chunks stay full. */
 const CHUNK_BYTES = 0x1_0000;
 const MAX_CHUNKED_BYTES = 0x1000;
 
@@ -45,7 +45,9 @@ export class CommittedLog {
     while (this.length > this.maxCount || (this.sizeBytes > MAX_BYTES && this.length > 1)) this.evictOldest();
   }
 
-  /** Passes on each transaction that is added from now on, to one watcher at a time. @returns stops that */
+  /**
+   * Calls `listener` for each transaction added later. There is at most one listener. Returns an unsubscribe function.
+   */
   subscribe(listener: (txn: LoggedTxn) => void): () => void {
     this.listener = listener;
     return () => {
@@ -70,7 +72,7 @@ export class CommittedLog {
     return this.txns.last();
   }
 
-  /** From the oldest one on. */
+  /** Returns the transactions, oldest first. */
   toArray(): LoggedTxn[] {
     return this.txns.toArray();
   }

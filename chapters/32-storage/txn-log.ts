@@ -1,12 +1,13 @@
 /**
- * The transaction log as a server writes it: entries gather in memory, `commit` writes them in one piece and syncs.
+ * The write-ahead log. Entries are buffered in memory, and `commit` writes and fsyncs them as one batch (group commit).
  *
- * Ahead of the entries the file is filled with zeroes. A sync then has no new length to record, only bytes, which makes
- * it about half as long; and a reader knows the end by them.
+ * The file is preallocated with zeros. An fsync then has no new file size to persist, which roughly halves its latency.
+ * The zeros also mark the end of the log for readers.
  *
- * Invariants: after a failed write or sync nothing is written any more, since nobody knows what is on the disk; a file
- * is in its folder, durably, before its first transaction is acknowledged; and it is made only when all transactions in
- * the file before it are durable, so that only the newest file can have a torn end.
+ * Invariants:
+ * - After a failed write or fsync nothing more is written, because the state of the file is unknown.
+ * - A file's directory entry is durable before its first transaction is acknowledged.
+ * - A file is created only when the previous one is fully durable, so only the newest file can have a torn write.
  *
  * @apache server.persistence.FileTxnLog
  */
@@ -21,7 +22,7 @@ import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { LogIndex } from '#32-storage/txn-log/log-index.js';
 import { PendingEntries } from '#32-storage/txn-log/pending-entries.js';
 
-/** What is written ahead at a time: not so much that the sync beside it would be waiting for it. */
+/** The largest preallocation step, small enough not to delay the concurrent fsync. */
 const ZEROES = Buffer.alloc(0x2_0000);
 
 /** Writes to other files that must be durable before any further transaction is. */
@@ -32,9 +33,9 @@ export interface WriteBarrier {
 
 export interface TxnLogSettings {
   readonly forceSync: boolean;
-  /** How much the file is filled with zeroes at a time, up to 128 KiB; 0 or less: not at all. */
+  /** The preallocation step, capped at 128 KiB. 0 or less disables preallocation. */
   readonly preAllocSizeBytes: number;
-  /** A new file is begun when this one has grown longer. Default, and 0 or less: only after `roll`. */
+  /** The log rolls when a file exceeds this size. If it is absent, 0 or less, only `roll` starts a new file. */
   readonly txnLogSizeLimitBytes?: number;
   /**
    * Whether `commit` also opens and writes its file off the event loop, as an ensemble member must: on a hung disk those
@@ -56,19 +57,19 @@ export class TxnLog {
   private inFlight: Promise<unknown> | null = null;
   private endBytes = 0;
   private preallocatedBytes = 0;
-  /** In files that were left because they were too long. */
+  /** The bytes in files that were rolled because of the size limit since the last `roll`. */
   private rolledBytes = 0;
   private rollRequested = false;
   private failure: unknown = null;
 
-  /** @param directory the version-2 folder */
+  /** @param directory the version-2 directory */
   constructor(disk: Disk, directory: string, settings: TxnLogSettings) {
     this.disk = disk;
     this.directory = directory;
     this.settings = settings;
   }
 
-  /** Bytes of transactions since `roll` was called last. */
+  /** The number of bytes logged since the last `roll`. */
   get sizeBytes(): number {
     return (this.rollRequested ? 0 : this.rolledBytes + this.endBytes) + this.pending.sizeBytes;
   }
@@ -77,24 +78,26 @@ export class TxnLog {
     this.pending.add(transaction);
   }
 
-  /** The same for one that is in serialized form already. */
+  /** Like `append`, for a transaction that is already serialized. */
   appendSerialized(txn: LoggedTxn): void {
     this.pending.addSerialized(txn);
   }
 
-  /** Bytes that were appended since the last commit. */
+  /** The number of bytes appended since the last commit. */
   get pendingBytes(): number {
     return this.pending.sizeBytes;
   }
 
-  /** The next commit begins a new file: not before, since the end of this one may be on its way to the disk. */
+  /**
+   * Starts a new file at the next commit. It cannot start sooner, because the current file may have an fsync in flight.
+   */
   roll(): void {
     this.rollRequested = true;
   }
 
   /**
-   * Writes and syncs what was appended.
-   * @throws whatever the disk said (as a rejection), now and at every later call
+   * Writes and fsyncs the appended transactions.
+   * @throws the disk's error (as a rejection), from this call and every later one
    */
   async commit(): Promise<void> {
     try {
@@ -124,7 +127,9 @@ export class TxnLog {
       : Promise.all([synced, file.write(padding.bytes, padding.at).catch(ignoreDiskFull)]);
   }
 
-  /** The same, and the whole server waits for the disk: less work, when it is quick and nothing else is to be done. */
+  /**
+   * Like `commit`, but blocks the event loop. That is cheaper when the disk is fast and the server has no other work.
+   */
   commitNow(): void {
     invariant('one-log-commit-at-a-time', this.inFlight === null);
     try {
@@ -138,7 +143,7 @@ export class TxnLog {
     }
   }
 
-  /** What was appended and not committed is lost, and nothing can be committed any more. */
+  /** Discards uncommitted transactions and makes every later commit fail. */
   close(): void {
     this.failure ??= new Error('the transaction log is closed');
     this.closeFile();
@@ -149,7 +154,7 @@ export class TxnLog {
     return this.failure;
   }
 
-  /** @returns the file to sync; null when nothing was ever written */
+  /** Returns the file to fsync, or null if nothing has been written yet. */
   private writePending(): DiskFile | null {
     if (this.failure) throw this.failure;
     const { firstZxid } = this.pending;
@@ -163,7 +168,9 @@ export class TxnLog {
     return file;
   }
 
-  /** The same without blocking. What is appended meanwhile may have to wait for the next commit. */
+  /**
+   * Like `writePending`, but without blocking. Transactions appended meanwhile may have to wait for the next commit.
+   */
   private async writePendingAsync(): Promise<DiskFile | null> {
     const { barrier } = this.settings;
     while (barrier?.pending) await barrier.pending;
@@ -182,7 +189,7 @@ export class TxnLog {
     return file;
   }
 
-  /** Assigns the oldest pending entries their place at the end of the file. */
+  /** Drains the oldest pending entries and assigns them their position at the end of the file. */
   private nextSlice({ path }: DiskFile): { readonly bytes: Buffer; readonly positionBytes: number } {
     const positionBytes = this.endBytes;
     this.index.add(path, this.pending.firstZxid as Zxid, positionBytes);
@@ -206,7 +213,7 @@ export class TxnLog {
 
   private openFile(firstZxid: Zxid): DiskFile {
     const file = this.startFile(this.disk.open(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
-    // At once: a log without it, as a crash may leave one, keeps Apache's servers before 3.9.3 from starting.
+    // Write the header immediately: Apache ZooKeeper before 3.9.3 cannot start if a crash leaves a log without one.
     file.writeNow(txnLogHeader(), 0);
     this.disk.syncDirectory(this.directory);
     return file;
@@ -233,7 +240,7 @@ export class TxnLog {
     this.file = null;
   }
 
-  /** The zeroes to be written now; null while half a step of them is left. */
+  /** Returns the next zeros to preallocate, or null while at least half a step remains. */
   private nextPadding(): Padding | null {
     const stepBytes = Math.min(this.settings.preAllocSizeBytes, ZEROES.length);
     if (stepBytes <= 0 || this.preallocatedBytes - this.endBytes >= stepBytes / 2) return null;
@@ -245,9 +252,9 @@ export class TxnLog {
 }
 
 /**
- * Makes what was read from the newest file durable. The process that wrote it may have ended before a sync, or because one
- * had failed: then the operating system shows the bytes, and they are gone after a power cut. Another sync would not help,
- * since it takes them for written; so they are written once more.
+ * Makes the recovered contents of the newest log durable. The previous process may have exited before an fsync or after
+ * a failed one, so the data may exist only in the page cache. After a failed fsync the kernel considers the pages clean
+ * and another fsync would skip them, so they are rewritten first.
  * @throws {DiskError} (as a rejection)
  */
 export async function rewriteNewestLog(disk: Disk, directory: string): Promise<void> {
@@ -261,7 +268,7 @@ export async function rewriteNewestLog(disk: Disk, directory: string): Promise<v
       const bytes = chunk.subarray(0, count);
       if (!bytes.equals(ZEROES.subarray(0, count))) file.writeNow(bytes, at);
     }
-    // Where the file was cut, its length is a change like the bytes.
+    // An earlier truncation may not be durable either, so dirty the file size too.
     const sizeBytes = file.sizeBytes();
     for (const length of [sizeBytes + 1, sizeBytes]) file.truncate(length);
     await file.sync();
@@ -272,7 +279,7 @@ export async function rewriteNewestLog(disk: Disk, directory: string): Promise<v
 
 interface Padding {
   readonly bytes: Buffer;
-  /** Where in the file, in bytes. */
+  /** The file offset in bytes. */
   readonly at: number;
 }
 
@@ -284,7 +291,7 @@ function tryWritePadding(file: DiskFile, { bytes, at }: Padding): void {
   }
 }
 
-/** A full disk is no reason to fail for want of zeroes: the entries themselves may still fit. */
+/** Preallocation may fail on a full disk while the entries themselves still fit. */
 function ignoreDiskFull(error: unknown): void {
   if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
 }
